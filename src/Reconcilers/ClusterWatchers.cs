@@ -53,7 +53,7 @@ public sealed class ClusterWatchers : IClusterWatcher
     public async Task<bool> TryPrepareInterruptionAsync(
         NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken)
     {
-        // Some steps go on after a refusal, so the remaining watchers are asked too.
+        // Some steps continue even if a watcher refuses, so the remaining watchers are still called.
         var isPrepared = true;
         foreach (var watcher in _all)
         {

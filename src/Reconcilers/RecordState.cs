@@ -8,12 +8,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers;
 
 /// <summary>
-/// Notes on the StatefulSets what later passes need and cannot see any more:
+/// Records in StatefulSet annotations what later reconciles need and can no longer observe:
 /// <list type="bullet">
-/// <item>that the cluster was whole once, so that a slot without an owner is a loss and not a beginning;</item>
-/// <item>where each node runs: when its pod is gone, only the state of its host tells whether its process ended;</item>
-/// <item>failovers that others brought about, and elections in which nodes stood, as servers remember them;</item>
-/// <item>what became of each pod template, and what the stamps of the first release mean.</item>
+/// <item>that the cluster was once formed, so that a slot without an owner is lost rather than new;</item>
+/// <item>each server's node: once its pod is gone, only the node's state shows whether its process has exited;</item>
+/// <item>failovers that others caused, and elections in which servers ran, because servers remember them;</item>
+/// <item>the hash of each pod template as admitted, and the current equivalents of release 1's template stamps.</item>
 /// </list>
 /// </summary>
 public static class RecordState
@@ -22,7 +22,7 @@ public static class RecordState
     {
         var steps = new List<IStep>();
 
-        // A StatefulSet that was recreated first gets its former notes back.
+        // Skip StatefulSets that are being recreated: their saved annotations must be restored first.
         var recreated = SavedStatefulSet.All(view.Observation).Select(saved => saved.Set.Metadata.Name);
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
         foreach (var set in sets.ExceptBy(recreated, set => set.Metadata.Name))
@@ -61,7 +61,7 @@ public static class RecordState
     static void NoteMembers(
         ClusterView view, IReadOnlyList<MemberNote> before, int shard, List<NoteChange> notes)
     {
-        // While the cluster forms, only masters with slots are noted: if they end before it is whole, slots are lost.
+        // While the cluster forms, record only masters with slots: if one exits before it is formed, slots are lost.
         var isForming = !view.IsFormed && !view.Observation.WasFormed;
         var master = view.MasterOf(shard);
         var present = from member in view.MembersOf(shard)
@@ -85,9 +85,7 @@ public static class RecordState
         }
     }
 
-    /// <summary>
-    /// While the master does not answer, the notes keep who was master and who was in sync when it last did.
-    /// </summary>
+    /// <summary>Builds a server's record. If no master responds, the last known role and sync state are kept.</summary>
     static MemberNote NoteFor(ClusterView view, Member member, Member? master, IReadOnlyList<MemberNote> before)
     {
         var known = before.Where(note => note.Id == member.Id);
@@ -103,15 +101,13 @@ public static class RecordState
         };
     }
 
-    /// <summary>
-    /// Whether any server still knows the node, or its shard has no master that could have replaced it.
-    /// </summary>
+    /// <summary>Whether to keep an absent server's record: a peer still lists it, or its shard has no master.</summary>
     static bool IsStillNeeded(ClusterView view, MemberNote note, Member? master) =>
         master is null || view.Members.Any(member => member.Server.Nodes.Find(note.Id) is not null);
 
     /// <summary>
-    /// Whether the process ended in a pod that is being deleted. No other follows it there, and when the pod is gone a
-    /// moment later nothing tells of its end any more.
+    /// Whether the recorded server has exited in a pod that is being deleted. No process will restart in that pod, and
+    /// the evidence of the exit disappears with the pod object a moment later.
     /// </summary>
     static bool IsEnding(ClusterView view, MemberNote note) =>
         view.Observation.EndedPods.Contains(note.PodUid)
@@ -120,7 +116,7 @@ public static class RecordState
             && pod is { IsTerminating: true, HasEnded: true }
             && view.Observation.Host(pod.Host) is { IsReady: true });
 
-    /// <summary>Notes a failover that the operator did not ask for.</summary>
+    /// <summary>Records a failover that the operator did not request in the shard's failover history.</summary>
     static void NoteFailover(
         ClusterView view,
         V1StatefulSet set,
@@ -143,8 +139,8 @@ public static class RecordState
     }
 
     /// <summary>
-    /// The operator notes a failover before it asks for it. If the master changes later than a server tries, others
-    /// brought it about.
+    /// Whether the operator requested this change of master. It records each failover before requesting it, so a change
+    /// that comes after the server's attempt would have timed out was caused by someone else.
     /// </summary>
     static bool WasAskedFor(ClusterView view, FailoverHistory history, Member master, MemberNote former) =>
         history.Last is { } last

@@ -8,7 +8,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers;
 
-/// <summary>One pass over all RedisBackups of a cluster. Its key names the cluster, as backups take turns.</summary>
+/// <summary>Reconciles all RedisBackups of a cluster. They run one at a time, so the key is the cluster's.</summary>
 public sealed class RedisBackupController(
     ClusterCaches caches,
     JobInformers jobs,
@@ -95,7 +95,7 @@ public sealed class RedisBackupController(
         }
         catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
         {
-            // It was deleted meanwhile.
+            // The RedisBackup was deleted in the meantime.
         }
     }
 

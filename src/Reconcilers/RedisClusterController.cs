@@ -14,11 +14,11 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers;
 
 /// <summary>
-/// One pass over one RedisCluster: observe, plan, act, report. What it remembers between passes affects no plan,
-/// only how long a pass takes, how often statuses are written and refused steps are tried, how soon the pods of a
-/// deleted cluster end, and whether a broken transfer of keys needs the user.
+/// Reconciles a RedisCluster: observe, plan, act, report. State kept between reconciles never affects a plan. It only
+/// affects how long a reconcile takes, how often statuses are written and refused steps are retried, how soon the pods
+/// of a deleted cluster terminate, and whether an interrupted key transfer needs the user.
 /// </summary>
-/// <param name="plan"><see cref="Rules.Plan"/>, or in a simulation one with a fault that has to be found.</param>
+/// <param name="plan">Defaults to <see cref="Rules.Plan"/>. Simulations pass a planner with an injected bug.</param>
 public sealed partial class RedisClusterController(
     ClusterCaches caches,
     ClusterObserver observer,
@@ -31,8 +31,8 @@ public sealed partial class RedisClusterController(
     Func<ClusterView, Plan>? plan = null) : IEntityController<RedisCluster>
 {
     /// <summary>
-    /// Many passes run at a time, as each mostly waits for servers and for the API. One that takes longer than all its
-    /// bounded parts together hangs. Changes are gathered for less time than a human would notice.
+    /// The controller's settings. There are many workers, as a reconcile mostly waits for I/O. One that outlasts the
+    /// sum of its own timeouts is hung. Events are batched for less time than a person would notice.
     /// </summary>
     public static ControllerOptions Options { get; } = new()
     {
@@ -41,20 +41,19 @@ public sealed partial class RedisClusterController(
         Gather = TimeSpan.FromMilliseconds(50),
     };
 
-    /// <summary>After a pass that changed servers: the next step depends on the result.</summary>
+    /// <summary>The requeue delay after changing servers. It is short, as the next step needs the result.</summary>
     static readonly TimeSpan AfterChange = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
-    /// After a pass that only wrote objects: the watches report the result and start the next pass. With a cache that
-    /// is seconds behind, earlier passes would repeat the write a hundred times a second, to an API server that is slow
-    /// already.
+    /// The requeue delay after only writing Kubernetes objects, where a watch event normally triggers the next
+    /// reconcile. With a stale cache, a shorter delay would repeat the write 100 times a second to a slow API server.
     /// </summary>
     static readonly TimeSpan AfterWrite = TimeSpan.FromSeconds(1);
 
-    /// <summary>After a step that failed: soon enough for humans, and rare enough for a struggling server.</summary>
+    /// <summary>The requeue delay after a failed step: prompt for users, but easy on a struggling server.</summary>
     static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(1);
 
-    /// <summary>Redis changes without telling Kubernetes, so a settled cluster is looked at again, too.</summary>
+    /// <summary>The requeue delay for a settled cluster, as changes in Redis raise no Kubernetes event.</summary>
     static readonly TimeSpan Settled = TimeSpan.FromSeconds(60);
 
     readonly Func<ClusterView, Plan> _plan = plan ?? Rules.Plan;
@@ -63,10 +62,10 @@ public sealed partial class RedisClusterController(
     readonly ServerDismissal _dismissal = new(caches, kubernetes, redis, time);
     bool _hasWarned;
 
-    /// <summary>What is costly to derive, and is kept from one pass to the next.</summary>
+    /// <summary>The per-cluster cache of values that are expensive to compute, kept across reconciles.</summary>
     public ResultsByCluster Results { get; init; } = new();
 
-    /// <summary>Where each pass leaves the metrics of its cluster; null if nobody reads them.</summary>
+    /// <summary>The store to which each reconcile writes its cluster's metrics; null if none are exported.</summary>
     public IFigureStore? Figures { get; init; }
 
     /// <summary>The background watchers. The list is empty where only single reconciles run.</summary>
@@ -76,7 +75,7 @@ public sealed partial class RedisClusterController(
     {
         Watchers.BeforeReconcile(key);
 
-        // Kubernetes deletes what a deleted cluster owned, by its owner references.
+        // No cleanup is needed for a deleted cluster: the garbage collector deletes the objects that it owned.
         if (caches.Clusters.Get(key) is not { Metadata.DeletionTimestamp: null } cached)
         {
             _pace.Forget(key);
@@ -130,8 +129,8 @@ public sealed partial class RedisClusterController(
     }
 
     /// <summary>
-    /// For an operator that is asked to end. If its own namespace is being deleted, no later pass could tell the
-    /// servers there that no pods will follow.
+    /// Called when the operator shuts down. If its own namespace is being deleted, this notifies the servers there that
+    /// their pods will not be replaced, because no later reconcile could.
     /// </summary>
     public Task DismissServersAsync(string ownNamespace, CancellationToken cancellationToken) =>
         _dismissal.DismissAllAsync(ownNamespace, cancellationToken);
@@ -149,7 +148,7 @@ public sealed partial class RedisClusterController(
     {
         if (plan.IsSettled)
         {
-            // Spread by key: else a thousand clusters that became known together would have all their passes together.
+            // Add jitter by key, or a thousand clusters that were listed together would always reconcile together.
             return Settled + (Settled / 10 * (ClusterPorts.Bus(key) % 100 / 100.0));
         }
 
@@ -163,7 +162,7 @@ public sealed partial class RedisClusterController(
         return waits.Concat(steps).Append(Settled).Min();
     }
 
-    /// <summary>Records events for what the gates of servers decided. The recorder drops repetitions.</summary>
+    /// <summary>Records events for OOM kills and start gate decisions. The recorder drops duplicates.</summary>
     void AnnounceStarts(ClusterObservation observation)
     {
         foreach (var (type, reason, note) in StartReport.Of(observation))
@@ -210,8 +209,8 @@ public sealed partial class RedisClusterController(
         }
     }
 
-    /// <summary>Writes the status if it changed, and records events for what people want to know of.</summary>
-    /// <returns>When to report again what was not written now; zero if all was.</returns>
+    /// <summary>Writes the status if it has changed, and records events for notable transitions.</summary>
+    /// <returns>The delay after which to retry a postponed or failed write; zero if nothing is pending.</returns>
     async Task<TimeSpan> ReportAsync(
         ClusterView view,
         Plan plan,
@@ -239,13 +238,13 @@ public sealed partial class RedisClusterController(
         }
         catch (KubernetesApiException e) when (e.IsUndeclared && status.Binding is not null)
         {
-            // After an upgrade of the image alone, the released CRDs would refuse the whole status for this field.
+            // If only the image was upgraded, the older CRD lacks status.binding and rejects the whole status.
             LogOldDefinition(Interlocked.Exchange(ref _hasWarned, true) ? LogLevel.Debug : LogLevel.Warning);
             return await ReportAsync(view, plan, status with { Binding = null }, cancellationToken);
         }
         catch (KubernetesApiException e)
         {
-            // Not thrown: a status that cannot be written must not slow down the care for the cluster.
+            // Do not rethrow: a failing status write must not delay the reconciles that repair the cluster.
             var note = $"could not write the status: {e.Message}";
             LogDetail(e.Message);
             events.Record(cluster, EventType.Warning, "StatusNotWritten", "Report", note);

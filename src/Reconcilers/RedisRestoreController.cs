@@ -10,8 +10,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers;
 
 /// <summary>
-/// One pass over all RedisRestores of the cluster that its key names. It refuses and reports. The cluster's own pass
-/// carries a restore out, as only that one changes servers.
+/// Reconciles all RedisRestores of the cluster that the key names. It only rejects restores and reports their status.
+/// <see cref="RedisClusterController"/> carries them out, because only that controller changes servers.
 /// </summary>
 public sealed class RedisRestoreController(
     ClusterCaches caches, JobInformers jobs, IKubernetesApi api, IEventRecorder events, TimeProvider time)
@@ -52,7 +52,7 @@ public sealed class RedisRestoreController(
             }
             catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
             {
-                // It was deleted meanwhile.
+                // The RedisRestore was deleted in the meantime.
             }
         }
 

@@ -23,34 +23,34 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers;
 
 /// <summary>
-/// Everything that the operator decides, in the order in which it decides it. Each rule looks at the same view of the
-/// cluster and answers with steps that can succeed now, with what it waits for, or with nothing. The order is part of
-/// the safety argument: a server goes to the first rule with a step that claims it (IStep.Servers).
+/// The ordered list of all rules that plan a reconcile. Each rule reads the same view of the cluster and returns steps
+/// that can succeed now, waits, or nothing. The order matters for safety: if several rules have a step for the same
+/// server (<c>IStep.Servers</c>), the first one wins.
 /// </summary>
 public static class Rules
 {
-    /// <summary>These create and heal. All of them run in every pass, and none waits for another.</summary>
+    /// <summary>The rules that create and repair. All run in every reconcile, and none waits for another.</summary>
     static readonly Func<ClusterView, RuleResult>[] Healing =
     [
         // First, because everything else needs the Kubernetes objects.
         EnsureObjects.Plan,
 
-        // Whatever else is wrong: such pods never answer as members.
+        // Runs whatever else is wrong, because pods copied from another cluster never become members.
         ReplaceCopiedPods.Plan,
 
-        // Before any rule that writes a note: notes live on StatefulSets, and one of them may be missing right now.
+        // Before any rule that writes annotations: they live on StatefulSets, and one may be missing right now.
         RecreateStatefulSets.Finish,
 
-        // Early, because a master that ends waits for its next replica only as long as its grace period.
+        // Early, because a terminating master waits for a new replica only until its grace period expires.
         AdoptEndingPods.Plan,
         AddVolumes.Unblock,
         ReleaseSilentReplicas.Plan,
 
-        // Before other healing: nodes of another cluster bring back whatever is repaired while they are still known.
+        // Before other repairs, which servers of another cluster would undo until they are forgotten.
         ForgetForeignNodes.Plan,
 
-        // Urgent: clients cannot write, and replicas copy an emptied master within seconds. Before slots are sorted out
-        // by who holds keys.
+        // Urgent: clients cannot write, and replicas resync from an emptied master within seconds. It also precedes the
+        // rules that assign slots by which server holds their keys.
         PromoteReplicas.Plan,
 
         // After promotion, so that the status names a lost master before it names a missing pod.
@@ -58,12 +58,12 @@ public static class Rules
         ReportRefusedPods.Plan,
         KeepServersInService.Plan,
 
-        // Before all repairs of the topology: none succeeds between servers of which only one encrypts.
+        // Before all topology repairs, which fail between two servers if only one of them uses TLS.
         RequestCertificate.Plan,
         EncryptServers.Plan,
 
-        // Before nodes meet: a node accepts an epoch only while it knows no other. And a master that gets its slots
-        // within two seconds of its start serves at once; a later one keeps clients waiting for five more.
+        // Before CLUSTER MEET: a server accepts a config epoch only while it knows no peer. Also, a master that gets
+        // its slots within two seconds of starting serves at once; otherwise clients wait another five seconds.
         AssignFirstSlots.Plan,
 
         // Ownership comes before open slots, which need exactly one owner. Contested slots come before epochs: a raised
@@ -73,20 +73,20 @@ public static class Rules
         StartWithoutData.Plan,
         SettleEpochs.Plan,
 
-        // Clearing marks is quick, so it comes early. Moving the keys of open slots comes late, as it can take long.
+        // Clearing MIGRATING and IMPORTING marks is quick, so it comes early. Moving keys is slow and comes late.
         OpenSlots.Close,
         BackOffFailedMoves.Plan,
 
-        // Before other nodes hear of a server: they would redirect clients to "?".
+        // Before peers learn of a server: without its hostname, they would redirect clients to "?".
         AnnounceServers.PlanHostnames,
         KeepHostnames.Plan,
 
-        // Before introductions, which spread a new address, and before replicas ask a new master for a copy.
+        // Before CLUSTER MEET, which spreads a new address, and before replicas request a full sync from a new master.
         AnnounceAddresses.Plan,
         AllowCopies.Plan,
 
-        // Before replicas: a node can only follow a master that it knows. After slots: a greeting may fail for ever,
-        // and would take the server's one step.
+        // Before attaching replicas: a server can only replicate a master that it knows. After the slot rules: CLUSTER
+        // MEET may fail forever, and would use up the server's one step per reconcile.
         IntroduceNodes.Plan,
 
         // After ownership and introductions, which decide who the masters are.
@@ -95,17 +95,17 @@ public static class Rules
         ExcludeReplicas.Plan,
         WaitForAgreement.Plan,
 
-        // After every repair: forgetting a node also drops its slots, its replicas and the other end of its open slots.
+        // After all repairs: CLUSTER FORGET also drops a server's slots, its replicas and the peer of its open slots.
         ForgetGoneNodes.Plan,
 
-        // Before any slot moves, which may take a master's step in every pass while clients are kept out.
+        // Before slot moves, which could take a master's one step in every reconcile while clients are locked out.
         MarkCatchUp.Plan,
         RemoveHalfMark.Plan,
 
         // Late, because such a move can take long or be refused until the user decides.
         OpenSlots.Finish,
 
-        // These only say what will not be done. They are reported whatever else is wrong.
+        // These rules only report refusals, and do so whatever else is wrong.
         RefuseTemplate.Plan,
         RefuseUpdate.Plan,
         ReportStrayKeys.Plan,
@@ -115,7 +115,7 @@ public static class Rules
         RefuseVolumes.Plan,
         ReportExporters.Plan,
 
-        // Before pods are replaced: a pod that does not start for its modules is reported as that.
+        // Before pods are replaced, so that a pod that cannot start because of a module is reported with that cause.
         AddModules.Plan,
         RemoveModules.Plan,
 
@@ -123,15 +123,14 @@ public static class Rules
         RollBackStorage.Plan,
         RollBackUpdate.Plan,
 
-        // Pods that do not run are replaced at once, as nobody is disturbed. All other replacements wait for a healthy
-        // cluster.
+        // Pods that are not running are replaced at once, as that disrupts nobody. Others wait for a healthy cluster.
         RenewBrokenPods.Plan,
         ReplaceStuckPods.Plan,
         ReplaceCorrectedPods.Plan,
         ReplaceHungStarts.Plan,
         MakeRoomForPods.Plan,
 
-        // After the rule above, which says so where an update brought the sidecar.
+        // After ReplaceStuckPods, whose message takes precedence if an update introduced the failing sidecar.
         UnreadyPods.RefuseSidecars,
 
         // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
@@ -140,25 +139,25 @@ public static class Rules
         ReplacePodsWithoutModules.Plan,
         WaitForNewGate.Plan,
 
-        // After healing, and before anything that disturbs: while cluster-node-timeout is still raised for a large key,
-        // failures are noticed late.
+        // After repairs, and before anything disruptive: this restores a cluster-node-timeout that was raised to move a
+        // large key, and that delays failure detection.
         ConfigureRunningServers.Plan,
         AnnounceServers.PlanZones,
         CountSlotLoad.Plan,
 
-        // It disturbs no client, and more memory may be what a cluster in trouble needs.
+        // An in-place resize disrupts no client, and an unhealthy cluster may need the additional memory.
         ResizePods.Plan,
 
-        // Independent of all others: a password is changed also while a shard is down.
+        // Independent of all other rules: passwords are changed even while a shard is down.
         ManageUsers.Plan,
         FirstPassword.Plan,
         ReplacePasswords.Plan,
 
-        // The rules above give a new value to no server before it has passed here. Certificates come last, as they may
-        // wait for a kubelet.
+        // The rules above roll out a new value only after it has passed its canary test here. Certificates are tested
+        // last, as they may wait for a kubelet.
         view => TryNewValues.Plan(view, FindNewValues),
 
-        // Last, because nothing waits for notes.
+        // Last, because these rules only record and report, and nothing waits for that.
         ReportFailedHandovers.Plan,
         RecordState.Plan,
         RecordOperation.Plan,
@@ -167,15 +166,15 @@ public static class Rules
     ];
 
     /// <summary>
-    /// These disturb a cluster that works. They run only when nothing above changes a server or waits for one, and only
-    /// the first that has a step for a server gets it.
+    /// The rules that disrupt a working cluster. They run only if no <see cref="Healing"/> rule changes a server or
+    /// waits for one. If several have a step for the same server, the first one wins.
     /// </summary>
     static readonly Func<ClusterView, RuleResult>[] Changing =
     [
         // Before slots move, so that they do not move to a pod that is about to be replaced.
         ReplaceOutdatedPods.Plan,
 
-        // Before slots move, so that a shard that gives up replicas receives none meanwhile.
+        // Before slots move, so that a shard receives no slots while its replicas are being removed.
         RemoveReplicas.Plan,
 
         // A shard is emptied first and removed afterwards.
@@ -183,27 +182,25 @@ public static class Rules
         RemoveShards.Plan,
     ];
 
-    /// <summary>
-    /// These improve a cluster that wants nothing else. Only the first that has something to do runs.
-    /// </summary>
+    /// <summary>The rules that optimize an otherwise settled cluster. Only the first one with work runs.</summary>
     static readonly Func<ClusterView, RuleResult>[] Improving =
     [
-        // While a StatefulSet is away no note can be written to it, so nothing else may be going on.
+        // A StatefulSet cannot be annotated while it is being recreated, so nothing else may be in progress.
         RecreateStatefulSets.Plan,
         EndVolumeChange.Plan,
 
-        // Before masters are spread: a user waits for it.
+        // Before masters are spread, because a user is waiting for this handover.
         RequestedHandovers.Plan,
 
         // Before the rules below: a fragmented shard holds fewer keys.
         CompactServers.Plan,
 
-        // Last: the cluster works just as well without them. A handover costs no copy, so it comes first.
+        // Last: the cluster works without these. A handover needs no full sync, so it is tried before moving a replica.
         SpreadMasters.Plan,
         MoveReplicas.Plan,
     ];
 
-    /// <summary>Decides what one pass does. Pure, total and deterministic: the same view gives the same plan.</summary>
+    /// <summary>Plans one reconcile. It is pure and never throws: the same view always gives the same plan.</summary>
     public static Plan Plan(ClusterView view)
     {
         if (view.Spec.Paused)
@@ -211,7 +208,7 @@ public static class Rules
             return Planning.Plan.Empty;
         }
 
-        // Until then the rules would not see the cluster's passwords, directives and notes.
+        // Until orphans are adopted, the rules would not see the cluster's passwords, directives and annotations.
         var orphans = TakeOverOrphans.Plan(view);
         if (orphans.Waits.Count > 0)
         {
@@ -227,7 +224,7 @@ public static class Rules
 
         plan.Add(NoteLoss.Plan(view, plan.Build().Steps));
 
-        // An invalid spec is not carried out by half.
+        // An invalid spec is never applied partially. Only restores, catch-ups and AOF repairs continue.
         if (InvalidSpec.Of(view).Count > 0)
         {
             plan.Add(WindDownRestore.Plan(view));
@@ -240,7 +237,7 @@ public static class Rules
         var healing = plan.Build();
         Change(view, plan);
 
-        // After all others, so that what these refuse or wait for holds none of the others back.
+        // These come after all other rules, so that their refusals and waits block none of those.
         plan.Add(RestoreCluster.NoteOnClaims(view));
         plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
         plan.Add(RestoreInPlace.Plan(view));
@@ -262,7 +259,7 @@ public static class Rules
         return plan.Build() with { Healing = healing };
     }
 
-    /// <summary>What <see cref="Plan"/> gives while no other rule has anything to say. Only for forecasts.</summary>
+    /// <summary>Plans only slot moves, as <see cref="Plan"/> would if no other rule had work. For forecasts.</summary>
     public static Plan PlanMoves(ClusterView view)
     {
         var plan = NewPlan(view);
@@ -285,7 +282,7 @@ public static class Rules
     {
         var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view);
 
-        // Reported only if it holds something back: a new operator waits for its first checks too.
+        // Report this wait only if it blocks a change: a restarted operator also waits for its first address checks.
         if (plan.Hold is null
             && (transfer is null ? WaitForAddresses.Plan(view) : RuleResult.Of(transfer))
                 is { Waits.Count: > 0 } awaited

@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Gives each running server what it tells clients about itself: its hostname where one is needed, and its zone. A
-/// hostname is never taken away. It stays true for as long as its pod lives.
+/// Sets what each running server announces to clients: its hostname where one is needed, and its zone. A hostname is
+/// never removed, as it stays valid for the life of the pod.
 /// </summary>
 public static class AnnounceServers
 {
@@ -26,7 +26,7 @@ public static class AnnounceServers
     public static RuleResult PlanZones(ClusterView view) =>
         InvalidSpec.Of(view).Count > 0 ? RuleResult.Nothing : RuleResult.Of([.. GiveZones(view)]);
 
-    /// <summary>Whether servers must not redirect to hostnames yet: they would send clients to "?".</summary>
+    /// <summary>Whether redirects to hostnames must wait for gossip, as servers would send clients to "?".</summary>
     public static bool AreHostnamesAwaited(ClusterView view) =>
         ConfigState.Of(view).IsSwitchingToHostnames
         && view.Members.SelectMany(member => member.Server.Nodes.Nodes).Any(node =>
@@ -40,7 +40,7 @@ public static class AnnounceServers
             || RedisConfig.RedirectsToHostnames(config.File)
             || TlsConfig.Of(config.Map) is not null;
 
-        // CLUSTER RESET HARD gives a server an id that names no pod.
+        // After CLUSTER RESET HARD, the node ID no longer identifies the pod, so the server needs a hostname.
         return from member in view.Members
                where member.Server.Myself.Hostname.Length == 0
                where areNeeded || names.PodOf(member.Server.Myself) != member.Pod.Name
@@ -48,7 +48,7 @@ public static class AnnounceServers
                select new Announce(member.Reference, NodeNames.HostnameDirective, hostname);
     }
 
-    /// <summary>Only servers that know the directive report it. A value in spec.config wins.</summary>
+    /// <summary>Sets the zone on servers that support the directive, unless <c>spec.config</c> sets it.</summary>
     static IEnumerable<IStep> GiveZones(ClusterView view) =>
         from member in view.Members
         let zone = view.Observation.Host(member.Pod.Host)?.Zone

@@ -4,14 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Limits that the clients of a server exceed already. A trial cannot show that harm, because a replica has few
-/// clients. So a new limit is compared with what each server uses now.
+/// Refuses client limits that a server's clients already exceed. A canary test cannot show that harm, because a replica
+/// has few clients. So a new limit is compared with what each server uses now.
 /// </summary>
 public static class ClientLimits
 {
-    /// <summary>Null for a value that a server may try.</summary>
-    /// <param name="name">The directive.</param>
-    /// <param name="value">Its new value.</param>
+    /// <summary>Returns a refusal if a server already exceeds the new limit; otherwise null.</summary>
     /// <param name="lacking">The servers that would get the value.</param>
     public static Refusal? Refuse(string name, string value, IEnumerable<Member> lacking) => (
         from member in lacking
@@ -39,7 +37,7 @@ public static class ClientLimits
         };
     }
 
-    /// <summary>An amount, or a percentage of maxmemory.</summary>
+    /// <summary>Converts a size, or a percentage of <c>maxmemory</c>, to bytes.</summary>
     static long? BytesOf(string value, RedisInfo info) =>
         value.EndsWith('%') ? info.MaxMemory / 100 * DirectiveText.Amount(value[..^1]) : DirectiveText.Amount(value);
 }

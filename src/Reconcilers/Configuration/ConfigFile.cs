@@ -3,21 +3,20 @@ using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Configuration;
 
-/// <summary>The directives that may stand in redis.conf, the file from which all servers start.</summary>
+/// <summary>Decides which directives go into redis.conf, the file from which all servers start.</summary>
 /// <remarks>
-/// A container that restarts in place reads the file, so one bad value in it would keep every server from starting
-/// again. Therefore a value gets into the file only after its trial, and after every server that answers has taken it.
-/// A directive that servers take only when they start never gets into the file
-/// (<see cref="ConfigState.FixedLines"/>).
+/// A restarted container rereads the file, so one bad value would keep every server from starting again. Therefore a
+/// value enters the file only after its canary test, and after every responding server has accepted it. Startup-only
+/// directives never enter the file (<see cref="ConfigState.FixedLines"/>).
 /// </remarks>
 public static class ConfigFile
 {
-    /// <summary>With another value of these, a server that starts would leave keys on its volume unread.</summary>
+    /// <summary>Directives never reset on suspicion, as a server could then ignore the keys on its volume.</summary>
     static readonly string[] AboutKeys = ["appendonly", "save", MemoryLimit.Directive];
 
     public static SortedDictionary<string, string> Next(ClusterView view)
     {
-        // A new cluster has no servers that a bad value could keep from starting again, so the user can correct it.
+        // A new cluster has no running servers that a bad value could break, so the file follows the spec directly.
         var config = ConfigState.Of(view);
         if (!view.Observation.WasFormed || (view.Members.Count == 0 && config.File is null))
         {
@@ -32,7 +31,7 @@ public static class ConfigFile
             FollowServers(view, file);
         }
 
-        // No replica is left that could try a correction, and the file may be why.
+        // No replica is left to canary-test a correction, and the file itself may be the cause.
         if (!view.Members.Any(member => FirstServer.IsSpare(view, member)))
         {
             Correct(view, file);
@@ -65,8 +64,8 @@ public static class ConfigFile
     }
 
     /// <summary>
-    /// A directive that a server blames for its end follows the spec. While servers fail to start without naming a
-    /// cause, the other directives that the user has changed go back to their defaults, and have their trials later.
+    /// Repairs the file while servers fail to start. A directive that their termination message names gets the spec's
+    /// value. If none is named, directives that the user has changed revert to defaults, and are canary-tested later.
     /// </summary>
     static void Correct(ClusterView view, SortedDictionary<string, string> file)
     {
@@ -100,9 +99,9 @@ public static class ConfigFile
     }
 
     /// <summary>
-    /// Whether the last words of servers name the directive. They do where it cannot be read (<c>&gt;&gt;&gt; 'save
-    /// 1'</c>) or where another value would help (<c>set the 'aof-load-truncated' configuration option to yes</c>). A
-    /// name without a hyphen counts only in quotes, as it is an ordinary word too.
+    /// Whether the servers' termination messages name the directive, as in a parse error (<c>&gt;&gt;&gt; 'save 1'</c>)
+    /// or a hint (<c>set the 'aof-load-truncated' configuration option to yes</c>). A name without a hyphen counts only
+    /// in quotes, as it is also an ordinary word.
     /// </summary>
     static bool IsBlamed(string name, string words) =>
         words.Contains($"'{name}'", StringComparison.Ordinal)

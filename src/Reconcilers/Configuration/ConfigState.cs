@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
 /// The directives that servers should have, those that they have, and those in redis.conf, the file from which they
-/// start. Nothing here decides anything.
+/// start. This class only describes state; the rules make the decisions.
 /// </summary>
 public sealed class ConfigState
 {
@@ -18,10 +18,10 @@ public sealed class ConfigState
 
     readonly ClusterView _view;
 
-    /// <summary>Directives that servers take only when they start.</summary>
+    /// <summary>Directives that servers accept only at startup.</summary>
     readonly SortedSet<string> _fixed;
 
-    /// <summary>Directives that the user removed and whose defaults only a start tells.</summary>
+    /// <summary>Directives removed from the spec. They return to their defaults at the next restart.</summary>
     readonly SortedSet<string> _removed;
 
     ConfigState(ClusterView view)
@@ -32,13 +32,13 @@ public sealed class ConfigState
         var directives = RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view));
         if (directives.ContainsKey(EvictionPolicy) && WriteState.Of(view).Next?.Stage == FollowStage.Following)
         {
-            // As on a replica, only the source evicts. An INCR of a key that was evicted here would begin at 0.
+            // A standby must not evict, like a replica: a replicated INCR of a key evicted here would start at 0.
             directives[EvictionPolicy] = "noeviction";
         }
 
         Wanted = BusProtection.WithoutNeedlessOff(directives, Map);
 
-        // The pod templates count as notes too. Otherwise a deleted ConfigMap would change them and replace every pod.
+        // Also read these from the pod templates. Otherwise deleting the ConfigMap would replace every pod.
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
         var lines = sets.SelectMany(set => FixedConfig.Parse(set.Spec?.Template)).ToList();
         _fixed = new SortedSet<string>(Notes.Fixed, StringComparer.Ordinal);
@@ -57,10 +57,10 @@ public sealed class ConfigState
         ];
     }
 
-    /// <summary>The ConfigMap; null where there is none.</summary>
+    /// <summary>The cluster's ConfigMap; null if it does not exist.</summary>
     public V1ConfigMap? Map { get; }
 
-    /// <summary>What was learnt from the servers.</summary>
+    /// <summary>What the operator has learned from the servers about directives, such as their defaults.</summary>
     public DirectiveNotes Notes { get; }
 
     /// <summary>The directives that the servers should have.</summary>
@@ -74,7 +74,7 @@ public sealed class ConfigState
         || KeepHostnames.AreKept(_view)
         || _view.Spec is { IsExposed: true, Access.Gateway.Image: not null };
 
-    /// <summary>A gate of an earlier release needs hostnames too, for as long as it may run.</summary>
+    /// <summary>Whether servers need hostnames, for clients or while an earlier release's gate.sh may run.</summary>
     public bool WantsHostnames => KeepsHostnames || ScriptState.Of(_view).NeedHostnames;
 
     /// <summary>Whether servers are to redirect clients to hostnames, and do not all do so yet.</summary>
@@ -88,19 +88,17 @@ public sealed class ConfigState
     public bool LacksClientDefault =>
         File?.ContainsKey(MemoryDefaults.Clients) == false && !Notes.Defaults.ContainsKey(MemoryDefaults.Clients);
 
-    /// <summary>The directives in the file; null where there is none.</summary>
+    /// <summary>The directives in redis.conf; null if the file does not exist yet.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
 
     /// <summary>
-    /// The lines of configuration that pods are started with in addition to the file: the directives that servers take
-    /// only when they start. The first pod of a new template is their trial. A directive that was removed is named in a
-    /// comment: that changes the template, so the pods are replaced.
+    /// The startup-only directives, as lines that the pod template adds to redis.conf. The first pod of a new template
+    /// is their canary. A removed directive is named in a comment, which changes the template and so replaces the pods.
     /// </summary>
     public string FixedLines { get; }
 
     /// <summary>
-    /// The directives that can be set on running servers, with the values that they should have. A directive that was
-    /// removed should have its default.
+    /// The desired values of directives that CONFIG SET can change. Removed ones have their defaults.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> LiveValues { get; }
 
@@ -128,8 +126,8 @@ public sealed class ConfigState
         new(name, value, IsNew: File?.ContainsKey(name) != true, [.. servers.Select(member => member.Reference)]);
 
     /// <summary>
-    /// A promoted cache has to evict from its first write on. What follows from a memory limit of a usual size is the
-    /// operator's own value, and <see cref="MemoryLimit"/> checks that the keys fit.
+    /// Whether the directive skips the canary test. A promoted cache must evict from its first write on. Values derived
+    /// from a normal memory limit are the operator's own, and <see cref="MemoryLimit"/> checks that the keys fit.
     /// </summary>
     public bool NeedsNoTrial(string name) => name switch
     {
@@ -150,19 +148,19 @@ public sealed class ConfigState
             .Concat(SavedStatefulSet.All(_view.Observation).Select(saved => saved.Set))
             .All(set => VolumeClaims.TemplateOf(set) is null);
 
-    /// <summary>Whether servers take the directive only when they start.</summary>
+    /// <summary>Whether servers accept the directive only at startup.</summary>
     public bool IsFixed(string name) => _fixed.Contains(name);
 
     /// <summary>Whether the user removed the directive, and only new pods bring its default back.</summary>
     public bool IsLeftToNextStart(string name) =>
         !Wanted.ContainsKey(name) && _removed.Contains(name) && DefaultOf(name) is null;
 
-    /// <summary>The value that a server starts with today; null where that is unknown.</summary>
+    /// <summary>Returns the value with which a server would start now; null if that is unknown.</summary>
     public string? FormerValue(string name) => File?.GetValueOrDefault(name) ?? DefaultOf(name);
 
     /// <summary>
-    /// Servers that started with TLS never told the default that they go back to without it. Without TLS they refuse
-    /// their own default of <see cref="BusProtection"/>.
+    /// Returns a directive's default; null if unknown. Some are hard-coded: servers that started with TLS never
+    /// reported their non-TLS default, and without TLS they reject their own default of <see cref="BusProtection"/>.
     /// </summary>
     public string? DefaultOf(string name) => name == BusProtection.Directive ? BusProtection.Off
         : Fence.Periods.Contains(name) ? Fence.DefaultPeriod
@@ -170,12 +168,14 @@ public sealed class ConfigState
             ?? Notes.Defaults.GetValueOrDefault(name)
             ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
-    /// <summary>The servers that answer and have another value.</summary>
+    /// <summary>Returns the responding servers that do not have this value.</summary>
     public List<Member> Lacking(string name, string value) => _view.GetOrDerive<List<Member>>(
         $"{nameof(Lacking)} {name} {value}",
         view => IsRaised(name) ? [] : [.. view.Members.Where(member => !Has(member, name, value))]);
 
-    /// <summary>While a large key moves, cluster-node-timeout is higher than configured on purpose.</summary>
+    /// <summary>
+    /// Whether this is <c>cluster-node-timeout</c> while it is raised on purpose to move a large key.
+    /// </summary>
     public bool IsRaised(string name) => name == NodeTimeouts.Directive
         && _view.Observation.Objects.StatefulSets.Any(set =>
             _view.IsOurs(set) && RaisedTimeout.Annotation.Read(set) is not null);
@@ -201,32 +201,37 @@ public sealed class ConfigState
                     && noted.Readings.Contains(reading, StringComparer.Ordinal));
         }
 
-        // A server that does not report a directive started with the file's value. Else it would be set in every pass.
+        // Assume that an unreported directive has the file's value. Otherwise it would be set in every reconcile.
         return File?.GetValueOrDefault(name) == value;
     }
 
     bool IsGiven(string name) => _view.Spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// While volumes are added, each server gets these with its volume, and the first of them is their trial. So no
-    /// master forks for a file that would end with its pod.
+    /// Whether this is a persistence directive that each server gets only with its volume, while volumes are added. The
+    /// first such pod is the canary. So no master forks to write a file that would be deleted with its pod.
     /// </summary>
     bool ComesWithVolumes(string name) => name is "appendonly" or "rdb-del-sync-files"
         && _view is { Spec.Storage: not null, LacksVolumes: true }
         && !IsGiven(name);
 
-    /// <summary>Switch-overs and fences use the directive too, and an import task must never meet it.</summary>
+    /// <summary>
+    /// Whether to leave <c>min-replicas-to-write</c> as it is, because a switchover or a fence is using it, or because
+    /// it could block a running slot import task.
+    /// </summary>
     bool KeepsBar(Member member, string wanted) =>
         WriteState.Of(_view).NeedsBar(member)
         || (WriteBar.Read(member.Server.Config) == Fence.Raised && FenceNote.AreKept(_view))
         || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
 
-    /// <summary>Such a master keeps its fence until it is a replica, even if nodeLoss is no longer Fast.</summary>
+    /// <summary>
+    /// Whether a fenced master was failed over. It stays fenced until demoted, whatever nodeLoss says.
+    /// </summary>
     bool IsReplacedBehindFence(Member member) =>
         member.Server is { IsMaster: true, Slots.IsEmpty: false, Info.GoodReplicas: 0 }
         && _view.Notes.Any(note => note.Id == member.Id && !note.IsMaster);
 
-    /// <summary>What the operator wrote into the file. Edits by others are not what the user asked for.</summary>
+    /// <summary>Returns the directives that the operator last wrote to redis.conf, ignoring edits by others.</summary>
     SortedDictionary<string, string>? ReadFile()
     {
         if (Map is not { } map || map.Data?.GetValueOrDefault(ConfigMaps.RedisConfKey) is not { } text)
@@ -245,7 +250,7 @@ public sealed class ConfigState
             }
         }
 
-        // The stamp tells what the operator wrote last, whatever the text says by now.
+        // The ConfigMap's "applied" hash shows what the operator wrote last, even if the text was edited since.
         var scripts = ScriptState.Of(_view).Stored;
         var cluster = _view.Observation.Cluster;
         var written = ConfigMaps.Build(
@@ -257,8 +262,8 @@ public sealed class ConfigState
     }
 
     /// <summary>
-    /// A directive needs no line where the file has the same value. A line that the pods have already stays all the
-    /// same: without it they would be replaced.
+    /// Builds <see cref="FixedLines"/>. A directive is omitted if redis.conf has the same value, unless the pods
+    /// already have its line: dropping that line would replace them.
     /// </summary>
     string WriteFixedLines(IReadOnlyList<FixedDirective> lines)
     {
@@ -270,22 +275,20 @@ public sealed class ConfigState
         return FixedConfig.Write([.. set, .. _removed.Select(name => (name, (string?)null))], lines);
     }
 
-    /// <summary>Clients notice the directives that come with TLS, so these wait for a certificate that fits.</summary>
+    /// <summary>Drops <c>spec.tls</c> until a usable certificate exists, as its directives affect clients.</summary>
     static RedisCluster WithoutRefusedTls(ClusterObservation seen) =>
         seen is { Cluster.Spec.Tls: not null, WasFormed: true } && TlsFiles.Of(seen.CredentialsSecret).Newest is null
             ? seen.Cluster with { Spec = seen.Cluster.Spec with { Tls = null } }
             : seen.Cluster;
 
-    /// <summary>
-    /// While pods with another memory limit replace the old ones, all servers get what the smallest pod can bear.
-    /// </summary>
+    /// <summary>Returns the smallest memory limit of the spec and all pods, so that settings suit every pod.</summary>
     static decimal? SmallestLimit(ClusterView view)
     {
         var containers =
             from pod in view.Observation.Pods
             select pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
 
-        // A kubelet may not have resized its pod yet, and the next pod comes from the template.
+        // A kubelet may not have resized its pod yet, and a replacement pod would come from the template.
         var resized = view.Observation.Pods.Where(pod => ResizeNote.Of(pod) is not null).ToList();
         var templates = resized.Select(pod => view.StatefulSet(pod.Shard)?.Spec?.Template).OfType<V1PodTemplateSpec>();
         var resources = containers.Concat(templates.Select(PodTemplates.RedisOf))
@@ -299,8 +302,7 @@ public sealed class ConfigState
 }
 
 /// <summary>A directive to set on some servers.</summary>
-/// <param name="Name">The directive.</param>
-/// <param name="Value">As CONFIG SET takes it.</param>
-/// <param name="IsNew">Whether servers had their default so far.</param>
-/// <param name="Servers">The servers that lack it.</param>
+/// <param name="Value">The value, in the form that CONFIG SET takes.</param>
+/// <param name="IsNew">Whether servers have had the default so far.</param>
+/// <param name="Servers">The servers that lack the value.</param>
 public sealed record DirectiveChange(string Name, string Value, bool IsNew, IReadOnlyList<ServerReference> Servers);

@@ -6,16 +6,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Sets directives that have passed their trial on running servers, and restores a time-out that the move of a large
-/// key raised.
+/// Sets directives that have passed their canary test on running servers, and restores a <c>cluster-node-timeout</c>
+/// that was raised to move a large key.
 /// </summary>
 public static class ConfigureRunningServers
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of([.. RestoreTimeout(view), .. SetDirectives(view)]);
 
     /// <summary>
-    /// An operator that died while a large key moved left cluster-node-timeout raised. Until it is restored, servers
-    /// notice failures late.
+    /// Restores <c>cluster-node-timeout</c> if an operator died while it was raised to move a large key. Until then,
+    /// servers detect failures late.
     /// </summary>
     static IEnumerable<IStep> RestoreTimeout(ClusterView view)
     {
@@ -37,7 +37,7 @@ public static class ConfigureRunningServers
             yield break;
         }
 
-        // What is learnt from servers is noted on the ConfigMap. Where it is missing, this very pass creates it.
+        // The servers' replies are recorded on the ConfigMap. If that is missing, this reconcile is creating it.
         var config = ConfigState.Of(view);
         if (config.Map is not { Metadata.Uid: not null } live)
         {

@@ -5,21 +5,20 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Sets directives on running servers and reads them back. The first server tells their defaults, which of them
-/// servers take only when they start, and how servers report the values. The user reads a refusal in its own words.
+/// Sets directives on running servers and reads them back. The first server reveals their defaults, which of them are
+/// startup-only, and how values are normalized. If it rejects a value, the user sees its error verbatim.
 /// </summary>
-/// <param name="Changes">The directives.</param>
-/// <param name="Map">The ConfigMap, on which is noted what is learnt.</param>
-/// <param name="Notes">What is known so far.</param>
+/// <param name="Map">The ConfigMap on which these findings are recorded.</param>
+/// <param name="Notes">The findings so far.</param>
 public sealed record ConfigureServers(
     IReadOnlyList<DirectiveChange> Changes,
     ObjectReference Map,
     DirectiveNotes Notes) : IStep
 {
-    /// <summary>How a server refuses a directive that it takes only when it starts.</summary>
+    /// <summary>The errors with which CONFIG SET rejects a startup-only directive.</summary>
     static readonly string[] StartOnly = ["can't set immutable config", "can't set protected config"];
 
-    /// <summary>None, so that a value that is refused in every pass keeps no other step from its servers.</summary>
+    /// <summary>Empty, so that a value that is rejected in every reconcile blocks no other step on a server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;
@@ -46,7 +45,7 @@ public sealed record ConfigureServers(
         var changes = Changes.ToList();
         while (changes.Count > 0 && await SetAsync(context, first, changes, cancellationToken) is { } refusal)
         {
-            // A busy server, or one that has been replaced, says nothing about the values.
+            // Only ERR rejects a value. A busy or replaced server says nothing about the values.
             if (!refusal.StartsWith("ERR", StringComparison.Ordinal))
             {
                 return StepOutcome.Failed(refusal);
@@ -92,7 +91,7 @@ public sealed record ConfigureServers(
         new ChangeDirectiveNotes(Map, notes, Description).Project(cluster);
     }
 
-    /// <summary>A directive that servers take only when they start shows as the reason for new pods.</summary>
+    /// <summary>Lists the live changes. A startup-only directive appears as the reason for new pods instead.</summary>
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         from change in Changes
         where !DirectiveOutlook.IsStartOnly(change.Name, ServerVersion.Of(FirstServer(view).Server.Info))
@@ -104,10 +103,12 @@ public sealed record ConfigureServers(
             : "the server's default applies again"
         select this.Configures(reason, $"{topic} on {servers}") with { Topic = topic };
 
-    /// <summary>The server that is asked first, and speaks for all.</summary>
+    /// <summary>Returns the server that is configured first, whose replies are taken to hold for all.</summary>
     public Member FirstServer(ClusterView view) => view.Members.First(one => one.Pod.Name == Changes[0].Servers[0].Pod);
 
-    /// <summary>The default of a directive can be read only before it is set for the first time.</summary>
+    /// <summary>
+    /// Records the current values as defaults, which can be read only before a directive is first set.
+    /// </summary>
     DirectiveNotes AddDefaults(IReadOnlyDictionary<string, string> readings)
     {
         var notes = Notes;
@@ -160,7 +161,9 @@ public sealed record ConfigureServers(
             : StepOutcome.Done("Configured", $"set {Names(changes)} on {servers}");
     }
 
-    /// <summary>Null when the server took all and reports them like the first one, else what is wrong.</summary>
+    /// <summary>
+    /// Sets the directives and checks that they read back as on the first server. Null means success.
+    /// </summary>
     static async Task<string?> SetAndCheckAsync(
         StepContext context,
         ServerReference server,
@@ -207,7 +210,7 @@ public sealed record ConfigureServers(
             || (reading is not null && DirectiveText.IsSame(change.Name, change.Value, reading));
     }
 
-    /// <summary>Null when the server took all, else why it took none.</summary>
+    /// <summary>Sets all directives in one atomic CONFIG SET. Returns the error, or null on success.</summary>
     static async Task<string?> SetAsync(
         StepContext context,
         ServerReference server,
@@ -229,7 +232,7 @@ public sealed record ConfigureServers(
         return replies is null ? null : Get(Changes).Read(replies[0]);
     }
 
-    /// <summary>Null when it is noted, else why not.</summary>
+    /// <summary>Writes the findings to the ConfigMap. Returns the failed outcome, or null on success.</summary>
     async Task<StepOutcome?> NoteAsync(
         StepContext context,
         DirectiveNotes notes,

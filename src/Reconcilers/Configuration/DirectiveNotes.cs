@@ -6,13 +6,13 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// What was learnt from the servers about directives, as noted on the ConfigMap. Which of them can be set on a running
-/// server is not listed here: the servers are asked.
+/// What the operator has learned from the servers about directives, stored in an annotation on the ConfigMap. There is
+/// no built-in list of the directives that CONFIG SET accepts: the operator finds out by trying.
 /// </summary>
-/// <param name="Fixed">Directives that a server takes only when it starts.</param>
-/// <param name="Removed">Directives that the user removed and whose defaults are unknown: only a start tells.</param>
-/// <param name="Defaults">The values before the user set them, to which they go back.</param>
-/// <param name="Readings">How servers report a value that they were given in other words.</param>
+/// <param name="Fixed">Directives that a server accepts only at startup.</param>
+/// <param name="Removed">Removed directives with unknown defaults, which only a restart brings back.</param>
+/// <param name="Defaults">The values from before the user set each directive, to restore on its removal.</param>
+/// <param name="Readings">How CONFIG GET reports values that it spells differently than they were set.</param>
 public sealed record DirectiveNotes(
     IReadOnlyCollection<string> Fixed,
     IReadOnlyCollection<string> Removed,
@@ -28,7 +28,7 @@ public sealed record DirectiveNotes(
         new SortedDictionary<string, string>(StringComparer.Ordinal),
         new SortedDictionary<string, DirectiveReading>(StringComparer.Ordinal));
 
-    /// <summary>The notes on a ConfigMap; empty where there are none that can be read.</summary>
+    /// <summary>Reads the annotation from a ConfigMap. The result is empty if it is missing or malformed.</summary>
     public static DirectiveNotes Of(V1ConfigMap? map) => Annotation.Read(map) ?? None;
 
     static DirectiveNotes Parse(string text)
@@ -58,7 +58,7 @@ public sealed record DirectiveNotes(
             Readings.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)WriteReading(entry.Value)))),
     }.ToJsonString();
 
-    /// <summary>Adds a directive that a server takes only when it starts.</summary>
+    /// <summary>Adds a directive that a server accepts only at startup.</summary>
     public DirectiveNotes WithFixed(string name) => this with { Fixed = [.. Fixed.Union([name])] };
 
     /// <summary>Adds directives that the user removed and whose defaults are unknown.</summary>
@@ -110,10 +110,9 @@ public sealed record DirectiveNotes(
 /// <summary>A value of a directive, and the ways in which servers report it.</summary>
 public sealed record DirectiveReading(string Value, IReadOnlyList<string> Readings);
 
-/// <summary>Notes on the ConfigMap what was learnt about directives.</summary>
-/// <param name="Map">The ConfigMap.</param>
-/// <param name="Notes">Everything that is known.</param>
-/// <param name="Purpose">What was learnt, for people.</param>
+/// <summary>Writes what was learned about directives to the ConfigMap's annotation.</summary>
+/// <param name="Notes">The complete new content of the annotation.</param>
+/// <param name="Purpose">A human-readable description of what was learned.</param>
 public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes Notes, string Purpose) : IObjectStep
 {
     public StepLabel Label => new("record-settings");

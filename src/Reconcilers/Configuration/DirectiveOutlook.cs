@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// How a server would answer CONFIG SET. The operator finds out by trying, which a forecast must not. So this holds
-/// what Redis 7.0, Redis 8.8 and Valkey 9.1 answered, and objects only to what none of them takes.
+/// Predicts a server's reply to CONFIG SET for forecasts, which must not try the command. It is based on the replies of
+/// Redis 7.0, Redis 8.8 and Valkey 9.1, and objects only to what all of them reject.
 /// </summary>
 public static class DirectiveOutlook
 {
-    /// <summary>Without those that the operator owns.</summary>
+    /// <summary>The startup-only directives, except those that the operator manages itself.</summary>
     static readonly string[] StartOnly =
     [
         "always-show-logo", "aof-rewrite-cpulist", "bgsave-cpulist", "bio-cpulist", "databases", "disable-thp",
@@ -19,7 +19,7 @@ public static class DirectiveOutlook
         "tcp-backlog", "unixsocketgroup",
     ];
 
-    /// <summary>These take yes, no and other words.</summary>
+    /// <summary>Directives that look boolean, but accept other values besides yes and no.</summary>
     static readonly string[] NoSwitches =
     [
         "cluster-slot-stats-enabled", "enable-debug-command", "enable-module-command", "enable-protected-configs",
@@ -30,7 +30,7 @@ public static class DirectiveOutlook
         StartOnly.Contains(name.Replace('_', '-'))
         && !(name == "io-threads" && version is { IsValkey: true, Major: >= 9 });
 
-    /// <summary>Null where the server may take the directive.</summary>
+    /// <summary>Returns the refusal that the server would probably give; null if it may accept the value.</summary>
     public static Refusal? Refuse(Member server, DirectiveChange change)
     {
         var (name, value) = (change.Name, change.Value);

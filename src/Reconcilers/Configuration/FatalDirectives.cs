@@ -3,28 +3,29 @@ using Slotwise.Reconcilers.Planning;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Values that servers take without complaint, and that block a server or cut it off. Some act only on the next
-/// connection, or only under the load of a master, so a trial could miss them.
+/// Refuses values that servers accept, but that block a server or cut it off. Some affect only the next connection, or
+/// only a master under load, so a canary test could miss them.
 /// </summary>
 public static class FatalDirectives
 {
-    /// <summary>The operator, the probes and the hook.</summary>
+    /// <summary>The connections reserved on each server for the operator, the probes and the preStop hook.</summary>
     public const int OwnConnections = 8;
 
-    /// <summary>A server allocates memory for every client, and lowers its file limit in steps of 16.</summary>
+    /// <summary>
+    /// The highest <c>maxclients</c>. A server allocates per client and lowers its file limit by 16s.
+    /// </summary>
     const long MostClients = 10_000_000;
 
-    /// <summary>A server closes a connection whose buffer exceeds its limit. Buffers grow in blocks of 16kb.</summary>
+    /// <summary>The lowest buffer limit. Buffers grow in 16kb blocks, and exceeding it closes the connection.</summary>
     const long LeastBuffer = 64 << 10;
 
-    /// <summary>A client needs some 20kb, so a server with less for all of them keeps only a few.</summary>
+    /// <summary>
+    /// The lowest <c>maxmemory-clients</c>. A client needs about 20kb, so less would keep only a few.
+    /// </summary>
     const long LeastClientMemory = 1 << 20;
 
-    /// <summary>Null for a value that a server may try.</summary>
-    /// <param name="spec">The spec.</param>
-    /// <param name="name">The directive.</param>
-    /// <param name="value">Its value.</param>
-    /// <param name="maxMemory">The maxmemory that servers are to have; 0 for no limit.</param>
+    /// <summary>Returns a refusal for a value that is known to be fatal; null if a canary may try it.</summary>
+    /// <param name="maxMemory">The desired <c>maxmemory</c>; 0 for no limit.</param>
     public static Refusal? Refuse(RedisClusterSpec spec, string name, string value, long maxMemory) =>
         FindProblem(spec, name, value, maxMemory) is { } problem
             ? new Refusal("BadConfig", $"spec.config.{name} is {ConfigSyntax.Write(name, value)}: {problem}")
@@ -32,7 +33,7 @@ public static class FatalDirectives
 
     static string? FindProblem(RedisClusterSpec spec, string name, string value, long maxMemory)
     {
-        // The two links to every other node count as clients, and so do replicas.
+        // The two cluster bus links to every other server count as clients, and so do replicas.
         var shards = spec.Autoscaling?.MaxShards ?? spec.Shards;
         var leastClients = (2 * shards * spec.NodesPerShard) + spec.ReplicasPerShard + OwnConnections;
         return name switch

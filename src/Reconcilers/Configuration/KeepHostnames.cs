@@ -6,29 +6,31 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Lettuce finds a replaced pod only by its hostname, and StackExchange.Redis only without one. An upgrade must not
-/// break an application that works, so a cluster that Lettuce uses keeps its hostnames until spec.announce is set.
+/// Keeps announcing hostnames after an operator upgrade if Lettuce uses the cluster, until <c>spec.announce</c> is set.
+/// Lettuce finds a replaced pod only by its hostname, and StackExchange.Redis only without one.
 /// </summary>
 public static class KeepHostnames
 {
-    /// <summary>A client is connected to nearly every master, and a list of clients may have megabytes.</summary>
+    /// <summary>
+    /// How many masters get CLIENT LIST. Clients connect to nearly all, and a reply can be megabytes.
+    /// </summary>
     const int MastersAsked = 3;
 
-    /// <summary>Whether a client needed the hostnames of an earlier release.</summary>
+    /// <summary>The annotation that records whether a client needs the hostnames of an earlier release.</summary>
     public static readonly Annotation<bool?> AreNeeded = new(
         "slotwise.dev/hostnames",
         Carrier.ConfigMap,
         Lasts.WithObject,
         new(text => text == "yes", areNeeded => areNeeded == true ? "yes" : "no"));
 
-    /// <summary>Servers of the first release do not let the operator ask. Their successors do.</summary>
+    /// <summary>Checks once for Lettuce clients, after release 1's pods, which deny CLIENT LIST, are gone.</summary>
     public static RuleResult Plan(ClusterView view) =>
         AreEnding(view) && NoteOf(view) is null && view.ConfigMap is { } map && ScriptState.Of(view).KnowServices
             ? RuleResult.Of([new LookForLettuce(
                 [.. view.Masters.Take(MastersAsked).Select(master => master.Reference)], ObjectReference.Of(map))])
             : RuleResult.Nothing;
 
-    /// <summary>Whether masters have hostnames and new pods will not, although the user has chosen nothing.</summary>
+    /// <summary>Whether masters announce hostnames but new pods will not, with <c>spec.announce</c> unset.</summary>
     public static bool AreEnding(ClusterView view) =>
         view.Spec is { Announce: null, Tls: null }
         && view.Masters.Any() && view.Masters.All(master => master.Server.Myself.Hostname.Length > 0)
@@ -39,7 +41,7 @@ public static class KeepHostnames
     static bool? NoteOf(ClusterView view) => AreNeeded.Read(view.ConfigMap);
 }
 
-/// <summary>Notes on the ConfigMap whether Lettuce is connected to one of the masters.</summary>
+/// <summary>Records on the ConfigMap whether a Lettuce client is connected to one of the masters.</summary>
 public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, ObjectReference Map) : IStep
 {
     public static readonly RedisCommand Clients = new("CLIENT", "LIST", "TYPE", "normal");
@@ -51,8 +53,8 @@ public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, Obje
     public string Description => "find out whether a client needs hostnames";
 
     /// <summary>
-    /// Redis 7.0 names no libraries. There Lettuce is one of those that speak RESP3, and that guess does not count
-    /// against StackExchange.Redis, which names its connections.
+    /// Whether a CLIENT LIST reply includes a Lettuce client. Redis 7.0 reports no <c>lib-name</c>, so there any RESP3
+    /// client counts, unless StackExchange.Redis, which names its connections, is also present.
     /// </summary>
     public static bool IsAmong(ReadOnlySpan<byte> clients)
     {
@@ -79,7 +81,7 @@ public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, Obje
                 return StepOutcome.Skipped($"{master} was replaced");
             }
 
-            // A server that will never tell keeps what it has.
+            // If a server will never allow CLIENT LIST, assume Lettuce and keep the hostnames.
             isFound |= reply.ErrorCode is "ERR" or "NOPERM" || IsAmong(reply.ThrowIfError().AsMemory().Span);
         }
 

@@ -38,22 +38,20 @@ public static class KeptVolumes
     }
 
     /// <summary>
-    /// Whether a server answers before its shard's master has loaded. That server must not get a <c>maxmemory</c> yet,
-    /// because it may copy too many keys from the master and evict them after a failover.
+    /// Whether a server is up before its shard's master has loaded. That server must not get a <c>maxmemory</c> yet,
+    /// because it may sync too many keys from the master and evict them after a failover.
     /// </summary>
     public static bool AwaitMaster(ClusterView view) =>
         view is { Observation.WasFormed: false, AllowsEviction: false }
         && view.Members.Any(member => IsUnlimited(view, member) && view.MasterOf(member.Shard) is null);
 
-    /// <summary>
-    /// Whether redis.conf must keep <c>maxmemory 0</c>, because a master that does not answer may have too many keys.
-    /// </summary>
+    /// <summary>Whether redis.conf must keep <c>maxmemory 0</c>, as an unresponsive master may be too full.</summary>
     public static bool KeepFileUnlimited(ClusterView view) =>
         Exist(view)
         && view is { AllowsEviction: false, ServedSlots.IsFull: false }
         && ConfigState.Of(view).FormerValue(MemoryLimit.Directive) == "0";
 
-    /// <summary>Reports a server whose keys do not even fit its container; null if there is none.</summary>
+    /// <summary>Reports a server that was OOM-killed while loading its existing volume; null if none was.</summary>
     public static Refusal? RefuseOutOfMemory(ClusterView view) =>
         !view.Observation.WasFormed
         && Exist(view)

@@ -4,24 +4,21 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Whether masters may be given another <c>maxmemory</c>. One below what they use would evict keys or refuse writes at
-/// once. The replication backlog counts towards it, and takes its room only as clients write.
+/// Decides whether masters may get a new <c>maxmemory</c>. A value below their usage would evict keys or reject writes
+/// at once. The replication backlog counts towards <c>maxmemory</c>, and is allocated only as clients write.
 /// </summary>
 public static class MemoryLimit
 {
     public const string Directive = "maxmemory";
     public const string Backlog = "repl-backlog-size";
 
-    /// <summary>The directives that running servers must not get now.</summary>
+    /// <summary>Returns the memory directives that must not be set on running servers yet.</summary>
     public static IReadOnlyList<string> Postponed(ClusterView view) =>
         RefuseMaxMemory(view) is null && !MaySqueezeSilentShard(view) && !KeptVolumes.AwaitMaster(view) ? []
         : HasUsersBacklog(view.Spec) ? [Directive, Backlog]
         : [Directive];
 
-    /// <summary>
-    /// Why running servers do not get the <c>maxmemory</c> that follows from the spec and the smallest pod; null where
-    /// they may.
-    /// </summary>
+    /// <summary>Returns why servers may not get the desired <c>maxmemory</c>; null if they may.</summary>
     public static Refusal? RefuseMaxMemory(ClusterView view) => RefuseAboveLimit(view) ?? Refuse(
         view,
         ConfigState.Of(view).Wanted,
@@ -29,9 +26,9 @@ public static class MemoryLimit
         consequence: "maxmemory stays as it is");
 
     /// <summary>
-    /// The directives for the servers of a new cluster. On <see cref="KeptVolumes"/> they start with
-    /// <c>maxmemory 0</c>. If the user's <c>maxmemory</c> is above their limit, they start with the value that follows
-    /// from the limit, except on kept volumes, where that might evict keys.
+    /// Adjusts the directives for the servers of a new cluster. On <see cref="KeptVolumes"/>, they start with
+    /// <c>maxmemory 0</c>. If the user's <c>maxmemory</c> is above the pods' memory limit, they start with the value
+    /// derived from that limit, except on kept volumes, where that might evict keys.
     /// </summary>
     public static SortedDictionary<string, string> ForNewServers(
         ClusterView view, SortedDictionary<string, string> directives)
@@ -54,15 +51,17 @@ public static class MemoryLimit
         return directives;
     }
 
-    /// <summary>The warning for servers that have a <c>maxmemory</c> above their limit already; else null.</summary>
+    /// <summary>
+    /// Returns a warning if servers already run with a <c>maxmemory</c> above their limit; else null.
+    /// </summary>
     public static string? WarnAboveLimit(ClusterView view) =>
         FindExceededLimit(view) is { } limit && view.Members.Count > 0 && IsCarriedOut(view, limit)
             ? Describe(view, limit, consequence: "")
             : null;
 
     /// <summary>
-    /// What servers have already is not refused, as a cluster that works must not fail after an upgrade of the
-    /// operator.
+    /// Refuses a <c>maxmemory</c> above the pods' memory limit. A value that servers already have is exempt, so that an
+    /// operator upgrade does not make a working cluster fail.
     /// </summary>
     static Refusal? RefuseAboveLimit(ClusterView view) =>
         FindExceededLimit(view) is { } limit && !IsCarriedOut(view, limit)
@@ -70,8 +69,7 @@ public static class MemoryLimit
             : null;
 
     /// <summary>
-    /// The limit of the pods, if <c>maxmemory</c> is above it. Only a value of the user can be: one that is derived
-    /// from the limit is below it.
+    /// Returns the pods' memory limit if the user's <c>maxmemory</c> exceeds it. A derived one never does.
     /// </summary>
     static decimal? FindExceededLimit(ClusterView view) =>
         view.Spec.Config.Keys.Contains(Directive, StringComparer.OrdinalIgnoreCase)
@@ -82,7 +80,7 @@ public static class MemoryLimit
             ? limit
             : null;
 
-    /// <summary>The smallest limit that admission gave to a pod whose template has none.</summary>
+    /// <summary>Returns the smallest memory limit that admission added to a pod whose template has none.</summary>
     static decimal? FindImposedLimit(ClusterView view) => (
         from pod in view.Observation.Pods
         let template = view.StatefulSet(pod.Shard)?.Spec?.Template
@@ -106,16 +104,14 @@ public static class MemoryLimit
             + "or raise spec.resources.limits.memory";
     }
 
-    /// <summary>Whether all pods have this limit, and all servers the <c>maxmemory</c> of the spec.</summary>
+    /// <summary>Whether all pods have this limit, and all servers already have the spec's <c>maxmemory</c>.</summary>
     static bool IsCarriedOut(ClusterView view, decimal limit) =>
         view.Observation.Pods.All(pod => LimitOf(pod) == limit)
         && !ConfigState.Of(view).Changes().Any(change => change.Name == Directive);
 
-    /// <summary>Why masters cannot bear these directives; null where they can.</summary>
-    /// <param name="view">What was observed.</param>
-    /// <param name="directives">The directives that servers would get.</param>
-    /// <param name="source">What asks for them, for people.</param>
-    /// <param name="consequence">What is not done therefore, for people.</param>
+    /// <summary>Returns a refusal if a master's keys would not fit under these directives; otherwise null.</summary>
+    /// <param name="source">For the message: the setting that leads to the directives.</param>
+    /// <param name="consequence">For the message: what the operator does not do as a result.</param>
     public static Refusal? Refuse(
         ClusterView view,
         IReadOnlyDictionary<string, string> directives,
@@ -155,7 +151,10 @@ public static class MemoryLimit
             + $"{RedisClusterAnnotations.AllowEviction}=true");
     }
 
-    /// <summary>A master that does not answer may be the fullest. Its replica would evict when it takes over.</summary>
+    /// <summary>
+    /// Whether the change lowers memory while a master is unresponsive. That master may be the fullest, and its replica
+    /// would evict keys once promoted.
+    /// </summary>
     static bool MaySqueezeSilentShard(ClusterView view) =>
         view is { Observation.WasFormed: true, AllowsEviction: false }
         && ConfigState.Of(view) is { MaxMemory: > 0 } config
@@ -170,7 +169,9 @@ public static class MemoryLimit
         return present == 0 || present - BacklogOf(view, member.Server.Config) > wanted - BacklogOf(view, directives);
     }
 
-    /// <summary>The operator's own backlog is small beside maxmemory. A master without replicas keeps none.</summary>
+    /// <summary>
+    /// Whether a user-set backlog counts. The default one is small, and none exists without replicas.
+    /// </summary>
     static bool HasUsersBacklog(RedisClusterSpec spec) =>
         spec.ReplicasPerShard > 0 && spec.Config.Keys.Contains(Backlog, StringComparer.OrdinalIgnoreCase);
 

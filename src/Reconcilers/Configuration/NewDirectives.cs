@@ -6,9 +6,9 @@ using Slotwise.Reconcilers.Trials;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// The directives whose values are new, and the values that running servers may get now. New values are tried one
-/// after the other, and reach the other servers together or not at all: <c>appendonly no</c> may be meant only beside
-/// a <c>save</c> that has a typing mistake.
+/// Tracks directives with new values, and decides which values running servers may get now. New values are
+/// canary-tested one at a time, and reach the other servers together or not at all: <c>appendonly no</c> may be
+/// intended only along with a <c>save</c> that has a typo.
 /// </summary>
 public sealed class NewDirectives
 {
@@ -16,10 +16,10 @@ public sealed class NewDirectives
     readonly ConfigState _config;
     readonly SortedDictionary<string, NewValue> _new = new(StringComparer.Ordinal);
 
-    /// <summary>Directives that a trial has left on a server, and that the spec has no more.</summary>
+    /// <summary>Directives that a canary test left on a server, and that are no longer in the spec.</summary>
     readonly List<NewValue> _abandoned = [];
 
-    /// <summary>Directives that would do harm now are neither tried nor set. Other directives go on.</summary>
+    /// <summary>Directives that would do harm now, and are neither tested nor set. They block no others.</summary>
     readonly IReadOnlyList<string> _postponed;
 
     NewDirectives(ClusterView view)
@@ -52,7 +52,7 @@ public sealed class NewDirectives
         AreAllProven = together.TrueForAll(value => value.IsProven(view));
     }
 
-    /// <summary>The values for <see cref="TryNewValues"/>.</summary>
+    /// <summary>The new values that <see cref="TryNewValues"/> is to canary-test.</summary>
     public IEnumerable<NewValue> Values =>
         _new.Select(entry => entry.Value with { IsDue = !_postponed.Contains(entry.Key) && !IsAnyRefused })
             .Concat(_abandoned);
@@ -64,13 +64,13 @@ public sealed class NewDirectives
     public static NewDirectives Of(ClusterView view) =>
         view.GetOrDerive(nameof(NewDirectives), view => new NewDirectives(view));
 
-    /// <summary>Whether the wanted value of a directive may get into the file, once all servers have it.</summary>
+    /// <summary>Whether a directive's desired value may enter redis.conf once all servers have it.</summary>
     public bool IsProven(string name) => _new.GetValueOrDefault(name)?.IsProven(_view) != false;
 
-    /// <summary>Whether the wanted value of a directive is known to be fatal, or has failed its trial.</summary>
+    /// <summary>Whether a directive's desired value is known to be fatal, or has failed its canary test.</summary>
     public bool IsRefused(string name) => _new.GetValueOrDefault(name)?.Refuse(_view) is not null;
 
-    /// <summary>What to set on running servers now, apart from a trial.</summary>
+    /// <summary>Returns the directives to set on running servers now, apart from canary tests.</summary>
     public IReadOnlyList<DirectiveChange> Changes() =>
     [
         .. from entry in _config.LiveValues
@@ -82,14 +82,16 @@ public sealed class NewDirectives
            select _config.Change(entry.Key, value, lacking),
     ];
 
-    /// <summary>The wanted value; after a failure, the former one; null while servers keep what they have.</summary>
+    /// <summary>
+    /// Returns the value to set: the desired one, the old one after a failure, or null for no change.
+    /// </summary>
     string? Admit(string name, string value) =>
         AreAllProven || !_new.TryGetValue(name, out var tried) ? value
         : IsAnyRefused && tried.FindTrial(_view) is { Run: null } && _config.FormerValue(name) is var former
             && former != value ? former
         : null;
 
-    /// <summary>The file follows the spec without a trial before the cluster is formed, and for a correction.</summary>
+    /// <summary>Whether the value entered redis.conf untested, as in a new cluster or after failed starts.</summary>
     bool IsInFileUntried(string name, string value, List<Member> lacking) =>
         (lacking.Count > 0 && lacking.Count == _view.Members.Count)
         || (TrialNotes.Of(_view).Trials.Count > 0

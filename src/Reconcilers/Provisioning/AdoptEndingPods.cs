@@ -5,9 +5,9 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Lets the next replica come for a master whose StatefulSet was deleted with its pods. The master waits for that
-/// replica, and Kubernetes would wait for the master: a StatefulSet that is deleted in the foreground stays until its
-/// pods are gone, and a new one stops at the first name that is taken. Kubernetes adopts no pod that is being deleted.
+/// Moves terminating pods from a deleted StatefulSet to its successor, as Kubernetes adopts no terminating pod. This
+/// breaks a deadlock: a terminating master waits for a new replica, but a StatefulSet deleted in the foreground stays
+/// until its pods are gone, and a new one stops at the first pod name that is taken.
 /// </summary>
 public static class AdoptEndingPods
 {

@@ -6,27 +6,26 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Applies the Secret with the passwords of the operator and of replication, and the ACL file that is made of them.
-/// Existing passwords are kept, as running servers know them. Missing ones are generated here and not in the plan, as a
-/// plan is shown and logged.
+/// Applies the Secret with the operator's and the replication passwords, and the ACL file built from them. Existing
+/// passwords are kept, as running servers know them. Missing ones are generated here and not in the plan, as a plan is
+/// shown and logged.
 /// </summary>
-/// <param name="Cluster">The owner of the Secret.</param>
 /// <param name="HasServers">
-/// Whether servers were started with its passwords: new ones would lock out the operator and every restarted replica.
+/// Whether servers have started with these passwords. New ones would lock out the operator and restarted replicas.
 /// </param>
-/// <param name="Clients">The users of clients.</param>
-/// <param name="NeedsClientPassword">Whether the password of clients is generated too, into its own Secret.</param>
-/// <param name="Certificates">The files of the certificates that servers have or shall have.</param>
+/// <param name="Clients">The ACL users of applications.</param>
+/// <param name="NeedsClientPassword">Whether the clients' password is generated too, into its own Secret.</param>
+/// <param name="Certificates">The files of the certificates that servers have or will get.</param>
 public sealed record ApplyCredentials(
     RedisCluster Cluster, bool HasServers, ClientUsers Clients, bool NeedsClientPassword, TlsFiles Certificates) : IStep
 {
-    /// <summary>The users whose password goes to the next stage of its replacement.</summary>
+    /// <summary>The users whose password rotation advances to its next stage.</summary>
     public IReadOnlyList<string> Due { get; init; } = [];
 
-    /// <summary>The version of the Secret for which <see cref="Due"/> was decided.</summary>
+    /// <summary>The resourceVersion of the Secret for which <see cref="Due"/> was decided.</summary>
     public string? ObservedVersion { get; init; }
 
-    /// <summary>The operator's own users that the Secret is to have.</summary>
+    /// <summary>The operator's own ACL users that the Secret should contain.</summary>
     public required IReadOnlyList<string> Users { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -57,7 +56,7 @@ public sealed record ApplyCredentials(
                 + $"which every pod has as files in {RedisConfig.CredentialsDirectory}");
         }
 
-        // A Secret that the user restored says who may log in. The plan did not know it yet.
+        // If the user has restored the Secret, its client users win, because the plan did not see them yet.
         var clients = live is not null && !live.Metadata.IsControlledBy(Cluster.Metadata.Uid)
             ? ClientUsers.Read(live) ?? Clients
             : Clients;
@@ -68,7 +67,7 @@ public sealed record ApplyCredentials(
                 return StepOutcome.Skipped($"Secret {metadata.Name} says more about the restore than the plan knew");
             }
 
-            // The next stage of modules and of writes follows only from the stage that the plan saw.
+            // The Secret has changed since planning, so the planned module and write stages are stale. Keep its own.
             clients = clients with { Modules = ModuleStages.Read(live), Writes = WriteRecord.Read(live) };
         }
 
@@ -98,7 +97,7 @@ public sealed record ApplyCredentials(
             return StepOutcome.Skipped($"Secret {metadata.Name} is up to date");
         }
 
-        // With the resourceVersion the API server refuses to overwrite a password that the user has just edited.
+        // The resourceVersion keeps this write from overwriting a password that the user has just edited.
         var stamped = ObjectApplier.Stamp(desired);
         var latest = live is null ? null : await RemoveEditedLoginsAsync(live, context, cancellationToken);
         await context.Kubernetes.ApplyAsync(
@@ -128,10 +127,8 @@ public sealed record ApplyCredentials(
         return NeedsClientPassword ? [auth with { Reason = "spec.auth needs a password" }, own] : [own];
     }
 
-    /// <summary>The Secret as it is to be, with the passwords of the live one.</summary>
-    /// <param name="live">The Secret as it is; null where there is none.</param>
-    /// <param name="clients">The users of clients.</param>
-    /// <param name="generate">Makes a password that is missing.</param>
+    /// <summary>Builds the desired Secret, keeping the passwords of the live one if that exists.</summary>
+    /// <param name="generate">Generates a missing password.</param>
     public V1Secret Build(V1Secret? live, ClientUsers clients, Func<string> generate)
     {
         var logins = from user in Users
@@ -141,8 +138,8 @@ public sealed record ApplyCredentials(
     }
 
     /// <summary>
-    /// A content that returns gets a stamp of its own. Otherwise what a pod noted or reported at the first time would
-    /// count as proof that it has the files.
+    /// Chains the Secret's stamp to the previous one, so that content that is reverted gets a new stamp. Otherwise a
+    /// pod's annotation or report from the first time would count as proof that it has the current files.
     /// </summary>
     static V1Secret WithNewStamp(V1Secret desired, V1Secret? live)
     {
@@ -158,7 +155,7 @@ public sealed record ApplyCredentials(
         return desired with { Data = data };
     }
 
-    /// <summary>An apply leaves a key that somebody has edited, as that somebody now manages the key too.</summary>
+    /// <summary>Removes retired users' edited passwords. Server-side apply keeps keys with another manager.</summary>
     async Task<V1Secret> RemoveEditedLoginsAsync(V1Secret live, StepContext context, CancellationToken cancellation)
     {
         var keys = from login in OwnLogin.ReadAll(live)
@@ -195,7 +192,7 @@ public sealed record ApplyCredentials(
             string.Join(", ", logins.Select(login => login.PasswordKey));
     }
 
-    /// <summary>Whether the user created it again after it was deleted, as the refusal above asks for.</summary>
+    /// <summary>Whether the user has recreated the deleted Secret by hand, as the operator's refusal asks.</summary>
     bool IsRestored(V1Secret live) => HasServers
         && !live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)
         && live.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true

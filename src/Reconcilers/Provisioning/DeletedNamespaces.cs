@@ -2,15 +2,15 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Provisioning;
 
-/// <summary>Finds out that a namespace is being deleted, and keeps a cluster's pods from holding that up.</summary>
+/// <summary>Detects that a namespace is being deleted, and keeps a cluster's pods from delaying that.</summary>
 sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, TimeProvider time)
 {
-    /// <summary>In this time kubelets begin to end the pods with their whole grace period.</summary>
+    /// <summary>The time that kubelets get to begin terminating the pods with their full grace period.</summary>
     static readonly TimeSpan KubeletsBeginWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The operator may not read namespaces. But the API server says so when it is asked whether it would create an
-    /// object there.
+    /// Whether the namespace is being deleted. The operator has no permission to read namespaces, but a dry-run create
+    /// in a terminating namespace fails with a distinct error.
     /// </summary>
     public async Task<bool> IsDeletedAsync(string ns, CancellationToken cancellationToken)
     {
@@ -21,10 +21,10 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
     }
 
     /// <summary>
-    /// For a cluster in a namespace that is being deleted. Its headless Service goes first, because the hooks of
-    /// earlier releases know no other sign than that their names are gone. Then the objects of its pods go, while the
-    /// kubelets finish the containers. Kubernetes looks for the pods five seconds after it deleted them. If it finds
-    /// them all, it looks again only after half their grace period (seen on 1.36).
+    /// Speeds up the removal of a cluster in a terminating namespace. The headless Service is deleted first, as the
+    /// preStop hooks of earlier releases only notice that their DNS names are gone. Then the pods are force-deleted
+    /// while the kubelets stop the containers. Kubernetes checks for the pods five seconds after deleting them, and if
+    /// all still exist, checks again only after half their grace period (seen on 1.36).
     /// </summary>
     public async Task ReleaseAsync(NamespacedName cluster, CancellationToken cancellationToken)
     {
@@ -34,7 +34,7 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
             await TryAsync(() => kubernetes.DeleteAsync<V1Service>(ns, service, new(), cancellationToken));
         }
 
-        // On a host that is away, a pod's object is the only sign that its server may still run.
+        // Skip pods on unready nodes: there, the pod object is the only sign that its server may still run.
         var pods = caches.Pods.OwnedBy(cluster).Concat(caches.GatewayPods(cluster) ?? []).Where(IsOnReadyHost).ToList();
         await Task.Delay(KubeletsBeginWithin, time, cancellationToken);
         await Task.WhenAll(pods.Select(pod => TryAsync(() => RemoveAsync(ns, pod.Metadata.Name!, cancellationToken))));
@@ -54,7 +54,9 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
         }
     }
 
-    /// <summary>Returns why a request failed. The namespace then only takes longer to go.</summary>
+    /// <summary>
+    /// Runs a request and returns its error, or null. A failure only delays the namespace's deletion.
+    /// </summary>
     static async Task<Exception?> TryAsync(Func<Task> request)
     {
         try

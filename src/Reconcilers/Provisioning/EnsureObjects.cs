@@ -15,16 +15,16 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Creates and corrects the Kubernetes objects of the cluster: the Secret, the Services, the policies, the ConfigMap
-/// and a StatefulSet for each shard. A StatefulSet with too few pods gets more. No pod template is changed here: a host
-/// that fails at that moment would bring its pods back in the new version beside old ones.
+/// Creates and corrects the cluster's Kubernetes objects: the Secret, the Services, the policies, the ConfigMap and a
+/// StatefulSet for each shard, which is scaled up if needed. No pod template is changed here: if a node failed at that
+/// moment, its pods would come back in the new version beside old ones.
 /// </summary>
 public static class EnsureObjects
 {
-    /// <summary>Watches tell of deletions; this is in case that a watch misses one.</summary>
+    /// <summary>The requeue delay in case the watch event for a deletion is lost.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
-    /// <summary>Takes back the notes of a shard that was to be removed.</summary>
+    /// <summary>The annotation changes that cancel the removal of a shard.</summary>
     static readonly NoteChange[] RemovalNotes =
         [ShardNotes.Draining.Removal, ShardNotes.Emptied.Removal, ShardNotes.RetiredNodes.Removal];
 
@@ -47,7 +47,7 @@ public static class EnsureObjects
         AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsOnly} {served}");
         if (!tls.MayStart && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
-            // EncryptServers says what is wrong with the certificate. No server starts in the clear meanwhile.
+            // EncryptServers reports what is wrong with the certificate. No server starts unencrypted meanwhile.
             return new(steps, [new Wait("CertificateMissing", "no server starts without a certificate", Slow)], []);
         }
 
@@ -73,7 +73,9 @@ public static class EnsureObjects
         return new RuleResult([.. steps, .. volumes.Steps], [.. waits, .. volumes.Waits], []);
     }
 
-    /// <summary>Existing passwords stay. The step generates missing ones, as a plan must hold no secret.</summary>
+    /// <summary>
+    /// Plans the credentials Secret. The step generates missing passwords, so the plan has no secret.
+    /// </summary>
     static void AddCredentials(List<IStep> steps, ClusterView view)
     {
         var cluster = view.Observation.Cluster;
@@ -160,8 +162,8 @@ public static class EnsureObjects
     }
 
     /// <summary>
-    /// Adds missing pods, which disturbs no client. Notes about the removal of the shard go, as it stays after all.
-    /// Surplus pods are for RemoveReplicas, which never removes a master.
+    /// Scales up a desired shard, which disrupts no client, and cancels any pending removal of it. Surplus pods are
+    /// left to <c>RemoveReplicas</c>, which never removes a master.
     /// </summary>
     static void KeepShard(List<IStep> steps, V1StatefulSet live, int nodes)
     {
@@ -177,7 +179,9 @@ public static class EnsureObjects
         }
     }
 
-    /// <summary>Objects of an earlier cluster of this name that would harm the pods of a new StatefulSet.</summary>
+    /// <summary>
+    /// Returns a wait while objects of an earlier cluster of this name would harm new pods; else null.
+    /// </summary>
     static Wait? WaitForEarlierCluster(ClusterView view, int shard)
     {
         var observation = view.Observation;
@@ -195,13 +199,13 @@ public static class EnsureObjects
                 Slow);
         }
 
-        // Kubernetes creates no pod whose name is taken, and waits longer after each try.
+        // The StatefulSet controller cannot create a pod whose name is taken, and backs off after each try.
         if (pods.Find(observation.EarlierPods.Contains) is { } ending)
         {
             return new Wait("EarlierPods", $"pod {ending} of an earlier cluster of this name is still ending", Slow);
         }
 
-        // It is about to be deleted, and with it the only way to log in to servers that started with its passwords.
+        // That Secret is about to be deleted, and with it the only login for servers that start with its passwords.
         var secret = Find(observation.Objects.Secrets, ClusterNames.CredentialsSecret(observation.Key.Name));
         return secret is null || view.IsOurs(secret) ? null : new Wait(
             "EarlierCluster",
@@ -212,13 +216,13 @@ public static class EnsureObjects
 
     static void CreateStatefulSet(List<IStep> steps, List<Wait> waits, ClusterView view, int shard)
     {
-        // A StatefulSet that was deleted without its pods. Nothing is reshaped before the new one has adopted them.
+        // The StatefulSet was deleted without its pods. Hold other changes until the new one has adopted them.
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard) is { } orphan)
         {
             waits.Add(new Wait("Adopting", $"{orphan.Name} belongs to no StatefulSet yet", Slow));
         }
 
-        // The others follow in the passes that these start.
+        // Create StatefulSets in batches. Their watch events trigger the reconciles that create the rest.
         if (steps.Count(step => step is ApplyObject<V1StatefulSet>) >= RepeatedSize.StatefulSetsAtOnce(view.Spec))
         {
             return;
@@ -234,8 +238,8 @@ public static class EnsureObjects
     }
 
     /// <summary>
-    /// Whether a shard that is to be removed was scaled to zero by hand before it was empty: its slots can move only
-    /// while it runs.
+    /// Whether a shard that is to be removed was scaled to zero by hand before it was empty. It must run again, so that
+    /// its slots can be moved.
     /// </summary>
     static bool IsStoppedBeforeEmpty(V1StatefulSet set, RedisClusterSpec spec) =>
         set is { Metadata.DeletionTimestamp: null, Spec.Replicas: 0 }
@@ -265,13 +269,12 @@ public static class EnsureObjects
     }
 
     /// <summary>
-    /// Whether the live object is as desired. The answer is kept until it changes: comparisons would take most of the
-    /// time of a settled pass.
+    /// Whether the live object exists and is as desired. The result is cached until an input changes, as these
+    /// comparisons would otherwise take most of a settled cluster's reconcile.
     /// </summary>
-    /// <param name="view">The cluster.</param>
-    /// <param name="build">Builds the desired object.</param>
-    /// <param name="live">The live one; null if it does not exist.</param>
-    /// <param name="details">What the desired object follows from besides the spec and the live object.</param>
+    /// <param name="details">
+    /// The desired object's inputs besides the spec and the live object, for the cache key.
+    /// </param>
     static bool IsApplied<T>(ClusterView view, Func<T> build, T? live, string details = "")
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
         live is not null && view.Lasting.GetOrDerive(

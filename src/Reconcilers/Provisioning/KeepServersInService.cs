@@ -6,22 +6,22 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Keeps healthy servers in the Service of clients while their pods are unready for another reason, such as a sidecar.
-/// For that time the operator labels the pods whose servers serve, and the Service goes by the label. At all other
-/// times it goes by readiness, which needs no operator.
+/// Keeps healthy servers in the client Service while their pods are unready for another reason, such as a sidecar. For
+/// that time, the operator labels the pods whose servers are serving, and the Service selects by that label. At all
+/// other times the Service relies on pod readiness, which needs no operator.
 /// </summary>
 public static class KeepServersInService
 {
-    /// <summary>A pod that starts is unready for a moment after its server serves.</summary>
+    /// <summary>How long a starting pod may stay unready after its server has begun to serve.</summary>
     static readonly TimeSpan Starting = TimeSpan.FromSeconds(30);
 
-    /// <summary>A sidecar that has crashed is ready again until its next crash.</summary>
+    /// <summary>How long a restarted sidecar must run to count as stable. It is ready between crashes too.</summary>
     static readonly TimeSpan Calm = TimeSpan.FromMinutes(2);
 
-    /// <summary>A thousand pods are labelled over several passes, so that none of them takes long.</summary>
+    /// <summary>The most pods to label in one reconcile, so that it stays short even with a thousand pods.</summary>
     const int MaxSteps = 50;
 
-    /// <summary>Labels come before the Service goes by them, and stay for as long as it does.</summary>
+    /// <summary>Labels the serving pods before the Service selects by label, and for as long as it does.</summary>
     public static RuleResult Plan(ClusterView view)
     {
         var isLabelling = GoesByLabel(view) || IsNeeded(view);
@@ -38,7 +38,7 @@ public static class KeepServersInService
         return new RuleResult([.. steps.Take(MaxSteps)], [.. waits], []);
     }
 
-    /// <summary>Which pods the Service leads to. Until a pod has the label, any pod is better than none.</summary>
+    /// <summary>Chooses the Service's endpoints. If no pod is labelled or ready, all are better than none.</summary>
     public static ServedPods Choose(ClusterView view) =>
         !IsNeeded(view) ? ServedPods.Ready
         : view.Observation.Pods.Any(pod => HasLabel(pod) && IsServing(view, pod)) ? ServedPods.Labelled
@@ -53,7 +53,7 @@ public static class KeepServersInService
             : IsHealthy(view, member) && (goesByLabel || IsLeftOut(view, member, isEmpty)));
     }
 
-    /// <summary>Whether the unready pod of a healthy server is not just about to be ready.</summary>
+    /// <summary>Whether a healthy server's pod is unready for a lasting reason, and not just starting up.</summary>
     static bool IsLeftOut(ClusterView view, Member member, bool isServiceEmpty)
     {
         var since = member.Pod.Pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")
@@ -66,12 +66,14 @@ public static class KeepServersInService
     static bool HasCrashedLately(ClusterView view, PodObservation pod) => UnreadyPods.SidecarsOf(pod).Any(sidecar =>
         sidecar.RestartCount > 0 && view.Observation.At - sidecar.State?.Running?.StartedAt < Calm);
 
-    /// <summary>A ready pod stays even if the operator cannot reach its server.</summary>
+    /// <summary>
+    /// Whether the pod belongs in the Service. A ready pod does even if the operator cannot reach it.
+    /// </summary>
     static bool IsServing(ClusterView view, PodObservation pod) => pod.IsReady
         ? !pod.IsTerminating
         : view.Members.Any(member => member.Pod.Name == pod.Name && IsHealthy(view, member));
 
-    /// <summary>By its own probe, or by what it tells the operator: the probe itself may be what is broken.</summary>
+    /// <summary>Whether the server is healthy by its probe or by its replies, as the probe may be broken.</summary>
     static bool IsHealthy(ClusterView view, Member member) =>
         member.Pod is { IsTerminating: false, Container.Ready: true }
         || (NodeHealth.IsServing(view, member) && member.Server.Nodes.CoveredSlots.IsFull);
@@ -84,7 +86,7 @@ public static class KeepServersInService
         && service.Spec?.Selector?.ContainsKey(ClusterMetadata.ServingLabel) == true);
 }
 
-/// <summary>Gives a pod the label of those whose servers serve, or takes the label off.</summary>
+/// <summary>Adds or removes the pod label that marks a serving server.</summary>
 public sealed record MarkServingPod(ObjectReference Pod, bool IsServing) : IObjectStep, IQuietRepair
 {
     public StepLabel Label => new("mark-serving-pod", Pod.Name);

@@ -5,13 +5,13 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Makes way for the next replica when all pods of a shard without volumes are deleted, and a replica hangs or its host
-/// is lost. That replica keeps the name of its pod for the whole grace period. The master has no more time than that
-/// to wait for a copy, and would end with the only one.
+/// Force-deletes an unresponsive replica when all pods of a shard without volumes are terminating, so that a new one
+/// can start. Otherwise the hung or lost replica holds its pod name for the whole grace period. The master can wait no
+/// longer than that for a new replica, and would exit with the only copy of the keys.
 /// </summary>
 public static class ReleaseSilentReplicas
 {
-    /// <summary>A replica that works confirms its offset every second, and a deleted one ends within seconds.</summary>
+    /// <summary>When a replica counts as unresponsive. A healthy one acks every second, and exits in seconds.</summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
     public static RuleResult Plan(ClusterView view) => !view.MastersAgree
@@ -30,7 +30,7 @@ public static class ReleaseSilentReplicas
         && !view.HasVolume(master.Pod)
         && view.Observation.Pods.Where(pod => pod.Shard == master.Shard).All(pod => pod.IsTerminating);
 
-    /// <summary>The master is the second witness: the operator alone may be cut off from the replica.</summary>
+    /// <summary>Whether the master gets no acks from the replica either. The operator alone may be cut off.</summary>
     static bool IsSilent(ClusterView view, PodObservation pod, Member master)
     {
         var metadata = pod.Pod.Metadata;
@@ -42,9 +42,8 @@ public static class ReleaseSilentReplicas
     }
 }
 
-/// <summary>Removes the object of a pod that is being deleted, so that its StatefulSet makes the next pod.</summary>
-/// <param name="Pod">The pod of the replica.</param>
-/// <param name="Master">The name of the pod that waits for the next replica.</param>
+/// <summary>Force-deletes a terminating replica's pod, so that its StatefulSet creates the next one.</summary>
+/// <param name="Master">The name of the master's pod, which waits for the new replica.</param>
 public sealed record ReleasePod(ObjectReference Pod, string Master) : IObjectStep, IRepair
 {
     public StepLabel Label => new("release-pod", Pod.Name);

@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Says why an exporter does not run, and which field to correct. Pods of an earlier template are left out: they are
-/// replaced anyway, and the spec no longer says what they run.
+/// Reports why a metrics exporter does not run, and which field to correct. Pods of an outdated template are skipped:
+/// they will be replaced anyway, and the spec no longer describes them.
 /// </summary>
 public static class ReportExporters
 {
@@ -27,11 +27,11 @@ public static class ReportExporters
         return RuleResult.Of([.. refusals]);
     }
 
-    /// <summary>Kubernetes evicts a pod with a container that has never started, whatever its budget says.</summary>
+    /// <summary>Returns a warning for a Pending pod, which Kubernetes evicts regardless of its budget.</summary>
     static string Warn(PodObservation pod) =>
         pod.Pod.Status?.Phase == "Pending" ? "; until then no disruption budget protects the pod from a drain" : "";
 
-    /// <summary>Null for an exporter that runs, is on its way, or has ended for the first time.</summary>
+    /// <summary>Describes the exporter's failure; null if it is running, starting, or has exited only once.</summary>
     static string? Explain(V1Container wanted, string pod, V1ContainerStatus exporter)
     {
         var end = exporter switch
@@ -46,7 +46,7 @@ public static class ReportExporters
             return null;
         }
 
-        // With a very low limit the runtime cannot even start it, and says so only in words.
+        // With a very low memory limit, the runtime cannot even start the container, and says so only in the message.
         var words = end?.Message ?? waiting?.Message ?? "";
         if (end?.Reason == "OOMKilled" || words.Contains("memory limit", StringComparison.Ordinal))
         {

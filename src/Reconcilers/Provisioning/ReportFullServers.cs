@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Provisioning;
 
-/// <summary>Says which servers turn new clients away. The operator's own connection may still work.</summary>
+/// <summary>Reports servers that have reached <c>maxclients</c>. The operator's connection may still work.</summary>
 public static class ReportFullServers
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(

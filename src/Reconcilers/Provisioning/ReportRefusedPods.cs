@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Provisioning;
 
-/// <summary>Finds out why a StatefulSet does not make a pod that it lacks.</summary>
+/// <summary>Finds out by a dry run why a StatefulSet does not create a missing pod.</summary>
 public static class ReportRefusedPods
 {
     public static RuleResult Plan(ClusterView view) =>
@@ -29,13 +29,11 @@ public static class ReportRefusedPods
     }
 }
 
-/// <summary>Asks the API server whether it refuses a pod that does not exist, and is refused in its words.</summary>
-/// <param name="Pod">The pod.</param>
-/// <param name="HasClaim">Whether its claim exists.</param>
-/// <param name="RefusedSince">When the API server first refused it; null if it did not.</param>
+/// <summary>Dry-runs the creation of a missing pod, and reports the API server's rejection verbatim.</summary>
+/// <param name="RefusedSince">When the API server first rejected the pod; null if it has not.</param>
 public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffset? RefusedSince) : IQuietRepair
 {
-    /// <summary>A quota goes on counting a pod for a moment after its end.</summary>
+    /// <summary>How long a rejection goes unreported, as a quota still counts a deleted pod for a moment.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -52,7 +50,7 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
         var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Pod.Set.Namespace, Pod.Set.Name, cancellationToken);
         if (await Pod.RefuseMissingAsync(set, HasClaim, context, cancellationToken) is not { } refusal)
         {
-            // After refusals, Kubernetes waits up to 17 minutes for its next try. Any write to the set ends that wait.
+            // After rejections, the StatefulSet controller backs off up to 17 minutes. Any write to it ends that.
             return RefusedSince is null
                 ? StepOutcome.Skipped($"nothing refuses {Pod.Name}")
                 : await Note(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);

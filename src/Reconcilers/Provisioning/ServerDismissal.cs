@@ -4,13 +4,13 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Tells the servers of deleted pods that no pod will follow, because their cluster or its namespace is being deleted.
-/// Their hooks would wait for a replica for the whole grace period: to a pod, this looks like the deletion of all pods,
-/// where that wait saves the keys. Kubernetes deletes the pods of a namespace before everything else in it.
+/// Notifies the servers of terminating pods that no replacement will come, as their cluster or namespace is being
+/// deleted. Otherwise their preStop hooks wait the whole grace period for a replica, which saves the keys when only the
+/// pods are deleted. A pod cannot tell the cases apart, as Kubernetes deletes a namespace's pods first.
 /// </summary>
 /// <remarks>
-/// The Secret with the login goes with the cluster, so this class remembers how it last reached each server. If that
-/// memory is lost, the pods only take longer to end.
+/// The credentials Secret is deleted with the cluster, so this class remembers how it last reached each server. If that
+/// is lost, the pods only take longer to terminate.
 /// </remarks>
 sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IRedisNodes redis, TimeProvider time)
 {
@@ -19,10 +19,10 @@ sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IR
     readonly DeletedNamespaces _namespaces = new(caches, kubernetes, time);
     readonly Lock _lock = new();
 
-    /// <summary>The servers that have not been told, by cluster and by the uid of the pod.</summary>
+    /// <summary>The servers that have not been notified yet, by cluster and pod UID.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, Contact>> _contacts = [];
 
-    /// <summary>Notes how the servers that answered were reached.</summary>
+    /// <summary>Remembers the address and login of each server that responded.</summary>
     public void Remember(ClusterObservation observation)
     {
         if (Credentials.ForOperator(observation.CredentialsSecret) is not { } login)
@@ -44,8 +44,8 @@ sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IR
         }
     }
 
-    /// <summary>Tells those servers of the clusters of this name for which no pod will follow.</summary>
-    /// <returns>Whether a server is left that could not be told.</returns>
+    /// <summary>Notifies the terminating servers of clusters of this name whose pods will not be replaced.</summary>
+    /// <returns>Whether some server could not be notified, so that the caller should retry.</returns>
     public async Task<bool> DismissAsync(NamespacedName key, CancellationToken cancellationToken)
     {
         var pods = caches.Pods.OwnedBy(key);
@@ -61,7 +61,7 @@ sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IR
         return await TellAsync(key, dismissed.Select(known => known.Contact), cancellationToken);
     }
 
-    /// <summary>Tells all servers of a namespace, if it is being deleted.</summary>
+    /// <summary>Notifies all known servers in a namespace, if that namespace is being deleted.</summary>
     public async Task DismissAllAsync(string ns, CancellationToken cancellationToken)
     {
         List<(NamespacedName Key, List<Contact> Contacts)> clusters;
@@ -88,10 +88,10 @@ sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IR
         return await telling;
     }
 
-    /// <summary>Whether the pod is being deleted and its grace period is not over, so that its hook may run.</summary>
+    /// <summary>Whether the pod is terminating and within its grace period, so that its preStop hook may run.</summary>
     bool IsEnding(V1Pod pod) => pod.Metadata.DeletionTimestamp > time.GetUtcNow();
 
-    /// <summary>The pods whose servers can be told. Forgets the servers of pods that are gone.</summary>
+    /// <summary>Returns the pods whose servers can be contacted, and forgets those of pods that are gone.</summary>
     List<(V1Pod Pod, Contact Contact)> FindContacts(NamespacedName key, IReadOnlyList<V1Pod> pods)
     {
         lock (_lock)
@@ -121,23 +121,25 @@ sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IR
         }
     }
 
-    /// <summary>A cluster may be deleted without its StatefulSets, which then go on replacing their pods.</summary>
+    /// <summary>
+    /// Whether the cluster and the pod's StatefulSet are deleted. An orphaned one still replaces pods.
+    /// </summary>
     bool IsClusterDeleted(NamespacedName key, V1Pod pod, Contact contact) =>
         (caches.Clusters.Get(key)?.Metadata is not { DeletionTimestamp: null } live || live.Uid != contact.ClusterUid)
         && !caches.StatefulSets.OwnedBy(key).Any(set =>
             set.Metadata.DeletionTimestamp is null && pod.Metadata.IsControlledBy(set.Metadata.Uid));
 
-    /// <returns>Whether a server is left that could not be told.</returns>
+    /// <returns>Whether some server could not be notified.</returns>
     async Task<bool> TellAsync(NamespacedName key, IEnumerable<Contact> servers, CancellationToken cancellationToken) =>
         (await Task.WhenAll(servers.Select(server => TryTellAsync(key, server, cancellationToken)))).Contains(false);
 
-    /// <returns>False if the server may still run and has not been told.</returns>
+    /// <returns>False if the server may still be running and has not been notified.</returns>
     async Task<bool> TryTellAsync(NamespacedName key, Contact contact, CancellationToken cancellationToken)
     {
         var server = contact.Server;
         try
         {
-            // Another pod may have the address by now.
+            // Check the server's identity first, as another pod may have this address by now.
             await redis.Get(server.Endpoint, server.PodUid, contact.Login).ExecuteIfAsync(
                 [WhoAreYou],
                 answers => ServerIdentity.TryRead(WhoAreYou.Read(answers[0]), out var identity, out _)

@@ -5,24 +5,24 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Takes over the cluster's <see cref="Orphans"/>, as after a restore of its namespace. The Deployment and the
-/// Certificate are not in these caches, and are taken over when they are applied.
+/// Adopts the cluster's <see cref="Orphans"/>, such as after a restore of its namespace. The Deployment and the
+/// Certificate are not in these caches, and are adopted when they are applied.
 /// </summary>
 public static class TakeOverOrphans
 {
-    /// <summary>Watches tell of the new owners; this is in case that a watch misses one.</summary>
+    /// <summary>The requeue delay in case the watch event for an adopted object is lost.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// It waits for the objects that hold passwords, directives and notes. Nothing else may be planned meanwhile: other
-    /// rules would take the cluster for a new one.
+    /// Plans the adoptions, with a wait if an orphan holds passwords, directives or annotations. Nothing else may be
+    /// planned during that wait, as other rules would mistake the cluster for a new one.
     /// </summary>
     public static RuleResult Plan(ClusterView view)
     {
         var (name, objects) = (view.Observation.Key.Name, view.Observation.Objects);
         var gateway = ClusterNames.Gateway(name);
 
-        // A Secret that the spec names is the user's, who may have removed its owner in order to keep it.
+        // A Secret that the spec names belongs to the user, who may have removed its owner in order to keep it.
         var auth = ClusterNames.AuthSecret(name);
         var isAuthOurs = view.Spec.Auth?.PasswordSecret?.Name != auth;
         List<IStep> first =

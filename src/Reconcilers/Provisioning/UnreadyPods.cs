@@ -6,14 +6,14 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Says why Kubernetes calls a pod unready whose server runs. A sidecar is any container but the server's, also a
-/// native one or one that a webhook added.
+/// Explains why a pod is unready although its server runs. A sidecar here is any container but the server's, including
+/// native sidecars and injected ones.
 /// </summary>
 public static class UnreadyPods
 {
     /// <summary>
-    /// Sidecars that only the user can mend. <see cref="ReportExporters"/> speaks for the exporter, and pods of an
-    /// earlier template are replaced anyway.
+    /// Reports failing sidecars, which only the user can fix. <see cref="ReportExporters"/> covers the exporter, and
+    /// pods of an outdated template are skipped, as they will be replaced anyway.
     /// </summary>
     public static RuleResult RefuseSidecars(ClusterView view) => RuleResult.Of(
     [
@@ -30,7 +30,7 @@ public static class UnreadyPods
                + "Correct or remove the container, in spec.podTemplate or in the webhook that adds it"),
     ]);
 
-    /// <summary>Why the pod of a server that answers is not ready.</summary>
+    /// <summary>Returns why a pod is not ready although its server responds.</summary>
     public static string Explain(ClusterView view, PodObservation pod)
     {
         var ready = pod.Pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
@@ -46,7 +46,7 @@ public static class UnreadyPods
             : ready?.Message ?? "its kubelet has not said so yet";
     }
 
-    /// <summary>The sidecars that do not start or keep ending. Such an init container holds the server back.</summary>
+    /// <summary>Describes the sidecars that cannot start or keep crashing. Init containers block the server.</summary>
     public static IEnumerable<string> FaultsOf(PodObservation pod) =>
         SidecarsOf(pod).Select(sidecar => FaultOf(pod, sidecar)).OfType<string>();
 
@@ -55,8 +55,8 @@ public static class UnreadyPods
             .Where(container => container.Name != ClusterNames.RedisContainer);
 
     /// <summary>
-    /// Null for a container that runs, is on its way, or has ended for the first time. Its last words are left out, as
-    /// they may hold a secret.
+    /// Describes a sidecar's failure; null if it is running, starting, or has exited only once. Its termination message
+    /// is left out, as it may contain a secret.
     /// </summary>
     static string? FaultOf(PodObservation pod, V1ContainerStatus sidecar)
     {
@@ -87,7 +87,7 @@ public static class UnreadyPods
         _ => $"container {sidecar.Name} does not pass its readiness probe ({SeeEvents(pod)})",
     };
 
-    /// <summary>What probe.sh looks at. No figure is named, as the status must not change with traffic.</summary>
+    /// <summary>Explains why probe.sh fails. It gives no numbers, as the status must not change with traffic.</summary>
     static string ExplainProbe(ClusterView view, PodObservation pod)
     {
         var server = pod.Server!;

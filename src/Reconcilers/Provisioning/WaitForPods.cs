@@ -5,19 +5,19 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Waits for the pods that the StatefulSets bring about, and says in the words of Kubernetes and of the servers what
-/// keeps them from being there.
+/// Waits for the pods that the StatefulSets create. The messages quote Kubernetes and the servers on why a pod is
+/// missing or not ready.
 /// </summary>
 public static class WaitForPods
 {
     const string WaitingForPods = "WaitingForPods";
 
-    /// <summary>Watches tell of changes to pods; this is in case that a watch misses one.</summary>
+    /// <summary>The requeue delay in case a watch event for a pod is lost.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
 
     public static RuleResult Plan(ClusterView view) => new([], [.. Find(view).Select(absent => absent.Wait)], []);
 
-    /// <summary>Each wait with the name of its pod.</summary>
+    /// <summary>Returns a wait for each pod that is missing or not ready, with the pod's name.</summary>
     public static IEnumerable<(string Pod, Wait Wait)> Find(ClusterView view) =>
         WaitForWanted(view).Concat(WaitForSurplus(view));
 
@@ -46,10 +46,10 @@ public static class WaitForPods
                 Slow),
             { Server: null } pod => new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", LookAgain(view, pod)),
 
-            // Its probe waits for the cluster, and other rules say what that lacks.
+            // The readiness probe is waiting for the cluster to form, and other rules report what is missing.
             { Server: { } server, IsReady: false } when IsJoining(server) => null,
 
-            // The server answers, and tells more about itself than a probe.
+            // The server responds, and its replies are more informative than the probe, so the wait is only local.
             { IsReady: false } pod =>
                 new Wait(WaitingForPods, $"{name} is not ready: {UnreadyPods.Explain(view, pod)}", Slow)
                 {
@@ -62,7 +62,9 @@ public static class WaitForPods
     static bool IsJoining(ServerObservation server) =>
         (server.IsMaster || server.IsInSync) && !(server.Cluster.IsOk && server.Nodes.CoveredSlots.IsFull);
 
-    /// <summary>Only what needs the pods of a surplus shard waits for them, and says so itself.</summary>
+    /// <summary>
+    /// Reports stuck pods of surplus shards. This blocks nothing: rules that need them wait themselves.
+    /// </summary>
     static IEnumerable<(string Pod, Wait Wait)> WaitForSurplus(ClusterView view) =>
         from pod in view.Observation.Pods
         where view.SurplusShards.Contains(pod.Shard)
@@ -71,7 +73,7 @@ public static class WaitForPods
         let message = $"{pod.Name}: {problem}{HintOnVolume(view, pod)}"
         select (pod.Name, new Wait(ReasonOf(pod), message, Slow) { IsLocal = true });
 
-    /// <summary>Such as <c>ErrImagePull</c>: the status then says what is wrong without a look at the pods.</summary>
+    /// <summary>Returns the wait's reason, such as <c>ErrImagePull</c>, so that the status shows the cause.</summary>
     static string ReasonOf(PodObservation pod) => pod.Container?.State?.Waiting?.Reason switch
     {
         { Length: > 0 } reason and not ("ContainerCreating" or "PodInitializing") => reason,
@@ -79,7 +81,7 @@ public static class WaitForPods
         _ => WaitingForPods,
     };
 
-    /// <summary>Why the scheduler finds no host for the pod; null where it has one.</summary>
+    /// <summary>Returns the scheduler's message for an unschedulable pod; null for any other pod.</summary>
     static string? Unschedulable(PodObservation pod) => pod.Pod.Status?.Conditions?
         .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })?.Message;
 
@@ -98,7 +100,7 @@ public static class WaitForPods
             ? ClusterView.Backoff(view.Observation.At - started)
             : Slow;
 
-    /// <summary>Kubernetes does not replace a pod before its host confirms that it ended.</summary>
+    /// <summary>Returns advice for a pod on a lost node. Kubernetes replaces it only once the node confirms.</summary>
     static string HintOnLostHost(ClusterView view, PodObservation pod) =>
         view.Observation.Host(pod.Host) is { IsReady: false, IsOutOfService: false } host
             ? $", but its node {host.Name} does not report: if it is off for good, delete its Node or taint it with "
@@ -106,7 +108,7 @@ public static class WaitForPods
             + (OtherCopy.Find(view, pod) is null ? "" : $". {HowToReplace(view, pod)}")
             : "";
 
-    /// <summary>The scheduler names neither the claim nor the class that makes no volume for it.</summary>
+    /// <summary>Returns advice for an unbound PVC, as the scheduler names neither the PVC nor its class.</summary>
     static string HintOnClaim(ClusterView view, PodObservation pod)
     {
         if (!UsualStart.AwaitsVolume(pod)
@@ -126,10 +128,10 @@ public static class WaitForPods
             + "makes one the default, which the PVC then takes";
     }
 
-    /// <summary>A volume belongs to a zone or a host, and its pod waits for that for ever.</summary>
+    /// <summary>Returns advice for a pod that would wait forever for the zone or node of its volume.</summary>
     static string HintOnVolume(ClusterView view, PodObservation pod)
     {
-        // The scheduler says it in other words since Kubernetes 1.34.
+        // The scheduler's wording changed in Kubernetes 1.34.
         var isKept = IsUnschedulableFor(pod, "volume node affinity conflict")
             || IsUnschedulableFor(pod, "didn't match PersistentVolume's node affinity");
         return isKept && view.Observation.ClaimOf(pod.Name)?.Metadata.Name is { } claim
@@ -161,13 +163,15 @@ public static class WaitForPods
     static bool IsUnschedulableFor(PodObservation pod, string reason) =>
         Unschedulable(pod)?.Contains(reason, StringComparison.Ordinal) == true;
 
-    /// <summary>A proxy that turns the operator away looks like a server that is broken.</summary>
+    /// <summary>
+    /// Names the pod's service mesh, as a proxy that rejects the operator looks like a broken server.
+    /// </summary>
     static string HintOnMesh(ClusterView view, PodObservation pod) =>
         pod.IsRunning && ServiceMesh.Of(view.Observation.Cluster, pod.Pod) is { } mesh
             ? $" (it is in the service mesh {mesh.Name}: see the condition Meshed)"
             : "";
 
-    /// <summary>Running servers know the passwords with which they were started.</summary>
+    /// <summary>Returns advice for WRONGPASS: running servers still expect the password they started with.</summary>
     static string HintOnPassword(ClusterView view, PodObservation pod)
     {
         var secret = ClusterNames.CredentialsSecret(view.Observation.Key.Name);

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Lets a RedisRestore end while the spec is invalid, so that a typo keeps no client out. It stands in for
-/// <see cref="EnsureObjects"/> and <see cref="ManageUsers"/>, with the users and certificates that the Secret has.
+/// Lets a RedisRestore finish while the spec is invalid, so that a typo does not keep clients locked out. It stands in
+/// for <see cref="EnsureObjects"/> and <see cref="ManageUsers"/>, using the Secret's users and certificates.
 /// </summary>
 public static class WindDownRestore
 {
@@ -30,7 +30,7 @@ public static class WindDownRestore
 
     static ApplyCredentials Store(ClusterView view, V1Secret secret, ClientUsers clients)
     {
-        // The typo may hide that servers have an append-only file. An ACL file that can load one suits all servers.
+        // The typo may hide that servers have an AOF. Assume storage: an ACL file that can load one suits all servers.
         var spec = view.Spec with { Storage = new() { Size = "1Gi" } };
         var cluster = view.Observation.Cluster with { Spec = spec };
         return new(cluster, HasServers: true, clients, NeedsClientPassword: false, TlsFiles.Of(secret))

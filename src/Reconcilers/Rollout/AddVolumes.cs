@@ -3,9 +3,9 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 /// <summary>
-/// A StatefulSet with a claim template stops at its first pod without a volume, and makes or ends no pod of a higher
-/// ordinal (kubernetes #141876). So pods get their volumes from the lowest ordinal up. If a higher pod ends out of
-/// turn, the StatefulSet loses its claim template until that pod is back.
+/// Unblocks a shard while volumes are being added. A StatefulSet with a claim template stops at its first pod without a
+/// volume, and creates or deletes no higher ordinal (kubernetes #141876), so volumes are added from the lowest ordinal
+/// up. If a higher pod goes away early, the claim template is removed until that pod is back.
 /// </summary>
 public static class AddVolumes
 {
@@ -14,12 +14,12 @@ public static class AddVolumes
         where view.LacksVolumes && VolumeClaims.TemplateOf(shard.Set) is not null && IsBlocked(view, shard)
         select ReplaceStatefulSet.PlanWithoutVolumes(view, shard)).FirstOrDefault(RuleResult.Nothing);
 
-    /// <summary>Whether a StatefulSet with volumes would not make the pod of this ordinal.</summary>
+    /// <summary>Whether a lower pod without a volume keeps the StatefulSet from recreating this ordinal.</summary>
     public static bool MustWait(ClusterView view, ShardRoll shard, int ordinal) =>
         (view.Spec.Storage is not null || VolumeClaims.TemplateOf(shard.Set) is not null)
         && shard.Pods.Any(pod => pod.Ordinal < ordinal && pod.LacksVolume);
 
-    /// <summary>Whether such a pod is to be made or removed.</summary>
+    /// <summary>Whether a pod must be created or removed, but is blocked by a lower pod without a volume.</summary>
     public static bool IsBlocked(ClusterView view, ShardRoll shard)
     {
         var (pods, wanted) = (view.Observation.PodsOf(shard.Shard).ToList(), shard.Set.Spec!.Replicas ?? 1);

@@ -5,25 +5,25 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Decides when the first pod of a change counts as failed, and describes that failure.</summary>
 static class CanaryFailure
 {
-    /// <summary>A registry may be down for a moment, and a Secret may be applied after the cluster.</summary>
+    /// <summary>The default timeout. A registry may be down briefly, or a Secret may be applied late.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>The same for a shard that is down meanwhile.</summary>
+    /// <summary>The timeout if the canary is its shard's only pod, so that the shard is down meanwhile.</summary>
     static readonly TimeSpan PatienceWithoutReplica = TimeSpan.FromSeconds(30);
 
-    /// <summary>For a pod that reports no problem. A pull or the attachment of a volume can take minutes.</summary>
+    /// <summary>The timeout for a pod that reports no error. Pulls and volume attachments can take minutes.</summary>
     static readonly TimeSpan PatienceWithCreation = TimeSpan.FromMinutes(10);
 
-    /// <summary>The same while the shard needs the pod urgently.</summary>
+    /// <summary>The timeout for a pod that reports no error, if its shard is losing another pod.</summary>
     static readonly TimeSpan UrgentPatienceWithCreation = TimeSpan.FromMinutes(1);
 
-    /// <summary>For a pod without a node, while the shard's master waits for a replica in its grace period.</summary>
+    /// <summary>The timeout for an unscheduled pod while a terminating master waits for a replica.</summary>
     static readonly TimeSpan UrgentPatienceWithNode = TimeSpan.FromSeconds(20);
 
-    /// <summary>A server that has run may have crashed for a reason that passes.</summary>
+    /// <summary>The restarts after which a canary has failed. Fewer crashes may have a transient cause.</summary>
     const int ManyRestarts = 3;
 
-    /// <summary>The wait is shorter if the shard loses another pod.</summary>
+    /// <summary>Whether the canary has failed. Timeouts are shorter if another pod is missing or terminating.</summary>
     public static bool HasFailed(ClusterView view, ShardRoll shard, PodObservation canary) => HasFailed(
         view, shard, canary, isUrgent: shard.LacksPods || shard.Pods.Any(pod => pod != canary && pod.IsTerminating));
 
@@ -31,7 +31,7 @@ static class CanaryFailure
     {
         var patience = shard.Pods.Count == 1 ? PatienceWithoutReplica : Patience;
 
-        // The wait for a node does not count against the pull that follows it.
+        // Time spent waiting for a node does not count against the image pull that follows.
         var age = view.Observation.At - (NodeWait.EndOf(pod.Pod) ?? pod.Pod.Metadata.CreationTimestamp);
         var isInitializing = pod.Pod.Status?.InitContainerStatuses?.Any(one => one.State?.Running is not null) == true;
         return pod switch

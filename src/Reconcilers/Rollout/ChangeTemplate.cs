@@ -5,20 +5,18 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>
-/// Gives a StatefulSet another pod template. That replaces no pod: the StatefulSet waits until one is deleted.
-/// </summary>
-/// <param name="Desired">The StatefulSet with the template, and everything else of it that is ours as it is.</param>
-/// <param name="Set">The StatefulSet; a successor of the same name is left alone.</param>
+/// <summary>Updates the pod template of a StatefulSet. No pod is replaced until it is deleted (OnDelete).</summary>
+/// <param name="Desired">The StatefulSet with the new template. The operator's other fields are unchanged.</param>
+/// <param name="Set">The StatefulSet to update. A recreated one of the same name is left alone.</param>
 /// <param name="Observed">
-/// The generations of all StatefulSets of the cluster, by uid. Which shard's turn it is follows from all of them: with
-/// a stale cache the template of another shard would be changed before the pods of the last one were replaced.
+/// The generations of all the cluster's StatefulSets, by UID. The step is skipped if any has changed: with a stale
+/// cache, it could update a second shard before the pods of the previous one were replaced.
 /// </param>
 /// <param name="Successors">
-/// The pods of the template. It stays as it is if the API server would refuse them, as the StatefulSet could not bring
-/// back a pod that somebody else deletes.
+/// The pods to dry-run. If the API server would reject them, the template is not changed, as the StatefulSet could not
+/// recreate a pod that someone else deletes.
 /// </param>
-/// <param name="Reason">Why, for people.</param>
+/// <param name="Reason">The human-readable reason for the change.</param>
 public sealed record ChangeTemplate(
     V1StatefulSet Desired,
     ObjectReference Set,
@@ -26,10 +24,10 @@ public sealed record ChangeTemplate(
     NewPods Successors,
     string Reason) : IStep
 {
-    /// <summary>What <c>kubectl rollout restart</c> writes on a pod template.</summary>
+    /// <summary>The annotation that <c>kubectl rollout restart</c> sets on a pod template.</summary>
     const string RolloutRestart = "kubectl.kubernetes.io/restartedAt";
 
-    /// <summary>What the pods write to their host.</summary>
+    /// <summary>The ephemeral storage to request for the pods, which is what they write to their node's disk.</summary>
     public DiskRequest? Disk { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -54,10 +52,10 @@ public sealed record ChangeTemplate(
                 return StepOutcome.Skipped($"StatefulSet {Set} is gone");
             }
 
-            // With the resourceVersion the API server refuses the write if the set has changed since it was read.
+            // The resourceVersion makes the API server reject the write if the StatefulSet has changed since the read.
             var metadata = Desired.Metadata with { Uid = Set.Uid, ResourceVersion = live.Metadata.ResourceVersion };
 
-            // Webhooks may change the template, and pods are made from the result.
+            // Dry-run first: webhooks may mutate the template, and pods are created from the result.
             var dryRun = new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, DryRun = true };
             var unversioned = Desired with { Metadata = metadata with { ResourceVersion = null } };
             var outlook = await context.Kubernetes.ApplyAsync(unversioned, dryRun, cancellationToken);
@@ -92,8 +90,8 @@ public sealed record ChangeTemplate(
     bool IsChanged(V1StatefulSet set) => !Observed.Contains(new(set.Metadata.Uid!, set.Metadata.Generation));
 
     /// <summary>
-    /// The template is the same as before and only undoes a change by hand. A webhook may make something else of it
-    /// than the first time, so that is noted anew.
+    /// Reports that a manual edit of the template was reverted, and records the template's hash again, because a
+    /// webhook may have mutated it differently than the first time.
     /// </summary>
     async Task<StepOutcome> NoteRestoredAsync(
         V1StatefulSet set, StepContext context, CancellationToken cancellationToken)

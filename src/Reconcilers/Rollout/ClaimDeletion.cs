@@ -6,17 +6,18 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Decides every deletion of a server's PVC (law 1).</summary>
 public static class ClaimDeletion
 {
-    /// <summary>The user accepts that the PVC is deleted, whatever it holds that its shard lacks.</summary>
+    /// <summary>
+    /// The PVC annotation by which the user allows its deletion, even if it has keys its shard lacks.
+    /// </summary>
     public static readonly Annotation<bool> Consent = new(
         "slotwise.dev/allow-deletion",
         Carrier.Claim,
         Lasts.WithObject,
         new(text => text == "true", isGiven => isGiven ? "true" : null));
 
-    /// <param name="view">What was observed.</param>
-    /// <param name="claim">The PVC; null for a pod that keeps its keys in memory alone.</param>
-    /// <param name="pod">The pod that goes with the PVC; null if no pod uses it any more.</param>
-    /// <param name="cause">Why it should go.</param>
+    /// <summary>Decides whether a PVC may be deleted for the given cause.</summary>
+    /// <param name="claim">The PVC; null for a pod that keeps its keys only in memory.</param>
+    /// <param name="pod">The pod that is deleted with the PVC; null if no pod uses the PVC any more.</param>
     public static DeletionVerdict Decide(
         ClusterView view, V1PersistentVolumeClaim? claim, PodObservation? pod, DeletionCause cause)
     {
@@ -36,7 +37,7 @@ public static class ClaimDeletion
             policy == VolumeRetention.Delete ? DeletionVerdict.Allowed : DeletionVerdict.Retained;
     }
 
-    /// <summary>The request for consent; null for a verdict that no consent changes.</summary>
+    /// <summary>Returns the refusal that asks the user to allow the deletion; null if consent would not help.</summary>
     public static Refusal? AskConsent(DeletionVerdict verdict, Renewal renewal)
     {
         var why = verdict switch
@@ -57,7 +58,10 @@ public static class ClaimDeletion
         !IsSupplied(view, claim) && (IsUnbound(claim) || (pod is { NeverStarted: true }
             && pod.Pod.Metadata.CreationTimestamp <= claim.Metadata.CreationTimestamp?.AddSeconds(1)));
 
-    /// <summary>A StatefulSet names no source and no volume, and creates no PVC before its cluster exists.</summary>
+    /// <summary>
+    /// Whether the user supplied the PVC. A StatefulSet's own PVCs name no data source, selector or volume, and are not
+    /// older than the cluster.
+    /// </summary>
     static bool IsSupplied(ClusterView view, V1PersistentVolumeClaim claim) =>
         claim.Spec is { DataSource: not null } or { DataSourceRef: not null } or { Selector: not null }
         || VolumeClaims.NamedItsVolume(claim)
@@ -73,8 +77,8 @@ public static class ClaimDeletion
         pod.Server is { IsMaster: true, Slots.IsEmpty: true, HoldsKeys: false };
 
     /// <summary>
-    /// The annotation has only the slots of the last loss, so any loss in the volume's time counts. A server that is in
-    /// sync or owns slots has exactly the keys of its shard.
+    /// Whether the PVC may hold keys that its shard has lost. The <c>keys-lost</c> annotation lists only the last
+    /// loss's slots, so any loss since the PVC's creation counts, unless the server is in sync or owns slots.
     /// </summary>
     static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod) =>
         LossNote.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp
@@ -85,28 +89,28 @@ public static class ClaimDeletion
 
 public enum DeletionCause
 {
-    /// <summary>The user has asked for the replacement of its pod.</summary>
+    /// <summary>The user has requested the replacement of the PVC's pod.</summary>
     Request,
 
-    /// <summary>The claim was deleted, and its volume would end with the pod.</summary>
+    /// <summary>Someone has deleted the PVC, so its volume would disappear when the pod terminates.</summary>
     Deletion,
 
-    /// <summary>The volume has gone with its host or its zone.</summary>
+    /// <summary>The volume was lost with its node or zone.</summary>
     Loss,
 
-    /// <summary>See <see cref="VolumeChange"/>.</summary>
+    /// <summary>A change of <c>spec.storage</c> needs a new volume. See <see cref="VolumeChange"/>.</summary>
     Storage,
 
-    /// <summary>Its replica should run where the volume cannot be mounted.</summary>
+    /// <summary>The replica must move to a node that cannot mount the volume.</summary>
     Move,
 
-    /// <summary>See <see cref="RepairRoles"/>.</summary>
+    /// <summary>The server is in an inconsistent role and must start empty. See <see cref="RepairRoles"/>.</summary>
     RoleMismatch,
 
-    /// <summary>Its shard or replica was removed.</summary>
+    /// <summary>The PVC's shard or replica was removed by scaling in.</summary>
     Scaling,
 
-    /// <summary>The garbage collector deletes it with the cluster that owns it.</summary>
+    /// <summary>The RedisCluster is deleted, and the garbage collector deletes the PVCs that it owns.</summary>
     ClusterDeletion,
 }
 
@@ -114,15 +118,15 @@ public enum DeletionVerdict
 {
     Allowed,
 
-    /// <summary>The retention policy in the spec keeps it.</summary>
+    /// <summary>The retention policy in <c>spec.storage</c> keeps the PVC.</summary>
     Retained,
 
-    /// <summary>No other pod is known to have its keys yet.</summary>
+    /// <summary>The PVC is kept until another pod is known to have its keys.</summary>
     AwaitsCopy,
 
-    /// <summary>It needs the user's consent, as the user has supplied it.</summary>
+    /// <summary>The deletion needs the user's consent, because the user supplied the PVC.</summary>
     Supplied,
 
-    /// <summary>It needs the user's consent, as it may hold keys that its shard has lost.</summary>
+    /// <summary>The deletion needs the user's consent, because the PVC may hold keys that its shard has lost.</summary>
     MayHoldLostKeys,
 }

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Returns its capacity to a shard whose servers stay fragmented. A fresh copy of the keys is compact, so a replica is
-/// replaced, the master hands over to it, and the former master is replaced in turn. The memory guard says when.
+/// Reclaims memory in a shard that the memory guard reports as persistently fragmented. A full sync yields a compact
+/// copy, so a replica is replaced, the master hands over to it, and the former master is then replaced too.
 /// </summary>
 public static class CompactServers
 {
@@ -25,7 +25,7 @@ public static class CompactServers
             return RuleResult.Nothing;
         }
 
-        // The cluster works meanwhile, so what has to wait is not reported. A later reconcile checks again.
+        // The cluster keeps working meanwhile, so waits are not reported. A later reconcile checks again.
         return RuleResult.Of([.. due.SelectMany(shard => FindSteps(view, shard)).Take(1)]);
     }
 
@@ -45,7 +45,7 @@ public static class CompactServers
             return Handovers.Plan(view, roll.Set, master, compact, $"the memory of {master} is fragmented").Steps;
         }
 
-        // The next pod needs a fork of the master. The replica stays if that fork could not finish.
+        // The new pod's full sync makes the master fork. Keep the replica if the master lacks the memory for that.
         return replicas.Find(IsDue) is { } fragmented && ForkRoom.FindLack(master) is null
             ? [RollSteps.Replace(view, roll, fragmented.Pod) with { Reason = Reason }]
             : [];
@@ -53,7 +53,7 @@ public static class CompactServers
         bool IsDue(Member member) => shard.ToCompact.Contains(member.Pod.Name);
     }
 
-    /// <summary>Whether a server would come back with its keys, if it keeps them on a volume.</summary>
+    /// <summary>Whether the server's AOF, if it has one, is usable, so that it would restart with its keys.</summary>
     static bool HasItsFile(ClusterView view, Member member) => !AofRepair.IsDue(view, member)
         && member.Server.Volume != VolumeLevel.Full
         && (member.Server.IsMaster || member.Server.Info is not { IsAofEnabled: true, IsAofBehind: true });

@@ -3,11 +3,11 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>A pod template whose canary has failed: <c>STAMP GENERATION ATTEMPTS TIME REASON MESSAGE</c>.</summary>
-/// <param name="Stamp">The stamp of that template.</param>
+/// <summary>
+/// Records a pod template whose canary has failed, as <c>STAMP GENERATION ATTEMPTS TIME REASON MESSAGE</c>.
+/// </summary>
 /// <param name="Generation">The generation of the RedisCluster at the failure.</param>
-/// <param name="Attempts">How often the template has failed.</param>
-/// <param name="At">When it failed; null for a wrong version, which no retry can mend.</param>
+/// <param name="At">When the canary failed; null for an unusable server version, which no retry can fix.</param>
 /// <param name="Cause">What the status reports until the retry.</param>
 public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, DateTimeOffset? At, Refusal Cause)
 {
@@ -21,21 +21,21 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
     static readonly TimeSpan FirstRetry = TimeSpan.FromMinutes(5);
     static readonly TimeSpan LongestRetry = TimeSpan.FromDays(1);
 
-    /// <summary>Each retry costs the shard a replica and a full copy, so the delay grows.</summary>
+    /// <summary>Returns the retry backoff. It grows, as each retry costs the shard a replica and a full sync.</summary>
     public static TimeSpan DelayAfter(int attempts) => TimeSpan.FromSeconds(
         Math.Min(FirstRetry.TotalSeconds * Math.Pow(Backoff, attempts - 1), LongestRetry.TotalSeconds));
 
-    /// <summary>Without a replica, each retry would take the shard down again.</summary>
+    /// <summary>Whether failed updates are retried automatically. Without replicas, each retry is an outage.</summary>
     public static bool IsRetriedInTime(ClusterView view) => view.Spec.ReplicasPerShard > 0;
 
-    /// <summary>The failures of the template that the spec asks for, on any shard.</summary>
+    /// <summary>Returns the failures of the desired template that are recorded on any shard.</summary>
     public static IEnumerable<FailedUpdate> AllOf(ClusterView view) =>
         from shard in RollState.Of(view).Shards
         let failure = Annotation.Read(shard.Set)
         where failure is not null && failure.Stamp == shard.Stamp
         select failure;
 
-    /// <summary>The failure for which no pod may get the wanted template now; null if there is none.</summary>
+    /// <summary>Returns the failure that currently keeps the desired template from all pods, or null.</summary>
     public static FailedUpdate? Of(ClusterView view) => view.GetOrDerive(nameof(FailedUpdate), view =>
         InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.Holds(view)));
 

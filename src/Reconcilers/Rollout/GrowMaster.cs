@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Gives a master the memory of the new template in place, so that it can fork for the replicas that an update
-/// replaces. The pod keeps its stamp, and is replaced in its turn.
+/// Raises a master's memory to that of the new template in place, so that it can fork for the full syncs of replaced
+/// replicas. The pod keeps its old template stamp, so the rolling update still replaces it later.
 /// </summary>
 public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Resources) : IObjectStep
 {
@@ -16,7 +16,7 @@ public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Reso
 
     public string Description => $"raise the memory limit of {Pod} in place";
 
-    /// <summary>Null if the new limit does not suffice, cannot be had in place, or has been asked for.</summary>
+    /// <summary>Returns the step, or null if the new limit is too low, needs a restart, or is already set.</summary>
     public static GrowMaster? Find(Member master, V1PodTemplateSpec template)
     {
         var present = PodResize.ContainerOf(master.Pod)?.Resources;
@@ -30,7 +30,7 @@ public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Reso
             return null;
         }
 
-        // In a pod, a limit is also the request unless there is one.
+        // In a pod, the request defaults to the limit.
         var request = wanted!.Requests?.ContainsKey(Memory) == true ? wanted.Requests : wanted.Limits!;
         return new(ObjectReference.Of(master.Pod.Pod), new()
         {

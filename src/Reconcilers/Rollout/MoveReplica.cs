@@ -3,9 +3,9 @@ using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
-/// <summary>Counts the try first, so that no operator repeats a vain move at once.</summary>
-/// <param name="Class">The StorageClass of the volume that is given up; null if none is.</param>
-/// <param name="IsClassNamed">False if the next volume is of the default class.</param>
+/// <summary>Replaces a replica to move it. The attempt is recorded first, so backoff survives a crash.</summary>
+/// <param name="Class">The StorageClass of the volume that is deleted; null if none is.</param>
+/// <param name="IsClassNamed">False if the new volume will use the default StorageClass.</param>
 public sealed record MoveReplica(ChangeStatefulSet Note, ReplacePod Replacement, string? Class, bool IsClassNamed)
     : IStep
 {

@@ -7,10 +7,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces a replica when the cluster would not survive the loss of a host or a zone, handovers cannot mend that, and
-/// another host could. So it is after all hosts were drained in turn, or when a zone has got its first host late.
+/// Replaces a replica so that it moves to another node, if the cluster would not survive the loss of a node or zone and
+/// handovers cannot fix that. This happens after all nodes were drained in turn, or when a zone is added late.
 /// </summary>
-/// <remarks>The scheduler places the next pod, and prefers empty hosts. If it chooses badly, tries get rare.</remarks>
+/// <remarks>
+/// The scheduler places the new pod, preferring empty nodes. If that does not help, retries back off.
+/// </remarks>
 public static class MoveReplicas
 {
     internal const string Reason =
@@ -49,11 +51,11 @@ public static class MoveReplicas
         return RuleResult.Of([new MoveReplica(Note(set, next), step, kind, IsClassNamed: named is not null)]);
     }
 
-    /// <summary>Whether the operator makes such moves by itself.</summary>
+    /// <summary>Whether the operator may move replicas without a request from the user.</summary>
     public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false }
         && Renewal.MayActUnasked(view);
 
-    /// <summary>The moves that lower the risk, the best first.</summary>
+    /// <summary>Returns the replica moves that would lower the placement risk, the best first.</summary>
     public static List<ReplicaMove> Find(ClusterView view)
     {
         if (!IsWhole(view))
@@ -95,12 +97,14 @@ public static class MoveReplicas
         && Enumerable.Range(0, view.Spec.Shards).All(shard => view.MasterOf(shard) is not null)
         && view.Members.All(member => NodeHealth.IsWhole(view, member));
 
-    /// <summary>With one or two shards, no placement leaves a majority.</summary>
+    /// <summary>
+    /// Returns how many masters may fail at once. With under three shards, no placement keeps quorum.
+    /// </summary>
     static int CountExpendable(RedisClusterSpec spec) => spec.Shards < 3 ? spec.Shards
         : LostHalf.Covers(spec, spec.Shards / 2, spec.Shards) ? spec.Shards / 2
         : (spec.Shards - 1) / 2;
 
-    /// <summary>In each zone, the two hosts with the fewest pods of this cluster: one may run the master.</summary>
+    /// <summary>Returns each zone's two eligible nodes with the fewest pods, as one may run the master.</summary>
     static List<V1Node> FindTargets(ClusterView view)
     {
         var pods = view.Observation.Pods.ToLookup(pod => pod.Host);
@@ -118,7 +122,7 @@ public static class MoveReplicas
     static bool Takes(ClusterView view, V1Node host) =>
         view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && HostFit.Takes(host, pod);
 
-    /// <summary>Null if the replica could be left without a host, a volume or a copy.</summary>
+    /// <summary>Returns the step for a move; null if the replica could end up with no node, volume or sync.</summary>
     static ReplacePod? Replace(ClusterView view, ReplicaMove move)
     {
         var (seen, pod) = (view.Observation, move.Replica.Pod);
@@ -142,7 +146,7 @@ public static class MoveReplicas
                 : null;
     }
 
-    /// <summary>Whether the next pod will get a volume like this one, wherever it runs.</summary>
+    /// <summary>Whether the new pod will get an equivalent volume provisioned on whichever node it runs.</summary>
     static bool IsMadeAgain(ShardRoll shard, V1PersistentVolumeClaim claim) =>
         VolumeClaims.FollowedItsPod(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
 
@@ -153,5 +157,5 @@ public static class MoveReplicas
         };
 }
 
-/// <param name="Risk">The cluster's risk before the move.</param>
+/// <summary>A proposed move of a replica to another node, with the placement risk before the move.</summary>
 public sealed record ReplicaMove(Member Replica, V1Node Target, int Risk);

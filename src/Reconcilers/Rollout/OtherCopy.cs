@@ -5,13 +5,13 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>The master whose keys make the volume of another pod of its shard needless (law 1).</summary>
-/// <param name="Process">Its run id: a master that has restarted may have lost its keys.</param>
+/// <summary>The master that holds a shard's keys, so that another pod's volume can be deleted (law 1).</summary>
+/// <param name="Process">The master's <c>run_id</c>. A master that has restarted may have lost its keys.</param>
 public sealed record OtherCopy(NodeReference Master, string? Process)
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server");
 
-    /// <summary>Null while the pod may have keys that are nowhere else.</summary>
+    /// <summary>Returns the master that has this pod's keys; null if the pod may have the only copy of some.</summary>
     public static OtherCopy? Find(ClusterView view, PodObservation pod) =>
         view.MastersAgree
         && view.LeaderOf(pod.Shard) is { Pod.IsTerminating: false } master
@@ -23,7 +23,7 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
             ? new(master.Node, master.Server.Info.RunId)
             : null;
 
-    /// <summary>Why that master cannot be relied on any more; null if it can.</summary>
+    /// <summary>Rechecks the master. Returns an objection if it has restarted or was demoted, else null.</summary>
     public Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken) =>
         context.CheckAsync(
             Master.Server,
@@ -33,7 +33,7 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
                 : $"{Master} has restarted, or is no longer the master",
             cancellationToken);
 
-    /// <summary>A peer that does not answer may be of this shard.</summary>
+    /// <summary>Whether the shard may be migrating slots. An unresponsive peer is assumed to belong to it.</summary>
     static bool MayMoveSlots(ClusterView view, int shard) => view.Masters.Any(master => master.Shard == shard
         ? master.Server.IsMovingSlots
         : master.Server.Myself.Migrating.Concat(master.Server.Myself.Importing)

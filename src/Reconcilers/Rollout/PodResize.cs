@@ -2,20 +2,20 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>A running pod that differs from the wanted template only in the resources of its server.</summary>
-/// <param name="Next">The note of a resize that begins now.</param>
-/// <param name="Former">The template that the pod was made from, or else that of its StatefulSet.</param>
+/// <summary>The in-place resize of a running pod whose template differs only in the server's resources.</summary>
+/// <param name="Next">The annotation to write if the resize begins now.</param>
+/// <param name="Former">The template that the pod was created from, or else that of its StatefulSet.</param>
 sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec Former, V1PodTemplateSpec Template)
 {
-    /// <summary>With less, probes may time out. A rolling update finds that out on one replica.</summary>
+    /// <summary>The lowest CPU limit set in place. Probes may time out below it, so a new replica tests it.</summary>
     const decimal LeastCores = 0.1m;
 
-    /// <summary>For the probes, and for what the server takes next.</summary>
+    /// <summary>The headroom that a lowered memory limit must leave for probes and the server's growth.</summary>
     const long LeastFreeBytes = 32 << 20;
 
     static readonly string[] Resizable = ["cpu", "memory"];
 
-    /// <summary>The note of this very resize; null before it has begun.</summary>
+    /// <summary>The pod's annotation for this particular resize; null before the resize has begun.</summary>
     public ResizeNote? Note => ResizeNote.Of(Pod) is { } note && note.Wanted == Next.Wanted ? note : null;
 
     public V1ResourceRequirements Wanted { get; } = Complete(PodTemplates.RedisOf(Template));
@@ -26,7 +26,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
 
     public bool HasRestarted => Note is { } note && (Pod.Restarts > note.Restarts || !Pod.IsRunning);
 
-    /// <summary>What the kubelet says of a resize that it has put off or cannot make.</summary>
+    /// <summary>The kubelet's message for a deferred, infeasible or failed resize; null if there is none.</summary>
     public string? Trouble => (
         from one in Pod.Pod.Status?.Conditions ?? []
         where one is { Type: "PodResizePending" } or { Type: "PodResizeInProgress", Reason: "Error" }
@@ -38,16 +38,16 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
         Amount(Wanted.Limits, name) > Amount(ContainerOf(Pod)?.Resources?.Limits, name)
         || Amount(Wanted.Requests, name) > (Amount(ContainerOf(Pod)?.Resources?.Requests, name) ?? 0));
 
-    /// <summary>A process that would fit twice into its new memory can even fork there.</summary>
+    /// <summary>Whether a canary goes first: CPU is lowered, or memory to below the twice RSS a fork needs.</summary>
     public bool NeedsTrial => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
 
-    /// <summary>The new limit, if it is below the present one or there is none yet.</summary>
+    /// <summary>Returns the new limit if it is lower than the current one or none is set yet; otherwise null.</summary>
     public decimal? Lowered(string name) =>
         Amount(Wanted.Limits, name) is { } next && !(Amount(Pod.Container?.Resources?.Limits, name) <= next)
             ? next
             : null;
 
-    /// <summary>Why the pod has to be replaced; null while it may be resized.</summary>
+    /// <summary>Returns why the pod must be replaced instead; null if it can be resized in place.</summary>
     public string? FindObstacle()
     {
         var former = Complete(PodTemplates.RedisOf(Former));
@@ -77,7 +77,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
             was!.Keys.Except(next!.Keys).Any();
     }
 
-    /// <summary>Kernels round, so the kubelet may report a little less or more.</summary>
+    /// <summary>Whether the pod has the template's resources. Kernels round, so the status may be 0.1% off.</summary>
     public static bool Fits(PodObservation pod, V1PodTemplateSpec template)
     {
         var wanted = Complete(PodTemplates.RedisOf(template));
@@ -97,7 +97,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
             pair.Item2!.All(one =>
                 Math.Abs((Amount(pair.Item1, one.Key) ?? 0) - one.Value.Amount) <= slack * (1 + one.Value.Amount)));
 
-    /// <summary>In a new pod, a limit is also the request unless there is one.</summary>
+    /// <summary>Returns the container's resources with missing requests defaulted to the limits, as in a pod.</summary>
     static V1ResourceRequirements Complete(V1Container? container)
     {
         var limits = container?.Resources?.Limits?.ToDictionary() ?? [];

@@ -4,13 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Refuses an image whose server cannot follow the masters, or one that this operator does not know. Nothing is touched
-/// then. An older image can be restored until the first master runs the newer one; after that only if its server reads
-/// what the newer one writes.
+/// Refuses an image whose server version is unsupported or cannot replicate the current masters. An upgrade can be
+/// reverted until the first master runs the new version; after that, only if the old one can read the new one's data.
 /// </summary>
 public static class RefuseImage
 {
-    /// <summary>Why no pod may be replaced; null where pods may.</summary>
+    /// <summary>Returns the refusal that blocks all pod replacements; null if the image is acceptable.</summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseImage), Check);
 
     static Refusal? Check(ClusterView view)
@@ -47,8 +46,8 @@ public static class RefuseImage
     }
 
     /// <summary>
-    /// What a pod of the wanted template runs: as one says that exists, else as the name of the image suggests. Null
-    /// while nothing is due, or where neither tells: then the first pod of the template finds out.
+    /// Returns the server version of the desired template: as a running pod of it reports, else as the image name
+    /// suggests. Null if no update is due or the version is unknown, in which case the canary pod will show it.
     /// </summary>
     static ServerVersion? WantedVersion(ClusterView view)
     {
@@ -57,7 +56,7 @@ public static class RefuseImage
             return null;
         }
 
-        // The tag of an image that the masters run already may be no server's version.
+        // If the masters already run this image, do not guess from its tag, which may not be a server version.
         var isImageNew = view.Masters.Any(master => master.Pod.Image != view.Spec.Image);
         return view.Members
             .Where(member => IsCurrent(view, member))

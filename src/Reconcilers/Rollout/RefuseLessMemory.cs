@@ -5,10 +5,9 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Refuses to give masters less memory than they use. They would evict keys at once, or refuse writes, and reverting
-/// the change brings no key back: a limit of 800Mi instead of 8000Mi must not cost data. It also refuses a
-/// <c>maxmemory</c> above the limit of the pods, as the kernel would end servers before they evict a key or refuse a
-/// write.
+/// Refuses to give masters less memory than they use. They would evict keys or reject writes at once, and reverting
+/// would bring no key back: a typo such as 800Mi for 8000Mi must not lose data. It also refuses a <c>maxmemory</c>
+/// above the pods' memory limit, as servers would be OOM-killed before they evict a key or reject a write.
 /// </summary>
 public static class RefuseLessMemory
 {
@@ -17,7 +16,7 @@ public static class RefuseLessMemory
             ? RuleResult.Of([refusal])
             : RuleResult.Nothing;
 
-    /// <summary>Why no pod may be replaced; null where pods may.</summary>
+    /// <summary>Returns the refusal that blocks pod replacements if the keys would not fit the new limit.</summary>
     public static Refusal? RefusePods(ClusterView view)
     {
         if (!IsUpdateDue(view))
@@ -34,8 +33,8 @@ public static class RefuseLessMemory
     }
 
     /// <summary>
-    /// Pods that are too small for their kept volumes are not refused while an update gives them enough memory, which
-    /// <see cref="RefusePods"/> has checked. A refusal would block their resize.
+    /// Returns the refusal of the desired <c>maxmemory</c>, or null. Pods too small for their existing volumes are
+    /// exempt during an update that <see cref="RefusePods"/> found sufficient, as a refusal would block their resize.
     /// </summary>
     static Refusal? RefuseMaxMemory(ClusterView view)
     {

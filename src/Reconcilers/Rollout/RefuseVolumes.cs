@@ -4,23 +4,25 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>Refuses new volumes that would cost keys or a volume of the user, or that the keys would fill.</summary>
+/// <summary>Refuses a volume change that would lose keys, delete a user's volume, or leave too little space.</summary>
 public static class RefuseVolumes
 {
-    /// <summary>A volume holds a base, as many writes since, and the next base.</summary>
+    /// <summary>
+    /// During an AOF rewrite, a volume holds the old base, as much again in writes, and the new base.
+    /// </summary>
     const int CopiesInRewrite = 3;
 
     public static RuleResult Plan(ClusterView view) =>
         Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
 
-    /// <summary>Why no pod that works may be replaced; null where pods may.</summary>
+    /// <summary>Returns the refusal that blocks the replacement of working pods; null if there is none.</summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseVolumes), view =>
         RollState.Of(view).Shards.Where(shard => shard.IsDue).ToList() is [_, ..] due
             ? RefuseWithoutReplica(view, due) ?? RefuseSupplied(view, due) ?? RefuseSize(view, due)
                 ?? RefuseFilled(view, due)
             : null);
 
-    /// <summary>A change does not begin if it would stop at a volume that the user has supplied.</summary>
+    /// <summary>Refuses a storage change up front if it would get stuck at a PVC that the user supplied.</summary>
     static Refusal? RefuseSupplied(ClusterView view, List<ShardRoll> due) => (
         from renewal in due.SelectMany(shard => shard.Renewals)
         where renewal.Cause == DeletionCause.Storage && renewal.Decide(view) == DeletionVerdict.Supplied
@@ -36,7 +38,7 @@ public static class RefuseVolumes
             $"replacing {master} ({shard.Reason}) would lose its keys, as it has no replica that could keep them. "
             + "Set spec.replicasPerShard to 1, which can be undone afterwards")).FirstOrDefault();
 
-    /// <summary>Only for volumes that are smaller than those of all masters, so that going back always works.</summary>
+    /// <summary>Refuses a size too small for an AOF rewrite, unless a master has it, so that reverts work.</summary>
     static Refusal? RefuseSize(ClusterView view, List<ShardRoll> due)
     {
         var size = view.Spec.Storage?.MaxSize ?? view.Spec.Storage?.Size;
@@ -51,7 +53,7 @@ public static class RefuseVolumes
             return null;
         }
 
-        // Rounded, as the status must not change with traffic.
+        // Round up, so that the status message does not change with traffic.
         var enough = BitOperations.RoundUpToPowerOf2((ulong)(NeedOf(largest) >> 20) + 1);
         return TooSmall(view, $"the largest shard needs up to {enough}Mi while its append-only file is rewritten");
     }
@@ -65,7 +67,9 @@ public static class RefuseVolumes
         where !shard.Outdated.Contains(member.Pod) && member.Server.Volume != VolumeLevel.Roomy
         select TooSmall(view, $"the new volume of {member} is at least 80 % full")).FirstOrDefault();
 
-    /// <summary>A file may be packed, and its base may be old.</summary>
+    /// <summary>
+    /// Estimates the disk space a server needs. Its AOF base may be compressed or old, so memory counts.
+    /// </summary>
     static long NeedOf(Member member) =>
         Math.Max(CopiesInRewrite * member.Server.Info.AofBaseSize, member.Server.Info.KeyMemory);
 

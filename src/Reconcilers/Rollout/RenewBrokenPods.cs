@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Gives new volumes to pods that do not work, whatever else is wrong with the cluster: after the loss of a disk, on
-/// request, or when a bad class or size is corrected. <see cref="ReplaceOutdatedPods"/> does it for pods that work.
+/// Replaces broken pods together with their volumes, even in an unhealthy cluster: after a disk is lost, on request, or
+/// when a bad class or size is corrected. <see cref="ReplaceOutdatedPods"/> does the same for working pods.
 /// </summary>
 public static class RenewBrokenPods
 {
@@ -39,7 +39,7 @@ public static class RenewBrokenPods
             : RuleResult.Nothing;
     }
 
-    /// <summary>Whether the pod is no copy of its shard, and is not on its way out together with its claim.</summary>
+    /// <summary>Whether the pod is no usable copy of its shard, and is not already going away with its PVC.</summary>
     static bool IsBroken(ClusterView view, Renewal renewal) => renewal.Pod switch
     {
         { IsBeingRestored: true } or { Server: { IsMaster: true } and not { Slots.IsEmpty: true, HoldsKeys: false } } =>
@@ -51,7 +51,8 @@ public static class RenewBrokenPods
     };
 
     /// <summary>
-    /// A pod that is only away for a moment keeps its volume until its turn. So a bad class costs no second replica.
+    /// Whether the pod may be the failed canary of a storage change. A pod that is only briefly down keeps its volume
+    /// until its turn, so that a bad StorageClass does not take down a second replica.
     /// </summary>
     static bool MayBeFailedTrial(ClusterView view, ShardRoll shard, Renewal renewal) =>
         ClaimDeletion.IsBlank(view, renewal.Claim!, renewal.Pod)

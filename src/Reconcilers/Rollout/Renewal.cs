@@ -2,14 +2,16 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>A pod that is to be given up together with its volume. Its successor copies the shard's master.</summary>
-/// <param name="Claim">Null for a pod without a volume.</param>
+/// <summary>A pod that is to be deleted together with its volume. The new pod syncs from the master.</summary>
+/// <param name="Claim">The PVC; null for a pod without a volume.</param>
 public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim, DeletionCause Cause)
 {
-    /// <summary>A host that is upgraded may register again under its name.</summary>
+    /// <summary>
+    /// How long to wait for a deleted Node, which may register again under its name after an upgrade.
+    /// </summary>
     static readonly TimeSpan HostReturnsWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>Why, for people.</summary>
+    /// <summary>The human-readable reason for the replacement.</summary>
     public string Reason => Cause switch
     {
         DeletionCause.Request => $"{PodNotes.Replace} on {Pod.Name}",
@@ -22,7 +24,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
 
     public DeletionVerdict Decide(ClusterView view) => ClaimDeletion.Decide(view, Claim, Pod, Cause);
 
-    /// <summary>Null for a pod that keeps its volume.</summary>
+    /// <summary>Returns the pending replacement of the pod and its volume; null if the pod keeps its volume.</summary>
     public static Renewal? Of(ClusterView view, PodObservation pod)
     {
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
@@ -36,20 +38,23 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
         return cause is null ? null : new(pod, claim, cause.Value);
     }
 
-    /// <summary>Whether a pod was placed under this release. An upgrade alone restarts no pod (law 11).</summary>
+    /// <summary>
+    /// Whether the operator may replace pods unprompted, which it may once any pod was scheduled under this release. An
+    /// operator upgrade alone must restart no pod (law 11).
+    /// </summary>
     public static bool MayActUnasked(ClusterView view) =>
         view.Observation.Objects.StatefulSets.Any(ShardNotes.Placed.Read);
 
     /// <summary>
-    /// Whether no Node can mount the pod's volume. One that is silent or cordoned still counts. An autoscaler gets its
-    /// time to add a host to the volume's zone.
+    /// Whether no Node is left that can mount the pod's volume. Unreachable and cordoned nodes still count as able to.
+    /// For a zonal volume, the cluster autoscaler first gets time to add a node to that zone.
     /// </summary>
     static bool IsLost(ClusterObservation seen, PodObservation pod) =>
         pod.Host.Length == 0
         && seen.VolumePlaces.GetValueOrDefault(pod.Name) is { Required: { } hosts, HasNoHostSince: { } since }
         && seen.At - since > (IsZonal(hosts) ? NodeWait.Patience : HostReturnsWithin);
 
-    /// <summary>Drivers of local disks name a host by labels of their own, such as topology.topolvm.io/node.</summary>
+    /// <summary>Whether the affinity names no node, not even by a label such as topology.topolvm.io/node.</summary>
     static bool IsZonal(V1NodeSelector place) => place.NodeSelectorTerms.All(term =>
         term.MatchFields is null or [] && (term.MatchExpressions ?? []).All(one =>
             !one.Key.Contains("host", StringComparison.OrdinalIgnoreCase)

@@ -7,14 +7,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces a server that replicates a master, although CLUSTER NODES calls it a master itself. No failover can elect
-/// it, and no command corrects it while it has keys. A server gets there when a bus packet that it sent before it was
-/// attached comes back to it, as through the Service of its predecessor. Valkey also stops replicating then, and is
+/// Replaces a server that replicates a master although CLUSTER NODES lists it as a master. No failover can elect it,
+/// and no command corrects it while it has keys. This happens when a cluster bus packet that it sent before becoming a
+/// replica loops back to it, such as through its predecessor's Service. Valkey also stops replicating then, and is
 /// replaced too if it has changed no key since.
 /// </summary>
 /// <remarks>
-/// <see cref="Forming.AttachReplicas"/> attaches such a server if it has no keys. The opposite mismatch ends by itself:
-/// a replica in CLUSTER NODES starts to replicate as soon as it knows its master's address.
+/// <see cref="Forming.AttachReplicas"/> attaches such a server if it has no keys. The opposite mismatch heals itself: a
+/// replica in CLUSTER NODES starts to replicate as soon as it knows its master's address.
 /// </remarks>
 public static class RepairRoles
 {
@@ -56,7 +56,9 @@ public static class RepairRoles
         return plan.Steps is [ReplacePod step] ? plan with { Steps = [new RepairRole(step, detachedAt)] } : plan;
     }
 
-    /// <summary>Such a master refuses all writes. A restart takes the role from nodes.conf.</summary>
+    /// <summary>
+    /// Restarts a mismatched slot owner, which rejects all writes, to reload its role from nodes.conf.
+    /// </summary>
     static RuleResult RestartOwner(ClusterView view, ShardRoll shard, Member owner, string fault)
     {
         if (view.ReplicasOf(owner.Id).ToList() is [_, ..] replicas)
@@ -70,9 +72,8 @@ public static class RepairRoles
     }
 }
 
-/// <summary>Replaces a pod if its server's roles still disagree. One observation can straddle a role change.</summary>
-/// <param name="Replacement">The step that replaces it.</param>
-/// <param name="DetachedAt">The offset at which the server has stopped replicating; null if it has not.</param>
+/// <summary>Replaces a pod if its roles still disagree on a recheck, as one poll can straddle a role change.</summary>
+/// <param name="DetachedAt">The offset at which the server stopped replicating; null if it still does.</param>
 public sealed record RepairRole(ReplacePod Replacement, long? DetachedAt = null) : IStep
 {
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");

@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces restored pods that can never join this cluster: they were made in another namespace, or for another uid
-/// than its servers have. Their volumes stay, and the next pods forget the addresses on them (start.sh).
+/// Replaces pods restored from a Kubernetes backup that can never join this cluster, as they were created in another
+/// namespace or for another cluster UID. Their volumes stay, and start.sh discards the peer addresses stored there.
 /// </summary>
 public static class ReplaceCopiedPods
 {
@@ -21,7 +21,7 @@ public static class ReplaceCopiedPods
         var kept = copies.FindAll(pod => MayHaveKeysInMemory(view, pod));
         var shards = RollState.Of(view).Shards;
 
-        // One template in a pass: the step gives up when another StatefulSet has changed.
+        // Change one template per reconcile, because the step is skipped if another StatefulSet has changed.
         var templates = shards.Where(shard => IsCopy(view, shard.Set.Spec!.Template.Spec)).ToList();
         var pods = from pod in copies.Except(kept)
                    where !pod.IsBeingRestored
@@ -37,7 +37,7 @@ public static class ReplaceCopiedPods
         PodOrigin.Of(pod, view.Observation.Key) is { } origin
         && origin != new PodOrigin(view.Observation.ServersUid, IsFromHere: true);
 
-    /// <summary>A copy from another namespace was started empty, and no operator has given it slots.</summary>
+    /// <summary>Whether the pod may have keys only in memory. One from another namespace never got slots.</summary>
     static bool MayHaveKeysInMemory(ClusterView view, PodObservation pod) =>
         pod.IsRunning
         && !(view.HasVolume(pod) && RedisConfig.IsAppendOnly(view.Spec))
@@ -49,12 +49,10 @@ public static class ReplaceCopiedPods
         + "may have keys in its memory alone: see PodOfEarlierCluster in docs/conditions.md");
 }
 
-/// <summary>
-/// Deletes a pod without time for its hook, which would ask the servers of the original to take over.
-/// </summary>
+/// <summary>Deletes a copied pod before its preStop hook can ask the original cluster to fail over.</summary>
 public sealed record EndCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
-    /// <summary>After the ConfigMap, which has the original's bus port.</summary>
+    /// <summary>Runs after the ConfigMap is updated, as the restored one has the original cluster's bus port.</summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("delete-copied-pod", Pod.Name);
@@ -63,7 +61,7 @@ public sealed record EndCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        // With no time at all, Kubernetes would not wait for the end of the server.
+        // With a grace period of 0, Kubernetes would not wait for the server to exit.
         var options = new DeleteOptions { PreconditionUid = Pod.Uid, GracePeriodSeconds = 1 };
         await api.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
         return StepOutcome.Done("Deleted", $"deleted pod {Pod}, which was made for another cluster; its volume stays");

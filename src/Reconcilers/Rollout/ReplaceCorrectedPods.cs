@@ -8,16 +8,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces a pod whose server does not start, as soon as the files from which it starts have been corrected. A server
-/// that ends again and again would wait up to five minutes for its next start. A server that hangs before it listens
-/// would never read the new files, nor would a server with whose certificate no handshake succeeds.
+/// Replaces a pod whose server does not start, as soon as its configuration files have been corrected. In
+/// CrashLoopBackOff, it would wait up to five minutes for its next start. A server that hangs before it listens, or
+/// whose certificate fails every TLS handshake, would never read the new files.
 /// </summary>
 public static class ReplaceCorrectedPods
 {
-    /// <summary>Before this many restarts, the kubelet waits for less time than a new pod needs.</summary>
+    /// <summary>The restarts from which the kubelet's crash backoff takes longer than creating a new pod.</summary>
     const int ManyRestarts = 3;
 
-    /// <summary>A server that has no keys to load answers within this time.</summary>
+    /// <summary>The time within which a server that has no keys to load must respond.</summary>
     static readonly TimeSpan Start = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
@@ -33,14 +33,14 @@ public static class ReplaceCorrectedPods
     static bool FailsToStart(ClusterView view, ShardRoll shard, PodObservation pod) =>
         pod is { HasEnded: true, Restarts: >= ManyRestarts } || HangsInNewCluster(view, shard, pod);
 
-    /// <summary>A new cluster may be corrected before anybody can tell that its servers hang.</summary>
+    /// <summary>Whether a new cluster's files are about to be corrected, maybe before a hang is detectable.</summary>
     static bool AreFilesAboutToChange(ClusterView view) =>
         !view.Observation.WasFormed
         && ConfigState.Of(view).File is { } file
         && view.GetOrDerive(nameof(AreFilesAboutToChange), view =>
             !file.SequenceEqual(ConfigFile.Next(view)) || TlsState.Of(view).NextConfig() != TlsState.Of(view).Config);
 
-    /// <summary>In a cluster that was formed, a silent server may have keys that are in its memory alone.</summary>
+    /// <summary>Whether a new cluster's server hangs. In a formed cluster, it might have keys only in memory.</summary>
     static bool HangsInNewCluster(ClusterView view, ShardRoll shard, PodObservation pod) =>
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
         && view.Observation.At - pod.StartedAt > Start
@@ -50,7 +50,7 @@ public static class ReplaceCorrectedPods
 
     static IEnumerable<IStep> PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
     {
-        // The start after the noted one may still have read the old files: kubelets take a minute to bring new ones.
+        // The start after the recorded one may still have read the old files: a kubelet takes a minute to sync them.
         if (FailedStart.Annotation.Read(pod.Pod) is not var (restarts, files)
             || (restarts != pod.Restarts && (restarts != pod.Restarts - 1 || files == HashOfFiles(view)))
             || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))
@@ -60,7 +60,7 @@ public static class ReplaceCorrectedPods
             return [new AnnotatePod(ObjectReference.Of(pod.Pod), note, what, new(StepResult.Done, what))];
         }
 
-        // The successor must not come from a template that is still on trial.
+        // The new pod must not be created from a template that is still being canary-tested.
         var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
         var isCorrected = FailsToStart(view, shard, pod) && files != HashOfFiles(view);
         return isCorrected && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
@@ -68,7 +68,7 @@ public static class ReplaceCorrectedPods
             : [];
     }
 
-    /// <summary>Without the passwords, which end no server.</summary>
+    /// <summary>Hashes redis.conf, tls.conf and the ACL rules. Passwords are left out: they crash no server.</summary>
     static string HashOfFiles(ClusterView view)
     {
         var files = view.ConfigMap?.Data;

@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces a pod of the first release whose server hangs right after a restart. Its startup probe waits a day for an
-/// answer, and no liveness probe runs meanwhile. The startup probe of later pods passes as soon as the server listens.
+/// Replaces a pod created by release 1 whose server hangs right after a restart. Its startup probe waits a day for a
+/// reply, and no liveness probe runs meanwhile. In later releases, that probe passes as soon as the server listens.
 /// </summary>
 public static class ReplaceHungStarts
 {
-    /// <summary>A liveness probe would have ended the server by then. A server that loads its data answers.</summary>
+    /// <summary>The time after which a liveness probe would have killed the server. A loading server replies.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
@@ -21,7 +21,9 @@ public static class ReplaceHungStarts
            select RollSteps.Replace(view, shard, pod) with { Reason = "its server has hung since it restarted" },
     ]);
 
-    /// <summary>The server accepts connections, and has never answered the kubelet. So it has taken no write.</summary>
+    /// <summary>
+    /// Whether the server accepts connections but has never passed a probe, so it has taken no write.
+    /// </summary>
     static bool Hangs(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, IsRunning: true, Restarts: > 0, Container.Started: false }
         && pod.IsMute

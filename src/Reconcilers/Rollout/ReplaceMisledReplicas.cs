@@ -5,13 +5,13 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces a replica that copies from the wrong port after TLS was switched on or off. It picks the port when it hears
-/// of a new one, so it keeps the old one if it was switched later than its master, as after a restart. That link never
-/// comes back once it breaks, and Valkey has no command that makes it pick again.
+/// Replaces a replica that replicates from the wrong port after TLS was switched on or off. A replica picks the port
+/// only when its master announces a new one, so it keeps the old port if it was switched later, as after a restart.
+/// Once broken, that link never reconnects, and Valkey has no command that makes the replica pick again.
 /// </summary>
 public static class ReplaceMisledReplicas
 {
-    /// <summary>Until then replicas still hear of new ports by themselves.</summary>
+    /// <summary>How long replicas get after a TLS switch or a restart to learn the new ports by gossip.</summary>
     static readonly TimeSpan Calm = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view)

@@ -6,28 +6,24 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces pods that were not made from the template that the spec asks for. No key is lost, and no application
-/// notices. It runs only in a healthy cluster; <see cref="ReplaceStuckPods"/> replaces pods that do not run in any
-/// cluster. Everything follows from what is observed, so a spec that changes half-way needs no special case.
+/// The rolling update: replaces pods that were not created from the desired template, without losing keys or disrupting
+/// clients. It runs only in a healthy cluster; <see cref="ReplaceStuckPods"/> handles pods that do not run. Every
+/// decision follows from the observed state, so a spec change in mid-update needs no special case.
 /// </summary>
 public static class ReplaceOutdatedPods
 {
     const string Updating = "Updating";
 
-    /// <summary>
-    /// The StatefulSet controller reacts within milliseconds, and the API server reports it. This is for a lost report.
-    /// </summary>
+    /// <summary>The requeue delay in case a watch event is lost. StatefulSets normally react in milliseconds.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long the first pod of a template has to run before another pod gets it: one that crashes soon was ready for
-    /// a moment, too.
+    /// How long the first pod of a template must run before another pod gets it, because a pod that crashes soon after
+    /// its start is briefly ready too.
     /// </summary>
     static readonly TimeSpan Trial = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The same where a container has crashed already: kubelets start it again after 10 s, 20 s, 40 s and so on.
-    /// </summary>
+    /// <summary>How long an updated pod must run after a crash. Kubelets back off 10 s, 20 s, 40 s and so on.</summary>
     static readonly TimeSpan TrialAfterCrash = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -48,14 +44,14 @@ public static class ReplaceOutdatedPods
             .Where(turn => turn.Roll.IsDue || turn.WhyUnready is not null)
             .ToList();
 
-        // A server writes before it answers, so on a full volume it may not start again. Such a shard holds up others
-        // only once it has begun.
+        // A server writes to disk before it responds, so it may not restart on a full volume. Such a shard blocks the
+        // others only once its update has begun.
         var postponed = turns
             .Where(turn => turn is { WhyUnready: null, Full: not null, Roll.IsRolling: false })
             .ToList();
 
-        // A shard that is not whole comes before one that is: first those that only have to settle after their last
-        // pod. A shard that has begun is finished before the next one begins.
+        // Unready shards come first, starting with those that only have to settle after their last pod was replaced. A
+        // shard whose update has begun is finished before the next one begins.
         return RuleResult.Join(turns.Except(postponed)
             .OrderByDescending(turn => turn.WhyUnready is not null)
             .ThenBy(turn => turn.Roll.IsDue)
@@ -72,9 +68,9 @@ public static class ReplaceOutdatedPods
     }
 
     /// <summary>
-    /// How many shards may be disturbed at a time: one until a pod of the new template has worked for a while, then
-    /// fewer than half, so that the other masters are a majority. With one or two masters there is no such majority,
-    /// and one shard is allowed all the same. Volumes are always replaced one by one, as the next one may be missing.
+    /// Returns how many shards may be updated at once: one until a pod of the new template has worked for a while, then
+    /// fewer than half, so that the other masters keep a majority. With one or two masters, one shard is allowed
+    /// anyway. Volumes are always replaced one at a time, as the new volume may fail to be provisioned.
     /// </summary>
     static int MaxShards(ClusterView view) =>
         RollState.Of(view).Shards is var shards
@@ -86,14 +82,14 @@ public static class ReplaceOutdatedPods
     static bool HasBegun(ClusterView view, ShardRoll shard) =>
         shard.HasBegun || VolumeChange.HasBegun(view, shard.Shard);
 
-    /// <summary>Whether a pod of the template with this stamp works, and has done so for a while.</summary>
+    /// <summary>Whether a pod of the template with this stamp is healthy and has run for the canary period.</summary>
     static bool HasLasted(ClusterView view, string? stamp) => RollState.Of(view).MadeFrom(stamp).Any(member =>
         view.Observation.At - member.Pod.StartedAt >= Trial
         && NodeHealth.IsWhole(view, member));
 
     /// <summary>
-    /// Why the shard is not whole; null where it is. A server may be in sync and never become ready, as with a bad
-    /// template: no other shard may get that template then.
+    /// Returns why the shard is not ready; null if it is. With a bad template, a server may be in sync and still never
+    /// become ready, and no other shard may get that template then.
     /// </summary>
     static string? WhyUnready(ClusterView view, ShardRoll shard) => view.MembersOf(shard.Shard)
         .Where(member => member.Ordinal < view.Spec.NodesPerShard)
@@ -109,7 +105,7 @@ public static class ReplaceOutdatedPods
     {
         var age = view.Observation.At - pod.StartedAt;
 
-        // A start far in the future means that the clock of the host is ahead. That must not hold up anything.
+        // A start time far in the future means that the node's clock is ahead. That must not block the update.
         return shard.IsCurrent(pod)
             && age > -Trial
             && (pod.HasRestarted ? age < TrialAfterCrash : age < Trial && !HasLasted(view, shard.Stamp));
@@ -117,7 +113,7 @@ public static class ReplaceOutdatedPods
 
     static RuleResult PlanShard(ClusterView view, ShardRoll shard)
     {
-        // Not before its turn: until then a lost host brings back pods of a template that is known to work.
+        // Change the template only in the shard's turn, so that until then lost pods return with a known-good one.
         if (shard.SetChange is not null)
         {
             return ReplaceStatefulSet.Plan(view, shard);
@@ -134,7 +130,7 @@ public static class ReplaceOutdatedPods
             return Wait($"the StatefulSet controller has not seen the pod template of shard {shard.Shard} yet", Slow);
         }
 
-        // Replicas do not know which slots are on the move, so none may take over meanwhile.
+        // Replicas do not know which slots are migrating, so none may be promoted meanwhile.
         var members = view.MembersOf(shard.Shard).ToList();
         if (members.Find(member => member.Server.IsMovingSlots) is { } moving)
         {
@@ -153,7 +149,7 @@ public static class ReplaceOutdatedPods
             return Wait($"{shard.Outdated[0].Name} does not answer", Slow);
         }
 
-        // Replicas go first, as their end disturbs no client; of these, one that does not work.
+        // Replace replicas first, as that disrupts no client, and among them an unhealthy one first.
         var replica = outdated
             .Where(member => member.Id != master.Id && !AddVolumes.MustWait(view, shard, member.Ordinal))
             .OrderBy(member => NodeHealth.IsWhole(view, member))
@@ -161,8 +157,8 @@ public static class ReplaceOutdatedPods
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
 
-        // The old template may be what keeps the master from being ready, so nothing waits for that. It hands over, and
-        // is the first replica to be replaced then.
+        // The old template may be why the master is not ready, so do not wait for its readiness. It hands over, and is
+        // then the first replica to be replaced.
         if (replica is { Pod.IsReady: true } && outdated.Contains(master) && !master.Pod.IsReady)
         {
             return HasNothingToHandOver(master)
@@ -179,7 +175,7 @@ public static class ReplaceOutdatedPods
             : PlanMaster(view, shard, master, members);
     }
 
-    /// <summary>The next pod needs a fork of the master. A whole copy stays if that fork cannot end.</summary>
+    /// <summary>Replaces a replica, unless it is in sync and the master lacks memory to fork for a full sync.</summary>
     static RuleResult PlanReplica(ClusterView view, ShardRoll shard, Member master, Member replica) =>
         !replica.Server.IsInSync || ForkRoom.FindLack(master) is not { } lack
             ? Replace(view, shard, replica.Pod)
@@ -187,9 +183,9 @@ public static class ReplaceOutdatedPods
             : RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}");
 
     /// <summary>
-    /// Why the next pod may not end yet as far as another member of its shard is concerned. That one has to be ready,
-    /// and a replica has to have all data. Where neither pod is ready and both have the old template, the template may
-    /// be the cause, and they would wait for each other for ever. Then the other one only has to serve.
+    /// Returns why <paramref name="other"/> keeps <paramref name="next"/> from being replaced, or null. The other
+    /// member must be ready and, if a replica, have all data. If both are unready and have the old template, it only
+    /// has to serve: the template may be the cause, and they would wait for each other forever.
     /// </summary>
     static string? WhyNotYet(ClusterView view, ShardRoll shard, Member master, Member next, Member other)
     {
@@ -209,8 +205,8 @@ public static class ReplaceOutdatedPods
             return null;
         }
 
-        // After a crash it would have only what is written, and may be the only one left. A replica of the old template
-        // is not waited for, as it may need the new one to get so far, such as with too little memory.
+        // Wait for the AOF: after a crash, this replica has only what is on disk, and may be the last copy. A replica
+        // of the old template is exempt, as it may need the new one to finish, such as for more memory.
         if (shard.IsCurrent(other.Pod) && other.Server.Info is { IsAofEnabled: true, IsAofBehind: true })
         {
             return $"{other} has not written all of its data to its volume yet";
@@ -222,10 +218,10 @@ public static class ReplaceOutdatedPods
             : $"{other} is {lag} bytes behind {master}";
     }
 
-    /// <summary>Redis elects no successor for a master without slots.</summary>
+    /// <summary>Whether the master has no slots and no keys. Redis elects no successor for such a master.</summary>
     static bool HasNothingToHandOver(Member master) => master.Server is { Slots.IsEmpty: true, HoldsKeys: false };
 
-    /// <summary>It is the master's turn. Once it has handed over it is a replica, and is replaced as one.</summary>
+    /// <summary>Updates the master. Normally it only hands over here, and is later replaced as a replica.</summary>
     static RuleResult PlanMaster(ClusterView view, ShardRoll shard, Member master, List<Member> members)
     {
         if (HasNothingToHandOver(master))
@@ -235,13 +231,13 @@ public static class ReplaceOutdatedPods
 
         if (view.Spec.NodesPerShard > 1)
         {
-            // No replica is current yet where pod 0 leads and is the first to get a volume.
+            // If pod 0 is the master and must get its volume first, no replica has the new template yet.
             var current = members.FindAll(member => shard.IsCurrent(member.Pod));
             var isFirst = current is [] && AddVolumes.MustWait(view, shard, ordinal: 1);
             return RollSteps.HandOver(view, shard, master, isFirst ? members : current);
         }
 
-        // The spec wants no replica any more, and one is still there: RemoveReplicas comes first.
+        // The spec wants no replicas, but one is left. RemoveReplicas must remove it first.
         if (members.Count > 1)
         {
             return RuleResult.Nothing;
@@ -261,7 +257,7 @@ public static class ReplaceOutdatedPods
             + "Set spec.replicasPerShard to 1, which can be undone afterwards, or revert the change");
     }
 
-    /// <summary>A member whose volume is full, or was full and may have a damaged append-only file.</summary>
+    /// <summary>Returns a member whose volume is full, or was full and may have a damaged AOF; else null.</summary>
     static Member? FindFull(ClusterView view, ShardRoll shard) => (
         from member in view.MembersOf(shard.Shard)
         let isFull = view.HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full
@@ -269,7 +265,9 @@ public static class ReplaceOutdatedPods
         orderby isFull descending
         select member).FirstOrDefault();
 
-    /// <summary>A new volume is a way out of a full one. But no replica gives up the shard's only sound file.</summary>
+    /// <summary>
+    /// Whether the full volume is replaced anyway, without deleting a replica's only intact AOF first.
+    /// </summary>
     static bool LeavesItsVolume(ShardRoll shard, Member full) => shard.RenewalOf(full.Pod) is not null
         && !(full.Server.IsMaster
             && shard.Renewals.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Roomy }));

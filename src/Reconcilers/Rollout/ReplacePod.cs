@@ -6,18 +6,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Ends a pod, so that its StatefulSet makes another one from its present template. Right before, the server is asked
-/// for its role: a replica that has become a master is left alone (law 2).
+/// Evicts or deletes a pod, so that its StatefulSet recreates it from the current template. The server's role is
+/// rechecked right before, and a replica that has become a master is left alone (law 2).
 /// </summary>
-/// <param name="Namespace">The namespace of the pod.</param>
-/// <param name="Name">The pod.</param>
-/// <param name="Uid">Its uid: a successor of the same name is left alone.</param>
+/// <param name="Uid">The pod's UID. A newer pod of the same name is left alone.</param>
 /// <param name="ResourceVersion">
-/// The observed version of a pod whose server did not run: if the pod has changed since, it may run now. Null where the
-/// server is asked.
+/// The observed version of a pod whose server was not running, used as a precondition: if the pod has changed, the
+/// server may run now. Null if the server is queried instead.
 /// </param>
-/// <param name="Server">Its server; null where none runs.</param>
-/// <param name="Reason">Why, for people.</param>
+/// <param name="Server">The pod's server; null if none runs.</param>
+/// <param name="Reason">The human-readable reason for the replacement.</param>
 public sealed record ReplacePod(
     string Namespace,
     string Name,
@@ -26,26 +24,28 @@ public sealed record ReplacePod(
     NodeReference? Server,
     string Reason) : IStep
 {
-    /// <summary>A budget forgets an eviction after two minutes, and may then allow another one.</summary>
+    /// <summary>How long a recorded eviction is trusted. A PodDisruptionBudget forgets it after two minutes.</summary>
     static readonly TimeSpan ChargeLasts = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The disruption budget that has to allow it; null for none. A pod that works has one: a drain that evicts
-    /// the master at the same moment would end both, and without volumes all keys would be lost. A pod that does not
-    /// work is no loss, and must not wait until others work.
+    /// The PodDisruptionBudget that must allow the eviction; null to delete the pod directly. A working pod needs one:
+    /// if a drain evicted the master at the same moment, a shard without volumes would lose all keys. A broken pod is
+    /// no loss, and must not wait until others work.
     /// </summary>
     public string? Budget { get; init; }
 
-    /// <summary>The pod that takes its place. The pod stays if the API server would refuse that one.</summary>
+    /// <summary>The replacement pod, for a dry run. The old pod stays if the API server would reject it.</summary>
     public NewPods? Successor { get; init; }
 
-    /// <summary>The claim that is deleted with the pod; null if its successor takes the volume over.</summary>
+    /// <summary>The PVC that is deleted with the pod; null if the new pod reuses the volume.</summary>
     public V1ObjectMeta? Claim { get; init; }
 
-    /// <summary>What has the keys of <see cref="Claim"/>; null only for a claim that holds none.</summary>
+    /// <summary>The master that also has the keys of <see cref="Claim"/>; null only if that PVC holds none.</summary>
     public OtherCopy? Copy { get; init; }
 
-    /// <summary>Whether the pod's host is lost, and would never confirm its end.</summary>
+    /// <summary>
+    /// Whether to force-delete the pod, because its node is lost and would never confirm termination.
+    /// </summary>
     public bool IsForced { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => Server is null ? [] : [Server.Server];
@@ -107,7 +107,7 @@ public sealed record ReplacePod(
 
         if (!node.Slots.IsEmpty)
         {
-            // A master without a replica comes back from its volume, with its slots.
+            // A master without a replica restarts from its volume, with its slots.
             cluster.RunStatefulSets(pace: null);
             node.HandOverTo(cluster.Find(Name)!);
         }
@@ -122,15 +122,15 @@ public sealed record ReplacePod(
         },
     ];
 
-    /// <summary>The cache of pods may be behind that of claims, so the claim may be the successor's.</summary>
+    /// <summary>Rechecks the pod and the master. With a stale pod cache, the PVC may belong to the new pod.</summary>
     async Task<string?> DoubtVolumeAsync(StepContext context, CancellationToken token) =>
         Claim is not null && (await context.Kubernetes.GetAsync<V1Pod>(Namespace, Name, token)).Metadata.Uid != Uid
             ? $"{Name} is replaced already"
             : await (Copy?.DoubtAsync(context, token) ?? Task.FromResult<string?>(null));
 
     /// <summary>
-    /// A claim cannot be undeleted, so the budget decides first. Any other pod may be gone at once, and its successor
-    /// must not find the old claim.
+    /// Evicts or deletes the pod, and deletes its PVC. An eviction comes first, as the budget may refuse and a PVC
+    /// cannot be undeleted. Otherwise the PVC goes first, as the pod may be recreated at once and must not reuse it.
     /// </summary>
     async Task EndAsync(StepContext context, CancellationToken token)
     {
@@ -157,7 +157,7 @@ public sealed record ReplacePod(
         }
     }
 
-    /// <summary>Why the pod may not end, by what its server says now; null where it may.</summary>
+    /// <summary>Returns why the server's current CLUSTER NODES forbids deleting the pod; null if it does not.</summary>
     string? WhyNot(ClusterNodesTable nodes)
     {
         if (nodes.Myself is not { } myself)
@@ -186,7 +186,7 @@ public sealed record ReplacePod(
     }
 
     /// <returns>
-    /// False for a pod that may end and that Kubernetes will not evict: it has two budgets, or is charged already.
+    /// False if the pod must be deleted instead: it has two budgets, or its budget already counts it as evicted.
     /// </returns>
     async Task<bool> TryEvictAsync(StepContext context, DeleteOptions options, CancellationToken cancellationToken)
     {
@@ -212,8 +212,8 @@ public sealed record ReplacePod(
     }
 
     /// <summary>
-    /// An eviction first charges the budget, and then deletes the pod. If the operator dies in between, the budget
-    /// counts the pod as gone, and refuses the next eviction of that same pod.
+    /// Whether the budget already lists this pod in <c>disruptedPods</c>. An eviction records that before it deletes
+    /// the pod. If the operator dies in between, the budget refuses the next eviction of the same pod.
     /// </summary>
     async Task<bool> IsChargedAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces an empty server that cannot become a replica for lack of a module, once the spec has that module again.
-/// The rolling update would wait for this replica for ever.
+/// Replaces an empty server that cannot become a replica because it lacks a module, once the spec lists that module
+/// again. The rolling update would otherwise wait for this replica forever.
 /// </summary>
 public static class ReplacePodsWithoutModules
 {

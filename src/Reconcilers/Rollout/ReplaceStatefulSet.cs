@@ -9,18 +9,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Saves the successor of a StatefulSet on the ConfigMap, and deletes the set without its pods, which keep running. A
-/// later pass creates the successor, when the old set is gone. A set that has changed since it was observed is left
-/// alone, as the successor was made from its notes.
+/// Begins to recreate a StatefulSet: saves its successor on the ConfigMap, and deletes it with orphan propagation, so
+/// its pods keep running. A later reconcile creates the successor. A StatefulSet that has changed since it was observed
+/// is left alone, as the successor was built from its annotations.
 /// </summary>
-/// <param name="Live">The StatefulSet, with the notes that its successor is to have.</param>
-/// <param name="Map">The ConfigMap. Its version lets only one of several such steps succeed.</param>
-/// <param name="Successor">The successor as it will be applied.</param>
+/// <param name="Live">The current StatefulSet, with the annotations that its successor is to have.</param>
+/// <param name="Map">The ConfigMap. Its resourceVersion lets only one of several such steps succeed.</param>
 /// <param name="Pods">
-/// Make the cluster an owner of the pods. Else nothing would delete them if the cluster is deleted while they have no
-/// StatefulSet and no operator runs.
+/// The steps that make the RedisCluster an owner of the pods. Otherwise nothing would delete them if the cluster is
+/// deleted while they have no StatefulSet and no operator runs.
 /// </param>
-/// <param name="Purpose">Why.</param>
 public sealed record ReplaceStatefulSet(
     V1StatefulSet Live,
     V1ObjectMeta Map,
@@ -30,13 +28,13 @@ public sealed record ReplaceStatefulSet(
 {
     public const string Reason = "ReplacingStatefulSet";
 
-    /// <summary>The operator does not watch StorageClasses.</summary>
+    /// <summary>How often to recheck for a missing StorageClass, as the operator does not watch them.</summary>
     static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>The pod that is replaced next, which the API server has to admit; null if all pods stay.</summary>
+    /// <summary>The next pod to be replaced, which must pass an admission dry run; null if all pods stay.</summary>
     public NewPods? NextPod { get; init; }
 
-    /// <summary>A StorageClass that no volume of the cluster has yet, and that must exist.</summary>
+    /// <summary>A StorageClass that must exist because no volume of the cluster uses it yet; else null.</summary>
     public string? NewClass { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -49,11 +47,11 @@ public sealed record ReplaceStatefulSet(
 
     ObjectReference Set => ObjectReference.Of(Live);
 
-    /// <summary>Gives a shard the claim template and the pod template of the spec.</summary>
+    /// <summary>Plans to recreate a shard's StatefulSet with the claim template and pod template of the spec.</summary>
     public static RuleResult Plan(ClusterView view, ShardRoll shard) =>
         Plan(view, shard, view.Observation.Cluster, shard.Own);
 
-    /// <summary>The same as if the spec had no storage.</summary>
+    /// <summary>Plans to recreate a shard's StatefulSet as if <c>spec.storage</c> were not set.</summary>
     public static RuleResult PlanWithoutVolumes(ClusterView view, ShardRoll shard)
     {
         var cluster = view.Observation.Cluster with { Spec = view.Spec with { Storage = null } };
@@ -97,13 +95,16 @@ public sealed record ReplaceStatefulSet(
         return RuleResult.Of([step]);
     }
 
-    /// <summary>A change that is corrected half-way keeps the storage from before its start.</summary>
+    /// <summary>Returns the storage to roll back to. A change that is corrected midway keeps the original.</summary>
     static StorageChoice? FindFormerStorage(ClusterView view, ShardRoll shard) =>
         VolumeChange.HasBegun(view, shard.Shard) ? StorageChoice.Former.Read(shard.Set)
         : shard.Outdated.Count > 0 ? StorageChoice.Of(shard.Set)
         : null;
 
-    /// <summary>Volumes that were provisioned by hand need no StorageClass object, and a revert must work.</summary>
+    /// <summary>
+    /// Returns the class to check, or null if a bound PVC uses it: static PVs need no StorageClass object, and a revert
+    /// to them must work.
+    /// </summary>
     static string? FindNewClass(ClusterView view, string? name) =>
         name is null or "" || view.Observation.Objects.Claims.Any(claim =>
             claim.Status?.Phase == "Bound" && claim.Spec?.StorageClassName == name) ? null : name;
@@ -159,8 +160,8 @@ public sealed record ReplaceStatefulSet(
         [this.Changes<V1StatefulSet>(Set.Name, "the PVC template", Purpose)];
 
     /// <summary>
-    /// How long the servers still remember the shard's last failover; null when they do not. The operator must not
-    /// forget it earlier (law 13), and for a moment the new set has no notes.
+    /// Returns how much longer the servers remember the shard's last failover; null if they no longer do. The operator
+    /// must not forget it earlier (law 13), and the new StatefulSet briefly has no annotations.
     /// </summary>
     static TimeSpan? UntilForgotten(ClusterView view, V1StatefulSet set)
     {
@@ -178,7 +179,7 @@ public sealed record ReplaceStatefulSet(
             [.. pod.Pod.Metadata.OwnerReferences ?? [], ClusterMetadata.Owner(cluster)],
             $"delete {pod.Name} with the cluster, even while it has no StatefulSet");
 
-    /// <summary>Why the successor would not work; null if nothing says so. This changes nothing.</summary>
+    /// <summary>Checks by dry runs that the new StatefulSet would work. Returns a refusal if not, else null.</summary>
     public async Task<StepOutcome?> RefuseSuccessorAsync(StepContext context, CancellationToken cancellationToken)
     {
         if (await IsClassMissingAsync(context.Kubernetes, cancellationToken))
@@ -188,7 +189,7 @@ public sealed record ReplaceStatefulSet(
             return StepOutcome.Refused(message, "StorageClassMissing") with { StandsFor = AskAgainAfter };
         }
 
-        // A claim template that admission changes would be recreated again and again.
+        // If admission mutated the claim template, the StatefulSet would be recreated endlessly.
         var outlook = await TrySuccessorAsync(context.Kubernetes, cancellationToken);
         var (wanted, admitted) = (VolumeClaims.TemplateOf(Successor), VolumeClaims.TemplateOf(outlook));
         if (wanted?.Spec?.StorageClassName != admitted?.Spec?.StorageClassName
@@ -209,7 +210,7 @@ public sealed record ReplaceStatefulSet(
             JsonSerializer.SerializeToNode(claim, V1PersistentVolumeClaim.JsonTypeInfo);
     }
 
-    /// <summary>An operator that is limited to namespaces may not read classes. Its canary then finds out.</summary>
+    /// <summary>Whether <see cref="NewClass"/> is missing. Without RBAC to read it, the canary finds out.</summary>
     async Task<bool> IsClassMissingAsync(IKubernetesApi api, CancellationToken token)
     {
         try
@@ -224,9 +225,8 @@ public sealed record ReplaceStatefulSet(
     }
 
     /// <summary>
-    /// Asks by a dry run whether the API server would take the successor. A policy that is younger than the set may
-    /// refuse it, and the pods would have no StatefulSet for ever. The name is a free one, as some policies are asked
-    /// only when an object is created.
+    /// Dry-runs the new StatefulSet, and returns it as admitted. An admission policy that is newer than the old one
+    /// could reject it, and orphan the pods forever. An unused name is used, as some policies apply only on creation.
     /// </summary>
     async Task<V1StatefulSet> TrySuccessorAsync(IKubernetesApi kubernetes, CancellationToken cancellationToken)
     {
@@ -239,7 +239,7 @@ public sealed record ReplaceStatefulSet(
         catch (KubernetesApiException e)
             when (e.IsForbidden && e.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
-            // The old set frees its share first.
+            // Deleting the old StatefulSet will free its share of the quota first.
             return Successor;
         }
     }

@@ -7,22 +7,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Replaces pods that do not run by ones of the wanted template, whatever else is wrong with the cluster. This is how a
-/// bad image is corrected or reverted, and how a pod that fits on no host gets a smaller request. It disturbs no
-/// client.
+/// Replaces pods that are not running with pods of the desired template, even in an unhealthy cluster, as that disrupts
+/// no client. This is how a bad image gets corrected, or an unschedulable pod gets a smaller request.
 /// </summary>
-/// <remarks>
-/// A template that has not started anywhere is tried with one pod. While that pod does not start, no other gets the
-/// template.
-/// </remarks>
+/// <remarks>A template that has not started anywhere is tried on one pod, and no other gets it until then.</remarks>
 public static class ReplaceStuckPods
 {
-    /// <summary>How long a pod may wait for a new volume before the user is told.</summary>
+    /// <summary>How long a pod may wait for a new volume before that is reported to the user.</summary>
     static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// After this time a pod is not about to start: what it mounts does not exist, or its volume cannot be attached.
-    /// </summary>
+    /// <summary>How long until a scheduled pod counts as stuck on a missing mount or an unattachable volume.</summary>
     static readonly TimeSpan Creation = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view)
@@ -46,7 +40,7 @@ public static class ReplaceStuckPods
         var lacksMemory = RefuseLessMemory.RefusePods(view) is not null;
         if (lacksMemory)
         {
-            // Only shards with keys must not get less memory. A new one takes slots, and so relieves the others.
+            // Only shards with keys must not get less memory. A new shard takes over slots, which relieves the others.
             stuck.RemoveAll(shard => !NeverHadSlots(shard) || !shard.Pods.All(pod => pod.NeverStarted));
         }
 
@@ -57,8 +51,8 @@ public static class ReplaceStuckPods
     }
 
     /// <summary>
-    /// Whether pods are missing that Kubernetes may never make from the template that the StatefulSet has, as they
-    /// would exceed a quota.
+    /// Whether pods are missing that Kubernetes may never create from the StatefulSet's outdated template, such as when
+    /// they would exceed a quota.
     /// </summary>
     static bool IsHeldBack(ClusterView view, ShardRoll shard) =>
         shard is { LacksPods: true, IsTemplateCurrent: false, IsTemplateObserved: true }
@@ -67,7 +61,7 @@ public static class ReplaceStuckPods
             || RollState.Of(view).HasStarted(shard.Stamp)
             || !RollState.Of(view).HasStarted(shard.LiveStamp));
 
-    /// <summary>Whether a pod of another template does not run and can end without losing data.</summary>
+    /// <summary>Whether a pod of an outdated template is not running and can be deleted without losing data.</summary>
     static bool IsStuck(ClusterView view, ShardRoll shard, PodObservation pod)
     {
         if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false }
@@ -78,8 +72,7 @@ public static class ReplaceStuckPods
             return false;
         }
 
-        // Where another container has the trouble, the server may run unreachable and have keys that are in its memory
-        // alone.
+        // If another container is the one that fails, the server may be running unreachably with keys only in memory.
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
         return (pod.StartProblem is not null && isHarmless)
             || (pod is { NeverStarted: true, Host.Length: > 0 } && AgeOf(view, pod) > Creation)
@@ -88,9 +81,8 @@ public static class ReplaceStuckPods
     }
 
     /// <summary>
-    /// Whether a service mesh may hide the pod's server, and the wanted template keeps that mesh out. The cluster would
-    /// never be healthy enough for a rolling update. The server owns no slot: others serve them all, or its shard never
-    /// had any.
+    /// Whether a service mesh may be making the pod's server unreachable, and the desired template opts out of that
+    /// mesh. The cluster would never get healthy enough for a rolling update. The server must own no slots.
     /// </summary>
     static bool IsLeavingMesh(ClusterView view, ShardRoll shard, PodObservation pod) =>
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
@@ -98,12 +90,12 @@ public static class ReplaceStuckPods
         && ServiceMesh.Of(view.Observation.Cluster, pod.Pod) is { } mesh
         && mesh.IsKeptOutBy(view.Observation.Cluster, shard.Pattern.Metadata!);
 
-    /// <summary>Whether no server of the shard was ever noted, as any is that has slots.</summary>
+    /// <summary>Whether the shard never had slots: its <c>members</c> annotation would list any slot owner.</summary>
     static bool NeverHadSlots(ShardRoll shard) => MemberNote.ReadAll(shard.Set).Count == 0;
 
     /// <summary>
-    /// Whether the end of a pod whose server does not run takes no data with it. A cluster that was never whole has
-    /// none yet.
+    /// Whether a pod whose server is not running can be deleted without losing data. A cluster that was never formed
+    /// has no data yet.
     /// </summary>
     internal static bool HasNothingToLose(ClusterView view, ShardRoll shard, PodObservation pod) =>
         !view.Observation.WasFormed
@@ -113,16 +105,15 @@ public static class ReplaceStuckPods
         || (shard.Pods.All(other => other.HasEnded || other.NeverStarted || other.Server is { HoldsKeys: false })
             && !MayHaveFiles(view, shard, pod));
 
-    /// <summary>Whether a pod without a volume may have saved keys, which only its own next start would read.</summary>
+    /// <summary>Whether a pod without a volume may have an AOF or RDB file, which its deletion would destroy.</summary>
     internal static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
         MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
         && ConfigState.Of(view) is var config
         && (config.FormerValue("appendonly") != "no" || config.FormerValue("save") != "");
 
     /// <summary>
-    /// Whether the pod was made from a template that has started nowhere, while its master works and has another one.
-    /// Then the template is the likely reason, even if nothing says so: what it mounts may be missing, or its server
-    /// may be unreachable.
+    /// Whether the pod's template has started nowhere, while its master works with another one. The template is then
+    /// the likely cause even if no error says so: a mount may be missing, or the server may be unreachable.
     /// </summary>
     static bool IsFailedTrial(ClusterView view, ShardRoll shard, PodObservation pod)
     {
@@ -133,9 +124,7 @@ public static class ReplaceStuckPods
             && roll.Stamps.Of(master.Pod.Pod.Metadata) != stamp;
     }
 
-    /// <summary>
-    /// Whether the wanted template has started nowhere, and a pod of the shard is trying it or is about to.
-    /// </summary>
+    /// <summary>Whether the desired template has started nowhere, and this shard has or awaits its canary.</summary>
     static bool IsTrying(ClusterView view, ShardRoll shard)
     {
         if (RollState.Of(view).HasStarted(shard.Stamp))
@@ -143,7 +132,7 @@ public static class ReplaceStuckPods
             return false;
         }
 
-        // The old pod may have ended, or be ending, before the new one exists.
+        // The old pod may be terminating or gone before the new one exists.
         var isAwaited = shard.LacksPods
             || shard.Pods.Any(pod => pod.IsTerminating && view.Observation.Host(pod.Host) is { IsReady: true });
         return (shard.IsTemplateCurrent && isAwaited)
@@ -151,7 +140,9 @@ public static class ReplaceStuckPods
                 shard.IsCurrent(pod) && pod is { StartProblem: not null } or { Server: null, IsRunning: false });
     }
 
-    /// <summary>What keeps pods of the new template from running and only the user can correct.</summary>
+    /// <summary>
+    /// Returns refusals for pods of the new template that cannot start until the user fixes something.
+    /// </summary>
     static List<Refusal> Explain(ClusterView view) => !view.Observation.WasFormed ? [] :
     [
         .. from shard in RollState.Of(view).Shards
@@ -174,7 +165,9 @@ public static class ReplaceStuckPods
                        + "Correct the spec, or revert the change"),
     ];
 
-    /// <summary>Who has loosened the anti-affinity expects no new host.</summary>
+    /// <summary>
+    /// Whether a pod was unschedulable for too long. No new node is awaited if anti-affinity was relaxed.
+    /// </summary>
     static bool HasWaitedForPlace(ClusterView view, ShardRoll shard, PodObservation pod) =>
         AgeOf(view, pod) > Provisioning
         && (!NodeWait.Covers(pod.Pod, view.Observation.At) || AdviseOnAffinity(view, shard, pod).Length > 0);
@@ -186,8 +179,8 @@ public static class ReplaceStuckPods
             : "";
 
     /// <summary>
-    /// Where pods of a shard may share a host from now on, the old ones still have the old rule, and keep new ones off
-    /// their hosts.
+    /// Returns advice for when anti-affinity was relaxed, but old pods still carry the strict rule and keep the new pod
+    /// off their nodes; otherwise an empty string.
     /// </summary>
     static string AdviseOnAffinity(ClusterView view, ShardRoll shard, PodObservation pod) =>
         pod.StartProblem!.Message.Contains("existing pods anti-affinity", StringComparison.Ordinal)
@@ -201,8 +194,8 @@ public static class ReplaceStuckPods
         $"pods of shard {shard.Shard} do not run. They are replaced ({shard.Reason}) when spec.update.paused is false");
 
     /// <summary>
-    /// The shards that may get the wanted template now: all if it has started somewhere, else one at a time. A cluster
-    /// that was never whole has nothing to lose, so all of it may try.
+    /// Returns the stuck shards that may get the desired template now: all if it has started somewhere, else one at a
+    /// time. A cluster that was never formed has nothing to lose, so all its shards may try.
     /// </summary>
     static IEnumerable<ShardRoll> InTurn(ClusterView view, List<ShardRoll> stuck, bool isTrying)
     {
@@ -226,8 +219,8 @@ public static class ReplaceStuckPods
             return [];
         }
 
-        // Until the template has started one pod tries it. Another one may only be waiting for its restart after a
-        // crash, which it would never get with a bad image.
+        // Until the template has started, only one pod tries it. Another pod may just be in a crash backoff, and would
+        // never come back with a bad image.
         var mayTakeAll = !view.Observation.WasFormed
             || RollState.Of(view).HasStarted(shard.Stamp)
             || shard.Pods.Any(pod => shard.IsCurrent(pod) && !pod.NeverStarted);
@@ -236,8 +229,8 @@ public static class ReplaceStuckPods
     }
 
     /// <summary>
-    /// Replaces old replicas whose master runs a newer server by now. They cannot read its data and never will be in
-    /// sync, and the cluster would wait for them for ever.
+    /// Replaces outdated replicas whose master already runs a newer server version. They cannot read its data and will
+    /// never be in sync, so the cluster would wait for them forever.
     /// </summary>
     static IEnumerable<IStep> ReplaceStranded(ClusterView view, ShardRoll shard)
     {

@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>Says which programs the image of the spec lacks. The report holds no correction back.</summary>
+/// <summary>Reports programs that the pod scripts need and <c>spec.image</c> lacks, without blocking a fix.</summary>
 public static class ReportIncompleteImage
 {
     public static RuleResult ForStart(ClusterView view) =>

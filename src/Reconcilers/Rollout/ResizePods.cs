@@ -6,18 +6,18 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Gives running pods other memory and processor time without a restart. A pod that has them gets the stamp of the new
-/// template, and its StatefulSet follows. <see cref="ReplaceOutdatedPods"/> replaces the pods that are left.
+/// Resizes the CPU and memory of running pods in place. A resized pod gets the new template's stamp, and its
+/// StatefulSet is updated afterwards. <see cref="ReplaceOutdatedPods"/> replaces the pods that cannot be resized.
 /// </summary>
 public static class ResizePods
 {
-    /// <summary>A kubelet needs a second or two.</summary>
+    /// <summary>The timeout for a resize. A kubelet normally needs a second or two.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    /// <summary>Another pod of the host may be shrinking right now.</summary>
+    /// <summary>The timeout for a resize that the kubelet defers. Another pod on the node may be shrinking.</summary>
     static readonly TimeSpan PatienceInTrouble = TimeSpan.FromSeconds(10);
 
-    /// <summary>From the request for the first pod until its server has to answer.</summary>
+    /// <summary>How long after the canary's resize request its server must respond for the resize to pass.</summary>
     static readonly TimeSpan Trial = TimeSpan.FromSeconds(1.5);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
@@ -28,14 +28,16 @@ public static class ResizePods
 
     public static bool AreUnderWay(ClusterView view) => FindPossible(view).Count > 0 || FindResized(view).Any();
 
-    /// <summary>Why a pod is replaced though only its resources change; null if none is.</summary>
+    /// <summary>Returns why a pod must be replaced although only its resources change; null if none must.</summary>
     public static string? ExplainFallback(ClusterView view) => (
         from resize in FindAll(view)
         let why = resize.FindObstacle()
         where why is not null
         select $"{resize.Pod.Name} cannot be resized in place: {why}").FirstOrDefault();
 
-    /// <summary>Once one pod could not shrink, no other begins to: the rolling update is the slower trial.</summary>
+    /// <summary>
+    /// Returns the feasible resizes. If any is not, no further pod shrinks: the rolling update tests that.
+    /// </summary>
     static List<PodResize> FindPossible(ClusterView view) => view.GetOrDerive(nameof(FindPossible), view =>
     {
         var possible = FindAll(view).FindAll(resize => resize.FindObstacle() is null);
@@ -43,12 +45,15 @@ public static class ResizePods
         return possible.FindAll(resize => areAll || !resize.Shrinks || resize.Note is not null);
     });
 
-    /// <summary>A higher maxmemory waits for the templates, so those must not wait for a healthy cluster.</summary>
+    /// <summary>
+    /// Returns resized shards whose template is still old. A higher <c>maxmemory</c> waits for the templates, so they
+    /// are updated even in an unhealthy cluster.
+    /// </summary>
     static IEnumerable<ShardRoll> FindResized(ClusterView view) => RollState.Of(view).Shards.Where(shard =>
         shard.LiveStamp != shard.Stamp && !view.Spec.Update.Paused && shard is { Outdated: [], Pods: [_, ..] }
         && shard.Pods.All(pod => pod.IsRunning && ResizeNote.Of(pod) is not null));
 
-    /// <summary>One pod goes ahead by a pass, and asks the API server for all.</summary>
+    /// <summary>When pods grow, limits the first reconcile to one pod, whose step checks the quota for all.</summary>
     static RuleResult AskFirst(ClusterView view, RuleResult plan)
     {
         var all = FindAll(view);
@@ -96,7 +101,9 @@ public static class ResizePods
     static bool HasStamp(ClusterView view, string? stamp) =>
         view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == stamp);
 
-    /// <summary>Less comes after a lower maxmemory, and to one replica first where it may harm (law 14).</summary>
+    /// <summary>
+    /// Returns what a shrinking pod waits for: a canary (law 14), a lower maxmemory or a running fork.
+    /// </summary>
     static string? FindAwaited(ClusterView view, PodResize resize)
     {
         if (!resize.Shrinks || resize.Pod.Server is not { Info: var info })
@@ -131,7 +138,7 @@ public static class ResizePods
 
     static bool IsNoted(PodObservation pod) => ResizeNote.Of(pod)?.Wanted is not null;
 
-    /// <summary>A pod keeps its scripts, as it does not start again.</summary>
+    /// <summary>Returns the pod's resize, or null if more than resources differ. The pod keeps its scripts.</summary>
     static PodResize? Find(ClusterView view, RollState roll, ShardRoll shard, PodObservation pod)
     {
         var (stamp, note) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeNote.Of(pod));

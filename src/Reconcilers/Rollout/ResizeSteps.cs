@@ -6,12 +6,12 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>Notes a resize on its pod, and then asks for it. So a change that is taken back finds the pod.</summary>
+/// <summary>Requests an in-place resize. The pod is annotated first, so that a reverted change finds it.</summary>
 public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceRequirements Resources) : IStep
 {
     const int LongestFailure = 300;
 
-    /// <summary>With the first pod that grows: all pods as they will be, so that no quota stops them later.</summary>
+    /// <summary>For the first pod that grows: all resized pods, to check that no quota stops them midway.</summary>
     public NewPods? Successors { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -40,7 +40,7 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
         new EndResize(Pod, Note).Project(cluster);
     }
 
-    /// <returns>Why the API server refuses; null if it does not.</returns>
+    /// <summary>Patches the pod's resize subresource. Returns the error if it is rejected, else null.</summary>
     internal static async Task<string?> RequestAsync(
         IKubernetesApi api, ObjectReference pod, V1ResourceRequirements resources, CancellationToken cancellationToken)
     {
@@ -81,7 +81,7 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
         [this.Changes<V1Pod>(Pod.Name, "the resources", "spec.resources") with { Text = Description }];
 }
 
-/// <summary>Gives a resized pod its new stamp, or notes why it could not be resized.</summary>
+/// <summary>Gives a resized pod its new template stamp, or records why it could not be resized.</summary>
 public sealed record EndResize(ObjectReference Pod, ResizeNote Note) : IObjectStep
 {
     public StepLabel Label => new("finish-resize", Pod.Name);

@@ -6,13 +6,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Gives a StatefulSet its last working pod template again, from the revisions that Kubernetes keeps. The failure is
-/// recorded first, so that no reconcile applies the failed template again after a crash.
+/// Rolls a StatefulSet back to its last working pod template, from its ControllerRevisions. The failure is recorded
+/// first, so that no reconcile applies the failed template again after an operator crash.
 /// </summary>
-/// <param name="Desired">The StatefulSet, apart from its template.</param>
-/// <param name="Observed">Its metadata. A StatefulSet that has changed since is left alone.</param>
+/// <param name="Desired">The StatefulSet to apply, apart from its template.</param>
+/// <param name="Observed">Its observed metadata. A StatefulSet that has changed since is left alone.</param>
 /// <param name="Working">The template to return to, as far as it is known. Its stamp finds the revision.</param>
-/// <param name="Failure">Why.</param>
 public sealed record RestoreTemplate(
     V1StatefulSet Desired,
     V1ObjectMeta Observed,
@@ -67,7 +66,9 @@ public sealed record RestoreTemplate(
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [this.Changes<V1StatefulSet>(Set.Name, "the pod template", Reason)];
 
-    /// <summary>The stamp decides, as a pod that was resized in place still names its first revision.</summary>
+    /// <summary>
+    /// Finds the revision by template stamp, as a pod resized in place still names its first revision.
+    /// </summary>
     async Task<V1PodTemplateSpec?> FindTemplateAsync(IKubernetesApi api, CancellationToken token)
     {
         var cluster = Desired.Metadata.Labels![RedisClusterLabels.Cluster];
@@ -81,7 +82,7 @@ public sealed record RestoreTemplate(
             orderby revision.Revision descending
             select template).FirstOrDefault();
 
-        // This key makes the revision a patch, and is no field of a template.
+        // A revision stores the template as a patch. This marker is not a field of a pod template.
         found?.Whole?.Remove("$patch");
         return found;
     }

@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Records a <see cref="FailedStorage"/> if the first pod with a new kind of volume does not start. The other rules
-/// then give that pod a volume of the former kind, so its shard has a replica again.
+/// Records a <see cref="FailedStorage"/> if the first pod with a new storage class or size does not start. The other
+/// rules then give that pod a volume of the previous kind, so its shard has a replica again.
 /// </summary>
 public static class RollBackStorage
 {
@@ -34,9 +34,7 @@ public static class RollBackStorage
             : RuleResult.Nothing;
     }
 
-    /// <summary>
-    /// Whether the pod is the first with a new kind of volume, and a rollback of the pod template could not help it.
-    /// </summary>
+    /// <summary>Whether the pod is the canary of a storage change, and a template rollback could not help it.</summary>
     internal static bool IsCanary(ClusterView view, ShardRoll shard, PodObservation pod) =>
         view.Spec.Storage is not null
         && pod is { Server: null, LacksVolume: false }
@@ -51,14 +49,16 @@ public static class RollBackStorage
             || shard.Stamps.Of(master.Pod.Metadata) == shard.Stamps.Of(pod.Pod.Metadata));
 
     /// <summary>
-    /// Whether a shard has finished the change, or a server has run on a new volume. That server need not answer now:
-    /// a rollback would give up volumes that may hold the only copy.
+    /// Whether a shard has finished the storage change, or a server has ever run on a new volume. That server need not
+    /// respond now: a rollback would delete volumes that may hold the only copy.
     /// </summary>
     static bool HasNewVolume(ClusterView view) => RollState.Of(view).Shards.Any(shard => shard.SetChange is null
         && (!VolumeChange.HasBegun(view, shard.Shard)
             || shard.Pods.Any(pod => !pod.LacksVolume && shard.RenewalOf(pod) is null && shard.HasServed(pod))));
 
-    /// <summary>Volumes that have grown meanwhile must not count as too large.</summary>
+    /// <summary>
+    /// Raises the rollback size to that of volumes grown since, so that they do not count as too large.
+    /// </summary>
     static StorageChoice AtPresentSize(StorageChoice former, ShardRoll shard) =>
         shard.Renewals.Max(renewal => VolumeClaims.RequestOf(renewal.Claim)) is var largest && largest > former.Size
             ? former with { Size = largest }

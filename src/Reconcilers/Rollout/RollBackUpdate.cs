@@ -27,7 +27,7 @@ public static class RollBackUpdate
             return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [FailedUpdate.Annotation.Removal], purpose)];
         }
 
-        // A template that has served must not be rolled back when a later pod of it fails.
+        // Once a template has served, it must not be rolled back when a later pod of it fails.
         var hasWorkingTemplate = ShardNotes.WorkingTemplate.IsOn(shard.Set);
         if (hasWorkingTemplate && shard.IsTemplateCurrent && RollState.Of(view).HasStarted(shard.Stamp))
         {
@@ -49,7 +49,7 @@ public static class RollBackUpdate
                 : [];
     }
 
-    /// <summary>Whether a server of the template answers, and no other container of its pod fails to start.</summary>
+    /// <summary>Whether a server of the template responds, and no other container of its pod fails to start.</summary>
     static bool Works(ClusterView view, string? stamp) => RollState.Of(view).HasStarted(stamp)
         && RollState.Of(view).MadeFrom(stamp).Any(member => member.Pod.StartProblem is null);
 
@@ -62,11 +62,11 @@ public static class RollBackUpdate
     static bool HasRetrySucceeded(ClusterView view, ShardRoll shard) =>
         FailedUpdate.Of(view) is null && !shard.IsDue && RollState.Of(view).IsProven(shard.Stamp);
 
-    /// <summary>The cause may lie outside the pod template, such as in the class of the volume (law 14).</summary>
+    /// <summary>Whether the spec has changed since the failure. A fix may lie outside the template (law 14).</summary>
     static bool MayBeCorrected(ClusterView view, FailedUpdate failure) =>
         failure.Generation < view.Observation.Cluster.Metadata.Generation;
 
-    /// <summary>The former template may start no pod either, as when its image was removed.</summary>
+    /// <summary>Whether a pod created since the rollback has failed too, as when the old image was removed.</summary>
     static bool HasRollbackFailed(ClusterView view, ShardRoll shard, DateTimeOffset since) => shard.Pods.Any(pod =>
         !shard.IsCurrent(pod)
         && pod.Pod.Metadata.CreationTimestamp >= since
@@ -95,8 +95,8 @@ public static class RollBackUpdate
     }
 
     /// <summary>
-    /// A canary that has served without an older master beside it may have rewritten the shard's only files in a
-    /// newer format, so it keeps its image. One that is about to get another volume may start with that.
+    /// Returns a failed canary that is safe to roll back, or null. One that has run without an older master beside it
+    /// is exempt, as it may have rewritten the shard's only files in a newer format. So is one due for a new volume.
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRoll shard) => (
         from pod in shard.Pods
@@ -107,8 +107,8 @@ public static class RollBackUpdate
         select pod).FirstOrDefault();
 
     /// <summary>
-    /// Returns the template of a master that has another one, preferably of the shard's own master. A template without
-    /// a volume does not fit a StatefulSet that has got claims.
+    /// Returns the outdated template that a master runs, preferring the shard's own master; null if there is none. A
+    /// template without a volume is unusable once the StatefulSet has a claim template.
     /// </summary>
     static V1PodTemplateSpec? FindRunningTemplate(ClusterView view, ShardRoll shard) => (
         from master in view.Masters
@@ -120,7 +120,7 @@ public static class RollBackUpdate
             ? new() { Metadata = pod.Pod.Metadata, Spec = pod.Pod.Spec }
             : null;
 
-    /// <summary>The canary may have replaced the cluster's only pod. Only the stamp of its template is known.</summary>
+    /// <summary>Returns a stub with the recorded working stamp, for when the canary replaced the only pod.</summary>
     static V1PodTemplateSpec? FindRecordedTemplate(ShardRoll shard) =>
         ShardNotes.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
             ? shard.Set.Spec!.Template with { Metadata = shard.Pattern.Metadata!.With(PodNotes.Template.To(stamp)) }
@@ -133,13 +133,13 @@ public static class RollBackUpdate
         from step in ReplaceCanary(view, shard, pod)
         select step;
 
-    /// <summary>A canary whose server runs may be needed by a master that is being deleted, or be the master.</summary>
+    /// <summary>Replaces a failed canary, unless a terminating master needs it. A master hands over first.</summary>
     static IEnumerable<IStep> ReplaceCanary(ClusterView view, ShardRoll shard, PodObservation canary)
     {
         var master = view.MasterOf(shard.Shard);
         if (master?.Pod == canary)
         {
-            // Only a server of the same version can take over from the canary and then be copied by its successor.
+            // Only a server of the same version can take over, and then be replicated by the rolled-back pod.
             var successors = view.MembersOf(shard.Shard).Where(member =>
                 member.Pod.IsReady && RequestedHandovers.FindObjection(master, member) is null);
             return RollSteps.HandOver(view, shard, master, successors).Steps;

@@ -9,9 +9,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>
-/// Which pods and templates are not yet what the spec asks for, shard by shard. The rules decide what to do about it.
-/// </summary>
+/// <summary>The pods and templates of each shard that differ from the spec. The rules decide what to do.</summary>
 public sealed class RollState
 {
     readonly ClusterView _view;
@@ -33,7 +31,7 @@ public sealed class RollState
     /// <summary>Compares the templates of pods and StatefulSets.</summary>
     public TemplateStamps Stamps { get; }
 
-    /// <summary>The wanted shards that have a StatefulSet, by index.</summary>
+    /// <summary>The desired shards that have a StatefulSet, by index.</summary>
     public IReadOnlyList<ShardRoll> Shards { get; }
 
     /// <summary>The shards that are being removed. Only their broken pods get new volumes.</summary>
@@ -46,12 +44,12 @@ public sealed class RollState
     /// <summary>How many pods are still to be replaced.</summary>
     public int PodsLeft => Shards.Sum(shard => shard.Outdated.Count);
 
-    /// <summary>Why pods are replaced; null when nothing is due.</summary>
+    /// <summary>The reason for the pending update; null if nothing is outdated.</summary>
     public string? Reason => Shards.FirstOrDefault(shard => shard.IsDue)?.Reason;
 
     public static RollState Of(ClusterView view) => view.GetOrDerive(nameof(RollState), Compute);
 
-    /// <summary>Null for a shard that is not wanted or has no StatefulSet.</summary>
+    /// <summary>Returns the shard's update state; null if the shard is surplus or has no StatefulSet.</summary>
     public ShardRoll? Find(int shard) => _byIndex[shard].FirstOrDefault();
 
     /// <summary>The first shard whose StatefulSet has the template with this stamp; null if none has.</summary>
@@ -77,7 +75,7 @@ public sealed class RollState
         var isCurrent = true;
         if (InvalidSpec.Of(view).Count == 0)
         {
-            // Taking the annotation off asks for no other restart, so the template keeps its last value.
+            // Removing the restart annotation must not trigger a restart, so the template keeps its last value.
             var restart = RestartOf(cluster.Metadata) ?? RestartOf(live.Metadata);
             var chosen = view.GetOrDerive(
                 restart is null ? nameof(ChooseExtras) : $"{nameof(ChooseExtras)} {restart}",
@@ -98,12 +96,12 @@ public sealed class RollState
             Renewals = renewals,
             SetChange = needsNewSet ? VolumeChange.Describe(set, view.Spec.Storage) : null,
 
-            // Without a replica, the next pod would need the module just the same.
+            // Without a replica, the new pod would load the same volume and need the removed module again.
             WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).WithLeftovers : [],
         };
     }
 
-    /// <summary>The extras of the wanted template. The stamps learn what the first release called it.</summary>
+    /// <summary>Returns the desired template's extras, and registers the stamp that release 1 gave it.</summary>
     static TemplateExtras ChooseExtras(ClusterView view, TemplateStamps stamps, string? restart)
     {
         var extras = Extras(view, restart);
@@ -115,18 +113,18 @@ public sealed class RollState
         return WithScripts(view, stamps, extras);
     }
 
-    /// <summary>The template of the first shard, which stands for all wherever their labels do not matter.</summary>
+    /// <summary>Returns shard 0's template, which stands for all shards wherever their labels do not matter.</summary>
     static V1PodTemplateSpec PatternOf(ClusterView view, TemplateExtras extras) => view.Lasting.GetOrDerive(
         $"{nameof(PatternOf)} {PlaceOf(view, extras)}",
         extras,
         () => PodTemplates.Build(view.Observation.Cluster, 0, extras));
 
-    /// <summary>Tells apart the results that one pass may need side by side.</summary>
+    /// <summary>Returns a cache key suffix for the template variants that one reconcile may need at once.</summary>
     static string PlaceOf(ClusterView view, TemplateExtras extras) =>
         (extras.ScriptSet == 0 ? "first " : "later ")
         + (extras.Restart == RestartOf(view.Observation.Cluster.Metadata) ? "" : extras.Restart);
 
-    /// <summary>The extras with the scripts that pods are to run.</summary>
+    /// <summary>Returns the extras with the number of the script set that pods should run.</summary>
     static TemplateExtras WithScripts(ClusterView view, TemplateStamps stamps, TemplateExtras extras)
     {
         var scripts = ScriptState.Of(view);
@@ -137,7 +135,7 @@ public sealed class RollState
         return extras with { ScriptSet = number };
     }
 
-    /// <summary>The stamp that the wanted template would have with these resources, and the first scripts.</summary>
+    /// <summary>Returns the stamp that the desired template would have with these resources and script set 0.</summary>
     public string StampWith(ShardRoll shard, V1ResourceRequirements? resources)
     {
         var restart = RestartOf(shard.Pattern.Metadata);
@@ -155,26 +153,26 @@ public sealed class RollState
             () => PodTemplates.StampOf(PodTemplates.Build(other, 0, extras).Metadata)!);
     }
 
-    /// <summary>Whether a pod of the template with this stamp works. Others will, too.</summary>
+    /// <summary>Whether a pod of the template with this stamp is ready and serving, so others will work too.</summary>
     public bool IsProven(string? stamp) =>
         RunningFrom(stamp).Any(member => NodeHealth.IsWhole(_view, member));
 
     /// <summary>
-    /// Whether a server of the template with this stamp answers. It may not be ready: after an outage of the whole
-    /// cluster none is before most are back.
+    /// Whether a server of the template with this stamp responds. It need not be ready: after a full outage, no server
+    /// is ready until most are back.
     /// </summary>
     public bool HasStarted(string? stamp) => RunningFrom(stamp).Any();
 
-    /// <summary>The servers that were made from the template with this stamp.</summary>
+    /// <summary>Returns the servers whose pods were created from the template with this stamp.</summary>
     public IEnumerable<Member> MadeFrom(string? stamp) => _byStamp[stamp];
 
-    /// <summary>Those of them whose version this operator knows.</summary>
+    /// <summary>Returns the servers of the template with this stamp, except those of an unsupported version.</summary>
     IEnumerable<Member> RunningFrom(string? stamp) => MadeFrom(stamp).Where(member =>
         stamp is not null && member.Version?.IsSupported != false);
 
     /// <summary>
-    /// The template for a shard that has no StatefulSet: the wanted one if it works somewhere, else the newest that
-    /// does. A bad image then keeps no shard from coming back.
+    /// Returns the template for a shard that has no StatefulSet: the desired one if it works somewhere, else the newest
+    /// that does. So a bad image keeps no shard from being recreated.
     /// </summary>
     public V1PodTemplateSpec TemplateForNew(int shard)
     {
@@ -195,11 +193,11 @@ public sealed class RollState
             return wanted;
         }
 
-        // A template made from the spec is complete. A live one has lost whatever the models do not know.
+        // Prefer a template built from the spec. A cached live one lacks the fields that the API models do not know.
         return PodTemplates.ForShard(proven.IsTemplateCurrent ? proven.Pattern : proven.Set.Spec!.Template, shard);
     }
 
-    /// <summary>The template of a spec, with the extras that are wanted now.</summary>
+    /// <summary>Builds the pod template for the given cluster's spec, with the currently desired extras.</summary>
     public V1PodTemplateSpec TemplateOf(RedisCluster other, int shard) =>
         PodTemplates.Build(other, shard, WithScripts(_view, Stamps, Extras(_view, RestartOf(other.Metadata))));
 
@@ -214,7 +212,9 @@ public sealed class RollState
                 OwnLogin.Read(view.Observation.CredentialsSecret, Credentials.ExporterUser)?.Replacements ?? 0,
         };
 
-    /// <summary>A cluster that OpenShift lets run as the operator's usual user stays so: no pod restarts.</summary>
+    /// <summary>
+    /// Whether to omit runAsUser for OpenShift. A cluster that runs with it keeps it, to avoid restarts.
+    /// </summary>
     static bool LeavesUserOpen(ClusterView view)
     {
         var (seen, sets) = (view.Observation, view.Observation.Objects.StatefulSets);

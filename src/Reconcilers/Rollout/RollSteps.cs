@@ -5,16 +5,14 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>The steps in which pods are replaced. Each first asks whether the new pods will be admitted.</summary>
+/// <summary>Builds the steps that replace pods. Each step first checks that the new pods would be admitted.</summary>
 public static class RollSteps
 {
     /// <summary>
-    /// Gives the StatefulSet of a shard the wanted pod template, and leaves everything else of it as it is: other rules
-    /// decide how many pods it has. Its claim templates are immutable, so adding volumes needs a new StatefulSet.
+    /// Plans to give a shard's StatefulSet the desired pod template, and changes nothing else: other rules decide its
+    /// replica count. Claim templates are immutable, so adding volumes recreates the StatefulSet.
     /// </summary>
-    /// <param name="view">What was observed.</param>
-    /// <param name="shard">The shard.</param>
-    /// <param name="later">The shards that follow: an update does not begin if a quota would stop it half-way.</param>
+    /// <param name="later">The shards that follow. An update does not begin if a quota would stop it midway.</param>
     public static RuleResult ChangeTemplate(ClusterView view, ShardRoll shard, params IEnumerable<ShardRoll> later)
     {
         if ((VolumeClaims.TemplateOf(shard.Set) is null) != (view.Spec.Storage is null))
@@ -41,7 +39,7 @@ public static class RollSteps
         return RuleResult.Of([step with { Disk = DiskRequest.OfServer(view.Spec) }]);
     }
 
-    /// <summary>The StatefulSet to apply with another pod template. Its size and its claim templates stay.</summary>
+    /// <summary>Builds the StatefulSet for a template change, keeping the live replicas and claim templates.</summary>
     public static V1StatefulSet BuildSet(ClusterView view, ShardRoll shard)
     {
         var live = shard.Set.Spec!;
@@ -63,7 +61,7 @@ public static class RollSteps
         };
     }
 
-    /// <summary>Has a master hand over, so that its pod can be replaced.</summary>
+    /// <summary>Plans a handover from a master to one of the candidates, so that its pod can be replaced.</summary>
     public static RuleResult HandOver(ClusterView view, ShardRoll shard, Member master, IEnumerable<Member> candidates)
     {
         var plan = Handovers.Plan(view, shard.Set, master, [.. candidates], $"{master} is to be replaced");
@@ -97,7 +95,7 @@ public static class RollSteps
     public static bool IsOnLostHost(ClusterView view, PodObservation pod) =>
         pod.Host.Length > 0 && view.Observation.Host(pod.Host) is not { IsReady: true };
 
-    /// <summary>Ends a pod, so that its StatefulSet makes a new one.</summary>
+    /// <summary>Returns the step that evicts or deletes a pod, so that its StatefulSet recreates it.</summary>
     public static ReplacePod Replace(ClusterView view, ShardRoll shard, PodObservation pod)
     {
         var member = view.Members.FirstOrDefault(member => member.Pod == pod);
@@ -106,8 +104,8 @@ public static class RollSteps
         {
             Successor = new NewPods(ObjectReference.Of(shard.Set), pod.Name),
 
-            // The budget also counts pods that are to be removed, so it is not asked while there are any. A shard
-            // without replicas has no budget of ours.
+            // The budget also counts surplus pods, so it is bypassed while there are any. The operator creates no
+            // budget for a shard without replicas.
             Budget = member is not null
                 && pod.IsReady
                 && view.Spec.ReplicasPerShard > 0

@@ -6,17 +6,17 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Notes on a StatefulSet what admission made of its pod template. Webhooks change templates (images of another
-/// registry, resources that a provider rounds up), so the live one may never equal what was applied. Only a difference
-/// from the note was made by hand, and is undone.
+/// Detects manual edits of a StatefulSet's pod template, by an annotation with the hash of the admitted template.
+/// Webhooks mutate templates (another registry, rounded resources), so the live one may never equal what was applied.
+/// Only a difference from the recorded hash is a manual edit, and is reverted.
 /// </summary>
 public static class SeenTemplate
 {
-    /// <summary>The note for the template that the set has now.</summary>
+    /// <summary>Returns the annotation with the stamp and hash of the StatefulSet's current template.</summary>
     public static NoteChange NoteFor(V1StatefulSet set) =>
         ShardNotes.SeenTemplate.To((StampOf(set) ?? "", HashOf(set)));
 
-    /// <summary>Whether the set has no note for the template that was applied last.</summary>
+    /// <summary>Whether no hash has been recorded yet for the template that was applied last.</summary>
     public static bool IsNew(V1StatefulSet set) => StampOf(set) is { } stamp && Read(set)?.Stamp != stamp;
 
     /// <summary>Whether the template was changed by hand since it was applied.</summary>
@@ -30,8 +30,8 @@ public static class SeenTemplate
     static string? StampOf(V1StatefulSet set) => PodTemplates.StampOf(set.Spec?.Template.Metadata);
 
     /// <summary>
-    /// Only of what the models know, as the caches keep nothing else. Fields that the models learnt later are left out,
-    /// so that the notes of earlier releases stay true.
+    /// Hashes the template fields that the API models know, as the caches keep no others. Fields that were added to the
+    /// models later are left out, so that hashes recorded by earlier releases stay valid.
     /// </summary>
     static string HashOf(V1StatefulSet set)
     {

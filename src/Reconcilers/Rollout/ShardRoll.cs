@@ -7,15 +7,11 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>What the pods of a shard were made from, and what they should be made from.</summary>
-/// <param name="Shard">The index of the shard.</param>
-/// <param name="Set">Its StatefulSet.</param>
-/// <param name="Stamps">Compares the templates of pods and StatefulSets.</param>
-/// <param name="Pattern">The wanted template, except for the shard that its labels name. All shards share it.</param>
-/// <param name="Own">The wanted template itself. A large one is costly, so it is built only for a step.</param>
-/// <param name="IsTemplateCurrent">Whether the StatefulSet has that template.</param>
+/// <summary>The update state of a shard: the templates that its pods have, and the one they should have.</summary>
+/// <param name="Pattern">The desired template with shard 0's labels. All shards share this instance.</param>
+/// <param name="Own">This shard's desired template. It is costly to build, so it is built only for a step.</param>
+/// <param name="IsTemplateCurrent">Whether the StatefulSet has the desired template.</param>
 /// <param name="Pods">The pods that exist, without those above <c>replicasPerShard</c>, by ordinal.</param>
-/// <param name="LacksPods">Whether one of its pods does not exist.</param>
 public sealed record ShardRoll(
     int Shard,
     V1StatefulSet Set,
@@ -26,10 +22,10 @@ public sealed record ShardRoll(
     IReadOnlyList<PodObservation> Pods,
     bool LacksPods)
 {
-    /// <summary>Pods whose servers have loaded a removed module to read their volumes. They are outdated too.</summary>
+    /// <summary>Pods that loaded a removed module in order to read their volumes. They count as outdated.</summary>
     public IReadOnlyList<PodObservation> WithLeftoverModules { get; init; } = [];
 
-    /// <summary>Pods that are to be given up with their volumes. They are outdated too.</summary>
+    /// <summary>Pods that are to be replaced together with their volumes. They count as outdated.</summary>
     public IReadOnlyList<Renewal> Renewals { get; init; } = [];
 
     /// <summary>Why the StatefulSet has to be recreated before a pod gets a new volume; null if it need not.</summary>
@@ -48,48 +44,44 @@ public sealed record ShardRoll(
     public IReadOnlyList<PodObservation> Outdated =>
         field ??= [.. Pods.Where(pod => !IsCurrent(pod) || RenewalOf(pod) is not null)];
 
-    /// <summary>Whether its template or a pod is to be replaced.</summary>
+    /// <summary>Whether the shard's StatefulSet, its template or any of its pods needs to be replaced.</summary>
     public bool IsDue => !IsTemplateCurrent || SetChange is not null || Outdated.Count > 0;
 
-    /// <summary>Whether its template was replaced and some of its pods were not.</summary>
+    /// <summary>Whether the StatefulSet is up to date, and some of its pods are not yet.</summary>
     public bool IsRolling => IsTemplateCurrent && SetChange is null && Outdated.Count > 0;
 
-    /// <summary>The same for any template, also one that the spec has taken back since.</summary>
+    /// <summary>Whether any pod differs from the StatefulSet's template, even if the spec has reverted that.</summary>
     public bool HasBegun => Pods.Any(pod => Stamps.Of(pod.Pod.Metadata) != LiveStamp);
 
-    /// <summary>
-    /// Whether the StatefulSet controller has seen the template. Before that it may make another pod from the old one.
-    /// </summary>
+    /// <summary>Whether the StatefulSet controller has seen the template, and so no longer uses the old one.</summary>
     public bool IsTemplateObserved => Set.Status?.ObservedGeneration >= Set.Metadata.Generation;
 
-    /// <summary>
-    /// By the stamp on the pod itself. The StatefulSet only says what the next pod will be made from.
-    /// </summary>
+    /// <summary>Whether the pod is up to date by its own stamp. The StatefulSet describes only future pods.</summary>
     public bool IsCurrent(PodObservation pod) =>
         Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
         && (ResizeNote.Of(pod)?.Wanted is null || PodResize.Fits(pod, Pattern));
 
-    /// <summary>Why its pods are replaced, for people.</summary>
+    /// <summary>The human-readable reason why the shard's pods are replaced.</summary>
     public string Reason => SetChange ?? (IsTemplateCurrent
         ? Renewals.FirstOrDefault(renewal => renewal.Cause != DeletionCause.Storage)?.Reason
             ?? ShardNotes.Update.Read(Set)
             ?? RollReason.Unknown
         : RollReason.Describe(DiskRequest.Without(Set.Spec!.Template, Pattern), Pattern));
 
-    /// <summary>Whether the pod's server answers, or has ever been recorded as a member.</summary>
+    /// <summary>Whether the pod's server responds, or has ever been recorded as a member.</summary>
     public bool HasServed(PodObservation pod) =>
         pod.Server is not null || MemberNote.ReadAll(Set).Any(note => note.PodUid == pod.Uid);
 
     public Renewal? RenewalOf(PodObservation pod) => Renewals.FirstOrDefault(renewal => renewal.Pod.Uid == pod.Uid);
 }
 
-/// <summary>Why pods are replaced, in a few words for people.</summary>
+/// <summary>Describes in a few words why pods are replaced, for events and the status.</summary>
 public static class RollReason
 {
-    /// <summary>For a difference that has no better name, or that was not noted.</summary>
+    /// <summary>The reason for a difference that has no better name, or that was not recorded.</summary>
     public const string Unknown = "pod template";
 
-    /// <summary>What differs between two templates.</summary>
+    /// <summary>Lists what differs between two templates, such as the image or the resources.</summary>
     public static string Describe(V1PodTemplateSpec live, V1PodTemplateSpec wanted)
     {
         var before = PodTemplates.RedisOf(live);

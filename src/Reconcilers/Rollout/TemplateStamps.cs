@@ -1,15 +1,14 @@
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Compares pod templates by their stamps, those of the first release included. That release made the stamp from the
-/// text of a spec, so <c>cpu: 1000m</c> and <c>cpu: 1</c> had different ones. Which stamp of today equals an old one
-/// can be told only while the spec still has that text, so it is noted on the StatefulSets whose pods have the old one.
+/// Compares pod templates by their stamps (hashes), including those of release 1. That release hashed the spec's text,
+/// so <c>cpu: 1000m</c> and <c>cpu: 1</c> differed. An old stamp can be mapped to the current one only while the spec
+/// still has that text, so the mapping is stored on the StatefulSets whose pods have the old stamp.
 /// </summary>
 public sealed class TemplateStamps
 {
     readonly SortedDictionary<string, string> _todayByFormer = new(StringComparer.Ordinal);
 
-    /// <param name="sets">The StatefulSets of the cluster, with their notes.</param>
     public TemplateStamps(IEnumerable<V1StatefulSet> sets)
     {
         foreach (var set in sets)
@@ -21,11 +20,13 @@ public sealed class TemplateStamps
         }
     }
 
-    /// <summary>The stamp that a pod or a template would have today; null where there is none.</summary>
+    /// <summary>
+    /// Returns the stamp of a pod or template, with a release 1 stamp translated; null if it has none.
+    /// </summary>
     public string? Of(V1ObjectMeta? metadata) =>
         PodTemplates.StampOf(metadata) is { } stamp ? _todayByFormer.GetValueOrDefault(stamp, stamp) : null;
 
-    /// <summary>Learns which stamp the first release gave to a template.</summary>
+    /// <summary>Registers that the release 1 stamp <paramref name="former"/> equals the current stamp.</summary>
     public void Learn(string former, string stamp)
     {
         if (former != stamp)
@@ -35,7 +36,8 @@ public sealed class TemplateStamps
     }
 
     /// <summary>
-    /// The note for a StatefulSet. It goes once neither it nor a pod of it has a stamp of the first release.
+    /// Returns the change to a StatefulSet's <c>former-stamp</c> annotation. The annotation is removed once neither the
+    /// template nor a pod has a release 1 stamp.
     /// </summary>
     public NoteChange NoteFor(V1StatefulSet set, IEnumerable<V1Pod> pods)
     {

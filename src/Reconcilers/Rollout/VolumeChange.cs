@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// What a change of <c>spec.storage</c> cannot do to existing volumes: add them, give them another class, or shrink
-/// them. Only a change counts, so kept, restored and hand-made volumes stay, whatever their class and size.
+/// Detects changes of <c>spec.storage</c> that need new volumes: adding volumes, another class, or a smaller size. Only
+/// a change of the spec counts, so retained, restored and hand-made volumes stay, whatever their class and size.
 /// </summary>
 public static class VolumeChange
 {
-    /// <summary>Whether the StatefulSet makes volumes that no growth can turn into those of the spec.</summary>
+    /// <summary>Whether the claim template differs from the spec in a way that volume expansion cannot fix.</summary>
     public static bool NeedsNewSet(ClusterView view, V1StatefulSet set) => InvalidSpec.Of(view).Count == 0
         && (VolumeClaims.TemplateOf(set), view.Spec.Storage) switch
         {
@@ -19,14 +19,16 @@ public static class VolumeChange
             _ => true,
         };
 
-    /// <summary>Whether the shard's StatefulSet was recreated for a change that some pod still waits for.</summary>
+    /// <summary>
+    /// Whether the shard's StatefulSet was recreated for new volumes that some pod does not have yet.
+    /// </summary>
     public static bool HasBegun(ClusterView view, int shard) =>
         view.StatefulSet(shard) is var set
         && VolumeClaims.TemplateOf(set) is not null
         && view.Observation.PodsOf(shard).Any(pod => pod.LacksVolume
             || ShardNotes.OutdatedClaims.Read(set)?.Contains(view.Observation.ClaimOf(pod.Name)?.Metadata.Uid) == true);
 
-    /// <summary>The claims of a shard that are to be replaced, also those that no pod uses now.</summary>
+    /// <summary>Returns the shard's PVCs that are to be replaced, including those that no pod uses now.</summary>
     public static IEnumerable<V1PersistentVolumeClaim> FindOutdated(ClusterView view, int shard) =>
         from claim in view.Observation.Objects.Claims
         where ClusterMetadata.ShardOf(claim.Metadata) == shard && IsOutdated(view, shard, claim)
@@ -46,7 +48,7 @@ public static class VolumeChange
             return isListed || template is not null;
         }
 
-        // The default class is unknown. So without a name, only the class that was named last is wrong.
+        // The default class is unknown, so if the spec names none, only the previously named class counts as wrong.
         var (named, size) = (template?.Spec?.StorageClassName, VolumeClaims.RequestOf(claim));
         var hasWrongClass = storage.StorageClassName is { } wanted
             ? claim.Spec?.StorageClassName != wanted && (isListed || named != wanted)
@@ -54,14 +56,14 @@ public static class VolumeChange
         var isTooLarge = size > (storage.MaxSize ?? storage.Size)
             && (isListed || VolumeClaims.RequestOf(template) > storage.Size);
 
-        // A size that was too small is corrected by new volumes too, as their class may not let them grow.
+        // Too small a size is also corrected with new volumes here, as their class may not allow expansion.
         var isTooSmall = size < storage.Size
             && (ClaimDeletion.IsBlank(view, claim, pod: null) || HasBegun(view, shard));
         return (isListed && !NeedsNewSet(view, set) && VolumeClaims.RequestOf(template) == storage.Size)
             || hasWrongClass || isTooLarge || isTooSmall;
     }
 
-    /// <summary>What differs between the volumes that a StatefulSet makes and those of the spec.</summary>
+    /// <summary>Describes how a StatefulSet's claim template differs from <c>spec.storage</c>.</summary>
     public static string Describe(V1StatefulSet set, RedisClusterStorage? storage) =>
         (VolumeClaims.TemplateOf(set), storage) switch
         {

@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Holds a rolling update back right after an upgrade of the operator, until new pods can start without a hostname.
-/// StackExchange.Redis would lose the pods that are replaced before that.
+/// Delays a rolling update right after an operator upgrade, until the new gate.sh lets pods start without announcing a
+/// hostname. StackExchange.Redis would not reconnect to pods that are replaced earlier.
 /// </summary>
 public static class WaitForNewGate
 {

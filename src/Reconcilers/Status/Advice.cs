@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>A warning in parts: a condition joins them, and <c>slotwise doctor</c> shows them apart.</summary>
+/// <summary>A problem and its remedy. A condition joins them, and <c>slotwise doctor</c> shows them apart.</summary>
 public sealed record Advice(string Reason, string Problem, string Remedy)
 {
     public Condition ToCondition(string type, string joint) => new(type, true, Reason, Problem + joint + Remedy);

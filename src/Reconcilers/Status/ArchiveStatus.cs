@@ -3,21 +3,21 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>What the status says of <c>spec.backup.continuous</c>. The growing range has no end there.</summary>
+/// <summary>Builds the status of <c>spec.backup.continuous</c>. A range that still grows has no end time.</summary>
 public static class ArchiveStatus
 {
     public const string Starting = "ArchiverStarting";
 
-    /// <summary>How many ranges and flushes a status has.</summary>
+    /// <summary>The maximum number of ranges, and of flushes, that the status lists.</summary>
     public const int MostListed = 10;
 
     static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(15);
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
 
-    /// <summary>A base is due after a day, or after two while slots move.</summary>
+    /// <summary>When a base snapshot counts as overdue. One is due after a day, or two while slots move.</summary>
     static readonly TimeSpan BaseLasts = TimeSpan.FromHours(54);
 
-    /// <summary>No watch tells of a new report.</summary>
+    /// <summary>Returns how often to poll the archiver, whose reports raise no watch event; null without one.</summary>
     public static TimeSpan? FindInterval(ClusterView view) => view.Spec.IsArchived
         ? TimeSpan.FromSeconds(Advise(view) is { Reason: Starting } ? 2 : 15)
         : null;
@@ -28,7 +28,7 @@ public static class ArchiveStatus
         : FindInexactness(view) is { } flaw ? [new(Archiving, true, flaw.Reason, $"{flaw.Problem}; {flaw.Remedy}")]
         : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!) + DescribeOrder(view))];
 
-    /// <summary>Why some keys of every second may be wrong; null if none are.</summary>
+    /// <summary>Returns a warning if some keys may be wrong at every restorable time; otherwise null.</summary>
     public static Advice? FindInexactness(ClusterView view) =>
         view.Observation.Archiver?.Answer?.Report?.UnreplayableCommands is { } problem
             ? new(
@@ -53,7 +53,7 @@ public static class ArchiveStatus
                    select new RestorableRange { From = range.From, To = range == growing ? null : range.To },
             ],
 
-            // kubectl wait fails on an index into an empty list, and waits for a list that is missing.
+            // Omit an empty list: kubectl wait fails on an index into an empty list, but waits for a missing one.
             Flushes = history.Flushes is [] ? null :
             [
                 .. from flush in history.Flushes.TakeLast(MostListed)
@@ -62,7 +62,7 @@ public static class ArchiveStatus
         };
     }
 
-    /// <summary>Why writes do not reach the store, or may not come back from it; null if all is well.</summary>
+    /// <summary>Returns why writes do not reach the store or may not be restorable; null if all is well.</summary>
     public static Advice? Advise(ClusterView view)
     {
         var seen = view.Observation;
@@ -157,7 +157,7 @@ public static class ArchiveStatus
         return $"every second since {HistoryTime.Format(history.Ranges[^1].From)} is archived{flush}{successor}";
     }
 
-    /// <summary>The last verdict stands while a new operator waits for its first answer.</summary>
+    /// <summary>Returns the previous Archiving condition while a restarted operator awaits its first report.</summary>
     static V1Condition? FindStanding(ClusterView view)
     {
         var seen = view.Observation;

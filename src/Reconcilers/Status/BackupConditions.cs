@@ -7,10 +7,10 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>What a cluster's status says of its backups and its restore.</summary>
+/// <summary>Builds the conditions about a cluster's backups and restores.</summary>
 public static class BackupConditions
 {
-    /// <summary>The status remembers it for when RedisBackups are deleted. No decision depends on it.</summary>
+    /// <summary>Returns the last good backup's time, even if its RedisBackup is gone. It drives no decision.</summary>
     public static DateTimeOffset? LastTime(ClusterView view) => view.Spec.Backup is null ? null
         : new[] { LastGood(view)?.TakenAt, RememberedTime(view) }.Max();
 
@@ -61,7 +61,7 @@ public static class BackupConditions
     public static Condition? WarnAboutRestore(ClusterView view) =>
         AdviseOnRestore(view)?.ToCondition(SpecWarning, ". ");
 
-    /// <summary>What to say of a schedule that is overdue.</summary>
+    /// <summary>Returns the warning for an overdue backup schedule.</summary>
     public static Advice AdviseOnAge(ClusterView view, RedisClusterBackup backup)
     {
         var age = DescribeAge(view);
@@ -73,7 +73,7 @@ public static class BackupConditions
             : new("InvalidSchedule", $"{age}, and the schedule makes none", "see Stalled");
     }
 
-    /// <summary>Why the cluster may have other keys than its user expects of <c>spec.restoreFrom</c>.</summary>
+    /// <summary>Returns why the cluster's keys may not be what <c>spec.restoreFrom</c> suggests; else null.</summary>
     public static Advice? AdviseOnRestore(ClusterView view) =>
         view.Spec.RestoreFrom is { } source && RestoreState.Of(view) is { WasClosed: false } restore
             ? new RecoveryAdvice(view, source, restore.Result).Find()
@@ -102,7 +102,9 @@ public static class BackupConditions
             + $"{RedisClusterAnnotations.ReleaseBackups}={string.Join(',', all.Select(one => one.Id))}");
     }
 
-    /// <summary>A backup may be late by an hour or two periods, and by twice the time that the last one took.</summary>
+    /// <summary>
+    /// Builds BackupOverdue. The grace is an hour or two periods if less, plus twice the last duration.
+    /// </summary>
     static Condition JudgeAge(ClusterView view, RedisClusterBackup backup)
     {
         var isOverdue = backup.Schedule is not null;
@@ -127,7 +129,9 @@ public static class BackupConditions
         ? $"the last good backup is of {last:yyyy-MM-dd HH:mm} UTC"
         : "no backup has completed yet";
 
-    /// <summary>Null once that backup is known to be deleted. A status has whole seconds.</summary>
+    /// <summary>
+    /// Returns the status's backup time, or null if that backup was deleted. It compares whole seconds.
+    /// </summary>
     static DateTimeOffset? RememberedTime(ClusterView view)
     {
         var remembered = view.Observation.Cluster.Status?.LastBackupTime;

@@ -7,7 +7,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Skew and autoscaling. The messages have no figures, as those change with traffic.</summary>
+/// <summary>Builds the skew and autoscaling conditions. They omit figures that change with traffic.</summary>
 static class CapacityConditions
 {
     const string SeeDoctor = "slotwise doctor has the figures";
@@ -15,7 +15,7 @@ static class CapacityConditions
     public static IEnumerable<Condition> Judge(ClusterView view) =>
         new[] { JudgeLoadSkew(view) ?? JudgeMemorySkew(view), JudgeAutoscaling(view) }.OfType<Condition>();
 
-    /// <summary>The condition Balanced where slots are not spread by their number.</summary>
+    /// <summary>Builds the Balanced condition for a cluster that is balanced by memory or load.</summary>
     public static Condition JudgeBalance(ClusterView view)
     {
         var byLoad = Weighing.MeasureOf(view) == RebalanceMeasure.Load;
@@ -93,7 +93,7 @@ static class CapacityConditions
         var within = $"{Plural.Of(shards, "shard")} of {range.MinShards} to {range.MaxShards}";
         var isRetrying = Says(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
 
-        // A need at the very edge must not come and go in the status.
+        // Hysteresis keeps the condition from flapping when demand is right at the limit.
         var lacks = demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1);
         return isRetrying || (lacks && shards < range.MaxShards && Autoscale.NoteOf(view)?.RetryAfter > 0)
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "

@@ -58,7 +58,7 @@ public static class Conditions
                select new Refusal(outcome.Event ?? "Refused", outcome.Message),
         ];
 
-        // kstatus goes by the first of these two that is True, and what only the user can end must count as failed.
+        // kstatus uses the first of these two that is True, and a problem that needs the user must count as failed.
         IEnumerable<Condition> work = [JudgeReconciling(view, plan, outcomes), JudgeStalled(refusals)];
         List<Condition> verdicts =
         [
@@ -124,7 +124,7 @@ public static class Conditions
             return new(Ready, true, "Ready", all);
         }
 
-        // A master that reaches no majority owns its slots, and refuses every command.
+        // A master that reaches no majority still owns its slots, but rejects every command.
         var down = view.Masters.Where(master => view.Observation.WasFormed && !master.Server.Cluster.IsOk);
         var served = view.ServedSlots.Except(SlotSet.UnionOf(down.Select(master => master.Server.Slots)));
         var counts = $"{readyNodes} of {Plural.Of(wantedNodes, "server is", "servers are")} ready, "
@@ -196,7 +196,8 @@ public static class Conditions
         : new(Stalled, true, refusals[0].Reason, Join(refusals.Select(refusal => refusal.Message)));
 
     /// <summary>
-    /// Only thresholds, which a server leaves well below where it reached them: a status must not change with traffic.
+    /// Builds the VolumeNearlyFull condition. It names only thresholds, which have hysteresis, because the status must
+    /// not change with traffic.
     /// </summary>
     static IEnumerable<Condition> JudgeVolumes(ClusterView view)
     {
@@ -225,14 +226,14 @@ public static class Conditions
             yield break;
         }
 
-        // A full disk may be why a server ended, so the last report stands until all servers answer.
+        // A full disk may be why a server exited, so the last condition is kept until all servers respond.
         var before = Find(view, VolumeNearlyFull);
         yield return before is { Status: "True" } && view.Unreachable.Count > 0
             ? new(VolumeNearlyFull, true, before.Reason!, before.Message!)
             : new(VolumeNearlyFull, false, "HasRoom", "every volume has room");
     }
 
-    /// <summary>Keeps the time of the last transition while the condition's status stays the same.</summary>
+    /// <summary>Converts to a V1Condition, keeping the last transition time if the status has not changed.</summary>
     static V1Condition Stamp(ClusterView view, Condition verdict)
     {
         var status = verdict.IsTrue ? "True" : "False";
@@ -248,7 +249,7 @@ public static class Conditions
         };
     }
 
-    /// <summary>The condition as it was last reported.</summary>
+    /// <summary>Returns the condition of this type from the cluster's current status, or null.</summary>
     static V1Condition? Find(ClusterView view, string type) =>
         view.Observation.Cluster.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);
 

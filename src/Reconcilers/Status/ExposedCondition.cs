@@ -6,11 +6,9 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Whether clients outside reach every pod. Ready says nothing about that.</summary>
+/// <summary>Builds the Exposed condition: whether external clients reach every pod. Ready ignores that.</summary>
 static class ExposedCondition
 {
-    /// <param name="view">The cluster.</param>
-    /// <param name="outcomes">How the steps of this pass ended.</param>
     /// <param name="before">The condition as it was last reported.</param>
     public static IEnumerable<Condition> Judge(
         ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes, V1Condition? before)
@@ -20,7 +18,7 @@ static class ExposedCondition
             return [];
         }
 
-        // What checks have shown stands while they are repeated: by a new operator, or as a pod is on another host.
+        // Keep the last result while the checks are repeated, after an operator restart or a pod's move to a new node.
         Condition? former = before is { Reason: "Exposed" or "Unconfirmed" or "WrongPod" or "HostnameNotResolved" }
             && before.ObservedGeneration == view.Observation.Cluster.Metadata.Generation
                 ? new Condition(Exposed, before.Status == "True", before.Reason, before.Message ?? "")

@@ -3,13 +3,15 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Whether <c>spec.recovery.nodeLoss: Fast</c> protects every shard right now.</summary>
+/// <summary>Builds the Fenced condition: whether <c>nodeLoss: Fast</c> protects every shard right now.</summary>
 static class FencedCondition
 {
     public static IEnumerable<Condition> Judge(ClusterView view) =>
         FenceNote.AreKept(view) ? [FindRefusal(view) ?? JudgeProtection(view)] : [];
 
-    /// <summary>No event tells that a master hears from its replica again.</summary>
+    /// <summary>
+    /// Returns the requeue delay while a fence blocks writes, as no event signals a replica's return.
+    /// </summary>
     public static TimeSpan? FindInterval(ClusterView view) =>
         FenceNote.AreKept(view) && FindRefusal(view) is not null ? TimeSpan.FromSeconds(2) : null;
 

@@ -3,13 +3,13 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>The conditions and events of the memory guard. Conditions have no figures, as those change.</summary>
+/// <summary>Builds the memory guard's conditions and events. Conditions omit figures, as those change.</summary>
 static class MemoryConditions
 {
     public static IEnumerable<Condition> Judge(ClusterView view) =>
         [.. JudgeThrottling(view.Observation.Memory), .. JudgePressure(view)];
 
-    /// <summary>The Warning event for an intervention.</summary>
+    /// <summary>Returns the Warning event for an intervention of the memory safeguards.</summary>
     public static (string Reason, string Note) Describe(InterventionCount one) => one.Kind switch
     {
         Intervention.ClientBuffers => (

@@ -4,8 +4,8 @@ using static Slotwise.Reconcilers.Status.Conditions;
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>
-/// Names a service mesh that takes over the servers' traffic. It only tells: a cluster may work in a mesh, and then
-/// stays Ready.
+/// Builds the Meshed condition, which names a service mesh that intercepts the servers' traffic. It is only
+/// informational: a cluster may work in a mesh, and then stays Ready.
 /// </summary>
 public static class MeshedCondition
 {
@@ -15,7 +15,7 @@ public static class MeshedCondition
         return found.Count == 0 ? [] : [new(Meshed, true, "Intercepted", string.Join("; ", found))];
     }
 
-    /// <summary>One entry for each mesh. While a namespace moves to another one, there are two.</summary>
+    /// <summary>Returns a problem and remedy for each mesh. There are two while a namespace changes meshes.</summary>
     public static IEnumerable<(string Problem, string Remedy)> Find(ClusterView view) =>
         from pod in view.Observation.Pods
         let mesh = ServiceMesh.Of(view.Observation.Cluster, pod.Pod)

@@ -4,15 +4,12 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>How far a cluster that serves is from the shape that the spec asks for.</summary>
-/// <param name="Reason">In one CamelCase word, for conditions.</param>
+/// <summary>The progress of a scaling, rebalancing or rolling update in a cluster that is serving.</summary>
+/// <param name="Reason">The CamelCase reason for conditions.</param>
 /// <param name="Message">What is still to be done.</param>
 public sealed record Progress(string Reason, string Message)
 {
-    /// <summary>
-    /// The change that is under way; null when the cluster has its shape. Moves that wait for the user's approval do
-    /// not count.
-    /// </summary>
+    /// <summary>Returns the change in progress, or null. Slot moves that await approval do not count.</summary>
     public static Progress? Describe(ClusterView view)
     {
         if (SlotPlan.Of(view) is { } plan && (plan.Kind ?? plan.Operation?.Kind) is { } kind)
@@ -38,12 +35,14 @@ public sealed record Progress(string Reason, string Message)
                 : null;
     }
 
-    /// <summary>A shard shows no outdated pod or volume until its new StatefulSet has its annotations.</summary>
+    /// <summary>
+    /// Whether a StatefulSet is being recreated. Meanwhile, its shard shows no outdated pod or volume.
+    /// </summary>
     static bool IsRecreatingSet(ClusterView view) =>
         SavedStatefulSet.All(view.Observation).Any()
         || view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && RollState.Of(view).Find(pod.Shard) is null);
 
-    /// <summary>A cluster stays Ready while its StatefulSets only follow volumes that have grown.</summary>
+    /// <summary>Whether this generation was Ready. Recreating StatefulSets for grown volumes keeps it Ready.</summary>
     static bool WasReady(RedisCluster cluster) => cluster.Status is { } status
         && status.ObservedGeneration == cluster.Metadata.Generation
         && status.Conditions.Any(condition => condition is { Type: Conditions.Ready, Status: "True" });

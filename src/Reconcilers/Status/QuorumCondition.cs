@@ -5,7 +5,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Whether every slot takes writes again after any one host or zone is lost, without a person.</summary>
+/// <summary>Builds QuorumSafe: whether all slots recover by themselves from the loss of any node or zone.</summary>
 static class QuorumCondition
 {
     public static Condition Judge(ClusterView view)
@@ -72,7 +72,7 @@ static class QuorumCondition
         && !replica.Pod.IsTerminating
         && !replica.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
 
-    /// <param name="Kind">The word for such a place.</param>
-    /// <param name="Of">A server's place; null or empty where none counts.</param>
+    /// <summary>A kind of failure domain: "node" or "zone".</summary>
+    /// <param name="Of">Returns a server's node or zone; null or empty if none counts.</param>
     sealed record Places(string Kind, Func<Member, string?> Of);
 }

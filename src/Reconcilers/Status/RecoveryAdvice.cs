@@ -2,8 +2,8 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>What <c>spec.restoreFrom</c> has passed over, and the commands that lead there.</summary>
-/// <param name="result">Null if no restore has run.</param>
+/// <summary>Warns if <c>spec.restoreFrom</c> was skipped or missed better data, with commands to get it.</summary>
+/// <param name="result">The restore Job's report; null if no restore has run.</param>
 public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source, JobReport? result)
 {
     const string Latest = "latest";
@@ -17,7 +17,7 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
 
     public Advice? Find() => result switch
     {
-        // Such a manifest is meant for the next disaster.
+        // With startEmptyIfNoBackup, an unused restoreFrom is normal.
         null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
         not { Reason: JobReport.Restored } => AdviseOnSkip(),
         { SuccessorWrites: { } writes } when !WantsLatest => new(
@@ -68,7 +68,9 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
             + $"and apply the manifest again{password}";
     }
 
-    /// <summary>The command reads the store of <c>spec.backup</c>, if there is one.</summary>
+    /// <summary>
+    /// Returns the verify command, or null if it would read another store: that of <c>spec.backup</c>.
+    /// </summary>
     string? FindVerify(string? what) =>
         what is not null && source.Store is not null && (IsOwnStore || view.Spec.Backup is null)
             ? $"slotwise backup verify rediscluster/{Cluster.Name} {what} -n {Cluster.Namespace}"

@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>
-/// Limits how often a status is written. While a cluster changes, its messages change many times a second: faster than
-/// anybody reads, and each write wakes every watcher. So a change of words alone waits for a moment. A condition that
-/// becomes true or false does not wait. Losing what is remembered here costs one more write at most.
+/// Rate-limits status writes. While a cluster changes, its messages change many times a second, and each write wakes
+/// every watcher. So a change of messages alone is delayed briefly, while a condition that becomes true or false is
+/// written at once. Losing this in-memory state costs at most one extra write.
 /// </summary>
 sealed class ReportPace(TimeProvider time)
 {
@@ -13,8 +13,8 @@ sealed class ReportPace(TimeProvider time)
     readonly SortedDictionary<NamespacedName, Written> _written = [];
 
     /// <summary>
-    /// The cluster with the status that was written last: a cache may be seconds behind, and every pass would report
-    /// the same change again.
+    /// Returns the cached cluster with the status that was written last. The cache may be seconds behind, and every
+    /// reconcile would otherwise report the same change again.
     /// </summary>
     public RedisCluster Refresh(RedisCluster cached)
     {
@@ -27,7 +27,7 @@ sealed class ReportPace(TimeProvider time)
         }
     }
 
-    /// <summary>How long the write can wait; zero when it is due now.</summary>
+    /// <summary>Returns how long to delay the status write; zero if it is due now.</summary>
     public TimeSpan Rest(NamespacedName cluster, RedisClusterStatus? live, RedisClusterStatus computed)
     {
         if (!DifferInWordsOnly(live, computed))
@@ -46,8 +46,7 @@ sealed class ReportPace(TimeProvider time)
     }
 
     /// <summary>Remembers a status that was written.</summary>
-    /// <param name="cluster">The cluster as it was before.</param>
-    /// <param name="status">What was written.</param>
+    /// <param name="cluster">The cluster as it was before the write.</param>
     public void Note(RedisCluster cluster, RedisClusterStatus status)
     {
         lock (_gate)
@@ -57,7 +56,7 @@ sealed class ReportPace(TimeProvider time)
         }
     }
 
-    /// <summary>Drops what is remembered of a cluster that is gone.</summary>
+    /// <summary>Drops the state of a deleted cluster.</summary>
     public void Forget(NamespacedName cluster)
     {
         lock (_gate)

@@ -2,14 +2,14 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>The status of a RedisRestore.</summary>
+/// <summary>Builds the status of a RedisRestore.</summary>
 public static class RestoreStatus
 {
     public const string Failed = "Failed";
 
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
 
-    /// <param name="run">Null before it has begun.</param>
+    /// <param name="run">The state of the restore; null before it has begun.</param>
     public static RedisRestoreStatus Of(RestoreOrder order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
     {
         var restore = order.Resource;
@@ -65,7 +65,9 @@ public static class RestoreStatus
                 ? $"waiting for the cluster ({unready.Reason})"
                 : "waiting for the cluster");
 
-    /// <summary>Only the cluster's pass hears the Job, so its words are shown.</summary>
+    /// <summary>
+    /// Copies the cluster's Restoring message, as only the cluster's reconcile sees the Job's progress.
+    /// </summary>
     static Outlook JudgeWork(RestoreRun run, RedisCluster cluster)
     {
         var shown = Find(cluster, Conditions.Restoring);
@@ -93,7 +95,7 @@ public static class RestoreStatus
         };
     }
 
-    /// <summary>No check begins in a cluster that is paused, or whose spec is invalid.</summary>
+    /// <summary>Returns the cluster's Paused or InvalidSpec condition, which keeps a restore from starting.</summary>
     static V1Condition? FindStandstill(RedisCluster cluster) =>
         cluster.Status?.Conditions.FirstOrDefault(one => one.Reason is "Paused" or "InvalidSpec") is { } found
             ? found with { Message = $"RedisCluster {cluster.Metadata.Name}: {found.Message}" }
@@ -104,7 +106,7 @@ public static class RestoreStatus
 
     sealed record Outlook(string State, string Message)
     {
-        /// <summary>The reason for which the user is needed.</summary>
+        /// <summary>The reason of the Stalled condition; null if the user need not act.</summary>
         public string? Stall { get; init; }
     }
 }

@@ -10,7 +10,7 @@ static class SecurityConditions
 {
     public static IEnumerable<Condition> Judge(ClusterView view) => JudgePassword(view).Concat(JudgeTls(view));
 
-    /// <summary>Whether clients need a password, and until when they can do without the new one.</summary>
+    /// <summary>Builds PasswordRequired, which also says until when clients can do without the new password.</summary>
     static IEnumerable<Condition> JudgePassword(ClusterView view)
     {
         if (view.Spec.Auth is not { } auth)
@@ -35,7 +35,7 @@ static class SecurityConditions
                 : new(PasswordRequired, true, "Required", "clients need the password");
     }
 
-    /// <summary>Whether connections are encrypted, and whether the certificate has to be renewed.</summary>
+    /// <summary>Builds the Encrypted and CertificateExpiring conditions.</summary>
     static IEnumerable<Condition> JudgeTls(ClusterView view)
     {
         if (view.Spec.Tls is not { } spec)

@@ -4,7 +4,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>What in a spec is accepted, as earlier releases accepted it, and is most likely a mistake.</summary>
+/// <summary>Warns of spec values that are probably mistakes, but are accepted as in earlier releases.</summary>
 public static class SpecWarnings
 {
     public static IEnumerable<Condition> Find(ClusterView view)
@@ -36,7 +36,7 @@ public static class SpecWarnings
         }
     }
 
-    /// <summary>Only for real servers: those of a forecast always have hostnames.</summary>
+    /// <summary>Returns the hostname warnings. Forecasts skip them, as their servers always have hostnames.</summary>
     public static IEnumerable<Condition> FindAboutHostnames(ClusterView view)
     {
         const string Remedy = "set spec.announce to ServiceAddresses, or to PodAddresses if no client is Lettuce";
@@ -60,7 +60,7 @@ public static class SpecWarnings
         }
     }
 
-    /// <summary>The condition, which is present only while there is a warning.</summary>
+    /// <summary>Builds the SpecWarning condition, which is present only while there is a warning.</summary>
     public static IEnumerable<Condition> Judge(ClusterView view) =>
         Find(view).Concat(FindAboutHostnames(view)).ToList() is [var first, ..] all
             ? [first with { Message = Join(all.Select(warning => warning.Message)) }]

@@ -5,11 +5,11 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>
-/// Sums up the waits of a healthy start as one phase. Every new pod refuses connections and fails its probe for some
-/// seconds, so such causes are named only once a wait is unusual. This chooses words, and decides nothing.
+/// Summarizes the waits of a normal start as one phase in status messages. Every new pod refuses connections and fails
+/// its probe for some seconds, so such causes are shown only once a wait is unusual. It affects no decision.
 /// </summary>
-/// <param name="Causes">The messages of the waits that the phase does not stand for.</param>
-/// <param name="Phase">Null if nothing is starting as usual.</param>
+/// <param name="Causes">The messages of the unusual waits, which the phase does not cover.</param>
+/// <param name="Phase">A summary such as "starting 3 pods"; null if no normal start is in progress.</param>
 public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
 {
     public IEnumerable<string> Messages => Phase is null ? Causes : Causes.Append(Phase);

@@ -4,10 +4,10 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>The events for kills for memory, and for what gates decided, above all where keys were lost.</summary>
+/// <summary>Builds events for OOM kills and for the start gate's decisions, above all those that lost keys.</summary>
 public static class StartReport
 {
-    /// <summary>Longer ago than that, it was reported already or has stopped to be news.</summary>
+    /// <summary>The maximum age of a reported start or kill. An older one was reported already or is stale.</summary>
     static readonly TimeSpan Young = TimeSpan.FromMinutes(1);
 
     public static IEnumerable<(EventType Type, string Reason, string Note)> Of(ClusterObservation observation)

@@ -9,17 +9,13 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>
-/// Computes the whole status from what was observed and decided. Nothing in it changes with traffic or time alone, so
+/// Computes the complete status from the observation and the plan. Nothing in it changes with traffic or time alone, so
 /// the status of a settled cluster is never written.
 /// </summary>
 public static class StatusBuilder
 {
     const string Updating = "Updating";
 
-    /// <summary>The status to report.</summary>
-    /// <param name="view">What was observed.</param>
-    /// <param name="plan">What was decided.</param>
-    /// <param name="outcomes">How the steps that were carried out ended.</param>
     public static RedisClusterStatus Build(
         ClusterView view,
         Plan plan,
@@ -85,7 +81,7 @@ public static class StatusBuilder
             return new RedisClusterOperation { Kind = "Forming", StartTime = cluster.Metadata.CreationTimestamp };
         }
 
-        // There is no plan while slots are not served, so how many are left to move is unknown then.
+        // There is no slot plan while some slots are unserved, so the number left to move is unknown then.
         var noted = Operation.Annotation.Read(view.StatefulSet(0));
         var plan = SlotPlan.Of(view);
         if ((plan?.Kind ?? noted?.Kind) is { } kind)

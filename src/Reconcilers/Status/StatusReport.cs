@@ -8,14 +8,14 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>How a status is written, and which of its changes deserve an event.</summary>
+/// <summary>Builds the status write, and decides which status changes get an event.</summary>
 public static class StatusReport
 {
     /// <summary>Whether writing the status would change nothing.</summary>
     public static bool IsSame(RedisClusterStatus? live, RedisClusterStatus computed) =>
         live is not null && ToJson(live).AsSpan().SequenceEqual(ToJson(computed));
 
-    /// <summary>The object to apply to the status subresource. An apply names only what it owns: no spec.</summary>
+    /// <summary>Builds the object for a server-side apply of the status. It has no spec, so it owns none.</summary>
     public static RedisCluster Build(RedisCluster cluster, RedisClusterStatus status) => new()
     {
         Metadata = new V1ObjectMeta
@@ -27,7 +27,7 @@ public static class StatusReport
         Status = status,
     };
 
-    /// <summary>The events for changes of conditions.</summary>
+    /// <summary>Returns the events for conditions that changed between two statuses.</summary>
     public static IEnumerable<(EventType Type, string Reason, string Note)> Transitions(
         ClusterView view,
         RedisClusterStatus? before,
@@ -41,7 +41,7 @@ public static class StatusReport
         }
         else if (ready is { Status: "False" } && wasReady && after.Operation is null)
         {
-            // An operation has its own event, and is no trouble.
+            // No warning during a planned operation, which has its own event.
             yield return (EventType.Warning, "NotReady", $"The cluster is no longer ready: {ready.Message}");
         }
 
@@ -94,7 +94,7 @@ public static class StatusReport
             yield return (EventType.Warning, "PasswordSwitchedOff", $"{open.Message}; {OpenAuth.Remedy}");
         }
 
-        // These two stall nothing, and mislead clients outside.
+        // These two reasons do not make the cluster Stalled, but they misdirect external clients.
         if (Find(after, Conditions.Exposed) is { Reason: "WrongPod" or "HostnameNotResolved" } exposed
             && Find(before, Conditions.Exposed)?.Message != exposed.Message)
         {

@@ -64,7 +64,7 @@ static class TopologyConditions
             return CapacityConditions.JudgeBalance(view);
         }
 
-        // What the shards own now, not what they will own when the moves under way have ended.
+        // Judge the slots that shards own now, not those they will own after the running moves.
         var share = (double)SlotSet.SlotCount / view.Spec.Shards;
         for (var shard = 0; shard < view.Spec.Shards; shard++)
         {

@@ -5,7 +5,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Whether a cluster follows, and whether it refuses its clients' writes.</summary>
+/// <summary>Builds the Following, Promotable and ReadOnly conditions, for standbys and blocked writes.</summary>
 static class WriteConditions
 {
     public static IEnumerable<Condition> Judge(ClusterView view)
@@ -48,7 +48,10 @@ static class WriteConditions
         }
     }
 
-    /// <summary>Any reason but Checking also proves that no switch-over of an earlier spec can still succeed.</summary>
+    /// <summary>
+    /// Builds the Promotable condition. Any reason but Checking also proves that no switchover requested by an earlier
+    /// spec can still succeed.
+    /// </summary>
     static Condition JudgePreflight(RedisCluster cluster, WriteState state)
     {
         var pending = state.Report switch

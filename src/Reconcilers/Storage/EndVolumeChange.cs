@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Storage;
 
-/// <summary>Deletes the claims of volumes that were added and taken back, and then the note of a change.</summary>
+/// <summary>Deletes PVCs left by a reverted addition of volumes, then the storage change's annotations.</summary>
 public static class EndVolumeChange
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(

@@ -7,16 +7,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Storage;
 
 /// <summary>
-/// Grows claims to the size that the spec asks for, and decides whether they are deleted with the cluster. Neither
-/// disturbs a pod. Claims grow whatever else is wrong, as a full volume may be what is wrong. Later claims get the new
-/// size from <see cref="RecreateStatefulSets"/>, when nothing else is to be done.
+/// Expands PVCs to the size in the spec, and sets whether they are deleted with the cluster. Neither disrupts a pod.
+/// PVCs grow even in an unhealthy cluster, as a full volume may be the cause. Future PVCs get the new size through
+/// <see cref="RecreateStatefulSets"/>, once the cluster is settled.
 /// </summary>
 public static class GrowVolumes
 {
-    /// <summary>The API server reports how far the storage is. This is for a lost report.</summary>
+    /// <summary>The requeue delay in case a watch event about the progress of an expansion is lost.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
 
-    /// <summary>Servers look at their volumes every 10 s, so a younger report may be about the former size.</summary>
+    /// <summary>How long a volume must be full to grow. Servers poll every 10 s, so a report may be stale.</summary>
     static readonly TimeSpan FullFor = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view)
@@ -77,12 +77,14 @@ public static class GrowVolumes
         return new RuleResult(steps, waits, []);
     }
 
-    /// <summary>A volume that fills up grows all the same, as its turn may be far away.</summary>
+    /// <summary>Whether to skip a volume that is about to be replaced. One that is filling up grows anyway.</summary>
     static bool IsGivenUp(ClusterView view, PodObservation pod) =>
         pod is { Server.Volume: VolumeLevel.Roomy } or { IsTerminating: true } or { NeverStarted: true }
         && RollState.Of(view).Find(pod.Shard)?.RenewalOf(pod) is not null;
 
-    /// <summary>With a maxSize, all volumes follow the largest one, and that grows by half when it fills up.</summary>
+    /// <summary>
+    /// Returns the target size. With <c>maxSize</c>, all match the largest, which grows 50% when full.
+    /// </summary>
     static Quantity FindSize(ClusterView view, RedisClusterStorage storage)
     {
         var (seen, size) = (view.Observation, view.LargestVolume ?? storage.Size);
@@ -96,17 +98,17 @@ public static class GrowVolumes
     }
 
     /// <summary>
-    /// The pods that exist and are wanted, by their claims. Other claims are left as they are: they may be of an
-    /// earlier cluster of this name, whose data must not be deleted with this one.
+    /// Returns the existing, desired pods by PVC name. Other PVCs are left alone: they may belong to an earlier cluster
+    /// of this name, whose data must not be deleted with this one.
     /// </summary>
     static ILookup<string, PodObservation> FindUsers(ClusterView view) => view.Observation.Pods
         .Where(pod => pod.Shard < view.Spec.Shards && pod.Ordinal < view.Spec.NodesPerShard)
         .ToLookup(pod => ClusterNames.Claim(view.Observation.Key.Name, pod.Shard, pod.Ordinal));
 
     /// <summary>
-    /// Makes the cluster an owner of the claim or no owner any more, as <c>storage.whenDeleted</c> says. It is written
-    /// while the cluster exists, so its deletion needs no operator. Claims of pods that were removed since keep their
-    /// owner, as with a StatefulSet.
+    /// Adds or removes the cluster as an owner of the PVC, according to <c>storage.whenDeleted</c>. This is done in
+    /// advance, so deleting the cluster needs no operator. PVCs of removed pods keep their owner, as with a
+    /// StatefulSet.
     /// </summary>
     static ChangeOwners<V1PersistentVolumeClaim>? ChangeOwner(
         ClusterView view, V1PersistentVolumeClaim claim, bool isUsed)
@@ -127,7 +129,9 @@ public static class GrowVolumes
             : new(claim.Metadata, [.. others], $"keep PVC {name} when the cluster is deleted");
     }
 
-    /// <summary>The first release put a label on claims by which other tools would delete them.</summary>
+    /// <summary>
+    /// Removes release 1's <c>app.kubernetes.io/instance</c> label, by which other tools delete PVCs.
+    /// </summary>
     static ChangeClaim? Unlabel(ClusterView view, V1PersistentVolumeClaim claim)
     {
         if (claim.Metadata.Labels?.GetValueOrDefault(RedisClusterLabels.Instance) != view.Observation.Key.Name)
@@ -140,9 +144,7 @@ public static class GrowVolumes
         return new ChangeClaim(ObjectReference.Of(claim), Notes: [], purpose) { Unlabel = [label] };
     }
 
-    /// <summary>
-    /// What Kubernetes says of the claim, such as that its file system grows when the pod starts again.
-    /// </summary>
+    /// <summary>Formats the PVC's true conditions, such as a file system resize that awaits a pod restart.</summary>
     static string Progress(V1PersistentVolumeClaim claim) => string.Concat(
         from condition in claim.Status?.Conditions ?? []
         where condition.Status == "True"
@@ -151,12 +153,10 @@ public static class GrowVolumes
 }
 
 /// <summary>
-/// Asks for larger volumes, one after the other. The first refusal ends it, as all others would be refused, too: a
-/// StorageClass that cannot grow volumes leaves the cluster as it was.
+/// Requests the expansion of PVCs, one after the other. It stops at the first rejection, as the others would be
+/// rejected too, so a StorageClass that does not allow expansion leaves the cluster unchanged.
 /// </summary>
-/// <param name="Claims">The claims that ask for less.</param>
-/// <param name="Size">The wanted size.</param>
-/// <param name="Before">What the first of them asks for now.</param>
+/// <param name="Before">The current request of the first PVC.</param>
 public sealed record GrowClaims(IReadOnlyList<ObjectReference> Claims, Quantity Size, Quantity Before) : IObjectStep
 {
     public bool IsAutomatic { get; init; }

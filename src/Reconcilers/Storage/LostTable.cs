@@ -3,13 +3,13 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Storage;
 
 /// <summary>
-/// What a damaged nodes.conf must say for its server to be the master of its shard. As a new node without slots, the
-/// server would hear that another node owns the slots of its keys, and delete them.
+/// Reconstructs what a damaged nodes.conf must contain for its server to be its shard's master. With a new node ID and
+/// no slots, the server would learn that another one owns the slots of its keys, and delete those keys.
 /// </summary>
 static class LostTable
 {
-    /// <summary><c>ID,EPOCH,SLOTS</c> for dataset.sh; null while a pod that may know the slots is silent.</summary>
-    /// <param name="spare">The id for a node that nobody remembers.</param>
+    /// <summary>Returns <c>ID,EPOCH,SLOTS</c> for dataset.sh; null while a pod that may know them is down.</summary>
+    /// <param name="spare">The node ID to use if no peer and no annotation remembers the old one.</param>
     public static string? Describe(ClusterView view, PodObservation pod, NodeId spare)
     {
         var names = new NodeNames(view.Observation.Key);
@@ -30,7 +30,7 @@ static class LostTable
             return Format(id, epoch, owner.Slots.Except(view.Owners.Claimed));
         }
 
-        // Where no table has the slots, the server claims those of its keys.
+        // If no peer's CLUSTER NODES lists the shard's slots, the server claims the slots of its keys.
         var isOnlyShard = view.Observation.Pods.All(other => other.Shard == pod.Shard) && view.Spec.Shards == 1;
         return view.Observation.Pods.All(other => other.Server is not null || ReleasedWords.DamageOf(other) is not null)
             ? Format(id, epoch, isOnlyShard ? SlotSet.Full : SlotSet.Empty)

@@ -6,16 +6,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Storage;
 
 /// <summary>
-/// Recreates StatefulSets whose claim template lacks what their claims have got in place: a larger size, or labels. The
-/// template is immutable, so the set is deleted without its pods, which keep running, and created anew. One set at a
-/// time, as nothing can be noted on a set while it is away.
+/// Recreates StatefulSets whose claim template lacks what their PVCs got in place: a larger size, or labels. The
+/// template is immutable, so the StatefulSet is deleted with orphan propagation and created again, while its pods keep
+/// running. This is done one at a time, as a StatefulSet cannot be annotated while it is gone.
 /// </summary>
 public static class RecreateStatefulSets
 {
-    /// <summary>The API server reports that the old set is gone. This is for a lost report.</summary>
+    /// <summary>The requeue delay in case the watch event for the old StatefulSet's deletion is lost.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
-    /// <summary>Begins with the next set. It is asked only for a cluster that wants nothing else.</summary>
+    /// <summary>Begins to recreate the next StatefulSet. It is called only for an otherwise settled cluster.</summary>
     public static RuleResult Plan(ClusterView view) => (
         from shard in RollState.Of(view).Shards
         where view is { Spec.Storage: not null, IsFormed: true } && !shard.IsDue
@@ -25,15 +25,15 @@ public static class RecreateStatefulSets
         select ReplaceStatefulSet.Plan(view, shard)).FirstOrDefault(RuleResult.Nothing);
 
     /// <summary>
-    /// Finishes what <see cref="ReplaceStatefulSet"/> began: makes the set from its saved copy, restores its notes, and
-    /// then removes the copy. In this order the next pass knows after a crash at any write how far it came.
+    /// Finishes what <see cref="ReplaceStatefulSet"/> began: creates the StatefulSet from its saved copy, restores its
+    /// annotations, and then removes the copy. This order lets a reconcile resume after a crash at any write.
     /// </summary>
     public static RuleResult Finish(ClusterView view) => RuleResult.Join(
         from holder in SavedStatefulSet.HoldersIn(view.Observation)
         let saved = SavedStatefulSet.All(view.Observation).FirstOrDefault(saved => saved.Holder == holder)
         select (saved is null ? null : Finish(view, saved)) ?? RuleResult.Of([new ForgetSavedSet(holder, Set: null)]));
 
-    /// <summary>Null when the copy is not needed any more.</summary>
+    /// <summary>Returns the next step or wait for one saved StatefulSet; null once the copy is not needed.</summary>
     static RuleResult? Finish(ClusterView view, SavedStatefulSet saved)
     {
         var wait = RuleResult.Of(new Wait(ReplaceStatefulSet.Reason, ReplaceStatefulSet.Describe(saved.Set), Slow));
@@ -49,7 +49,7 @@ public static class RecreateStatefulSets
             case { Metadata.DeletionTimestamp: not null }:
                 return wait;
 
-            // It was never deleted. If it is still to be recreated, it is saved anew then.
+            // The old StatefulSet was never deleted. If it still needs recreating, it will be saved again.
             case var live when live.Metadata.Uid == saved.Set.Metadata.Uid:
                 return RuleResult.Of([new ForgetSavedSet(saved.Holder, ObjectReference.Of(live))]);
 
@@ -67,10 +67,8 @@ public static class RecreateStatefulSets
 }
 
 /// <summary>Removes the saved copy of a StatefulSet, unless another one has been saved meanwhile.</summary>
-/// <param name="Holder">The object with the copy.</param>
-/// <param name="Set">
-/// A StatefulSet that was never deleted, and must still exist. It is read first, as the cache may be behind.
-/// </param>
+/// <param name="Holder">The ConfigMap or PVC whose annotation holds the copy.</param>
+/// <param name="Set">If set, the undeleted StatefulSet, which an uncached read must confirm still exists.</param>
 public sealed record ForgetSavedSet(IKubernetesObject Holder, ObjectReference? Set) : IObjectStep, IQuietRepair
 {
     public StepLabel Label => new("forget-saved-statefulset", Set?.Name);

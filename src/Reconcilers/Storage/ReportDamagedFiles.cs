@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Storage;
 
 /// <summary>
-/// Says what to do about damaged files that a pod does not heal by itself (dataset.sh): they are the last copy of a
-/// shard, or its scripts do not see the damage.
+/// Reports, with a remedy, damaged data files that a pod's dataset.sh does not repair by itself: either they are the
+/// last copy of a shard, or the pod's scripts do not detect the damage.
 /// </summary>
 public static class ReportDamagedFiles
 {
-    /// <summary>The scripts check the files only after a failed start.</summary>
+    /// <summary>The restarts to allow for self-repair, as the scripts check files only after a failed start.</summary>
     const int RestartsToHeal = 2;
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
@@ -49,7 +49,10 @@ public static class ReportDamagedFiles
 
     static bool IsSnapshot(FileDamage damage) => Path.GetExtension(damage.File) == ".rdb";
 
-    /// <summary>No sibling has keys or is about to answer, and of damaged ones the last master has the most.</summary>
+    /// <summary>
+    /// Whether the pod has its shard's best copy: no sibling has keys or is starting, and among damaged pods the last
+    /// master wins.
+    /// </summary>
     static bool IsBestCopy(ClusterView view, PodObservation pod) => Siblings(view, pod).All(other => other switch
     {
         { Server: { } server } => !server.HoldsKeys && server.Slots.IsEmpty,

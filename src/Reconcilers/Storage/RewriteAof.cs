@@ -3,12 +3,12 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Storage;
 
-/// <summary>Notes the attempt on the pod, and has its server begin a new append-only file.</summary>
+/// <summary>Records the attempt in a pod annotation, and sends BGREWRITEAOF to the pod's server.</summary>
 public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, AofRepair Note) : IRepair
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "persistence");
 
-    /// <summary>None, so that a failure in every pass keeps no other step from the server.</summary>
+    /// <summary>Empty, so that a rewrite that fails in every reconcile blocks no other step on the server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;
@@ -39,7 +39,7 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
         _ => null,
     };
 
-    /// <summary>On a server of the first release, the operator can borrow no right. Clients have all there.</summary>
+    /// <summary>Sends the command as a client. On release 1's servers, only clients have the ACL permission.</summary>
     async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> AskAsClientAsync(
         StepContext context, CancellationToken cancellationToken)
     {

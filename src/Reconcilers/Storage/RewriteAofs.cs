@@ -5,15 +5,15 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Storage;
 
 /// <summary>
-/// Has a server rewrite its append-only file after a full volume, as soon as there is room. Until then the server
-/// might not start again from it (<see cref="AofRepair"/>).
+/// Rewrites a server's append-only file after its volume was full, as soon as there is enough free space. Until then,
+/// the server might fail to restart from that file (<see cref="AofRepair"/>).
 /// </summary>
 public static class RewriteAofs
 {
-    /// <summary>Servers look at their volumes every 10 s, and no watch tells of that.</summary>
+    /// <summary>The requeue delay. Servers check their volumes every 10 s, which raises no watch event.</summary>
     static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(5);
 
-    /// <summary>Each attempt forks the server, and may fill the volume for a moment.</summary>
+    /// <summary>The delay between rewrites. Each one forks the server, and may briefly fill the volume.</summary>
     static readonly TimeSpan BetweenAttempts = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
@@ -64,15 +64,15 @@ public static class RewriteAofs
     }
 
     /// <summary>
-    /// A rewrite that fills the volume makes a master refuse writes, and ends a replica. The new file is hardly larger
-    /// than the old one, or than the keys in memory.
+    /// Whether the volume has space for a rewrite. Filling it makes a master reject writes and a replica exit. The new
+    /// file is hardly larger than the old one, or than the keys in memory.
     /// </summary>
     static bool HasRoom(ClusterView view, Member member)
     {
         var info = member.Server.Info;
         var capacity = VolumeClaims.CapacityOf(view.Observation.ClaimOf(member.Pod.Name))?.Amount;
 
-        // Some kinds of volumes hold more than their claims say.
+        // Some kinds of volumes hold more than the capacity that their PVCs report.
         if (capacity is not { } size || info.AofSize > size)
         {
             return true;

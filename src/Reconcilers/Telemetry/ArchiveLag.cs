@@ -3,11 +3,11 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Reconcilers.Telemetry;
 
-/// <summary>The age of the newest second that is known to be in the store.</summary>
-/// <param name="At">When the lag was so long.</param>
+/// <summary>The archiver's lag: the age of the newest second that is known to be in the backup store.</summary>
+/// <param name="At">When the lag was measured.</param>
 public sealed record ArchiveLag(TimeSpan Length, DateTimeOffset At)
 {
-    /// <summary>Without a report it grows, and a new leader does not start it again.</summary>
+    /// <summary>Computes the new lag. Without a report it keeps growing, also across a change of leader.</summary>
     /// <returns>Null while there is nothing to archive.</returns>
     public static ArchiveLag? After(ArchiveLag? before, ClusterView view, RedisClusterStatus status)
     {

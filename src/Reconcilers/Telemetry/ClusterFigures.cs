@@ -5,12 +5,12 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Telemetry;
 
 /// <summary>
-/// The metrics of one cluster as of its last pass. The counts begin when this process first sees the cluster. No
+/// The metrics of one cluster as of its last reconcile. Counters start when this process first sees the cluster. No
 /// decision depends on them.
 /// </summary>
 public sealed record ClusterFigures
 {
-    /// <summary>Tells the cluster from an earlier one of its name.</summary>
+    /// <summary>The RedisCluster's UID, which distinguishes it from an earlier cluster of the same name.</summary>
     public required string? Uid { get; init; }
 
     public required IReadOnlyList<(string Type, bool IsTrue)> Conditions { get; init; }
@@ -21,7 +21,7 @@ public sealed record ClusterFigures
 
     public required int DesiredShards { get; init; }
 
-    /// <summary>In percent.</summary>
+    /// <summary>The imbalance of memory use between the shards, in percent.</summary>
     public int MemorySkew { get; init; }
 
     public int? LoadSkew { get; init; }
@@ -35,7 +35,7 @@ public sealed record ClusterFigures
     /// <summary>Slots that still have to move.</summary>
     public required int MovingSlots { get; init; }
 
-    /// <summary>Since when slots or nodes are missing; null while none are.</summary>
+    /// <summary>Since when slots have been unserved or servers unready; null while the cluster is complete.</summary>
     public required DateTimeOffset? NotWholeSince { get; init; }
 
     public ArchiveLag? ArchiveLag { get; init; }
@@ -46,10 +46,10 @@ public sealed record ClusterFigures
 
     public DateTimeOffset? KeysLostAt { get; init; }
 
-    /// <summary>Null where they are unknown.</summary>
+    /// <summary>The slots affected by the last loss of keys; null if unknown.</summary>
     public SlotSet? LostSlots { get; init; }
 
-    /// <summary>Null unless the cluster follows.</summary>
+    /// <summary>How far a standby is behind its source; null unless the cluster is a standby.</summary>
     public TimeSpan? FollowLag { get; init; }
 
     public FollowReport? Follower { get; init; }
@@ -66,10 +66,8 @@ public sealed record ClusterFigures
     /// <summary>How often masters changed, indexed by <see cref="MasterChange"/>.</summary>
     public required IReadOnlyList<int> MasterChanges { get; init; }
 
-    /// <param name="before">The figures of the pass before; null if this process made none.</param>
-    /// <param name="view">What this pass observed.</param>
-    /// <param name="status">What it reports.</param>
-    /// <param name="outcomes">How its steps ended.</param>
+    /// <summary>Computes the metrics at the end of a reconcile.</summary>
+    /// <param name="before">The metrics of the previous reconcile; null if this process has run none.</param>
     public static ClusterFigures After(
         ClusterFigures? before, ClusterView view, RedisClusterStatus status, IEnumerable<StepOutcome> outcomes)
     {
@@ -124,7 +122,7 @@ public sealed record ClusterFigures
         };
     }
 
-    /// <summary>A new leader does not start the clock again.</summary>
+    /// <summary>Returns when Ready became False, so that a new leader does not reset the outage's duration.</summary>
     static DateTimeOffset? NotReadySince(RedisClusterStatus status) => status.Conditions
         .FirstOrDefault(condition => condition.Type == Status.Conditions.Ready && !IsTrue(condition))
         ?.LastTransitionTime;

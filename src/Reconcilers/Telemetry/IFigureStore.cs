@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Telemetry;
 
-/// <summary>Keeps the figures of every cluster for whoever exports them. Several passes call it at once.</summary>
+/// <summary>Stores each cluster's metrics for export. Several reconciles call it concurrently.</summary>
 public interface IFigureStore
 {
     ClusterFigures? Find(NamespacedName cluster);

@@ -3,12 +3,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Telemetry;
 
 /// <summary>
-/// The process that last led a shard. Servers, hooks and the operator all change masters, so a change is told from
-/// what passes saw, not from who asked for it.
+/// The process that was last seen as a shard's master. Servers, preStop hooks and the operator can all change masters,
+/// so a change is classified by what reconciles observed, not by who requested it.
 /// </summary>
 public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId Id)
 {
-    /// <summary>Whether a pass found the shard without it, and with no other master.</summary>
+    /// <summary>Whether a reconcile found this master gone or restarted before the shard had another one.</summary>
     public bool WasMissed { get; init; }
 
     internal static KnownMaster? After(KnownMaster? before, ClusterView view, int shard)
@@ -22,7 +22,7 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
         return before is null ? null : before with { WasMissed = before.IsMissedIn(view) };
     }
 
-    /// <summary>How another pod came to lead the shard; null if none has.</summary>
+    /// <summary>Returns why another pod has become the shard's master; null if none has.</summary>
     internal MasterChange? ChangeIn(ClusterView view, int shard)
     {
         if (view.MasterOf(shard) is not { } successor || successor.Pod.Name == Pod)
@@ -33,7 +33,7 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
         var isFailed = WasMissed || successor.Server.Nodes.Find(Id) is { HasFailed: true };
         return FindPod(view) switch
         {
-            // A hook hands over and its pod may be gone before the next pass.
+            // A preStop hook hands over, and its pod may be gone before the next reconcile.
             null or { IsTerminating: true } => isFailed ? MasterChange.PodDeleted : MasterChange.Handover,
             var pod when pod.IsRefused || pod.Restarts > Restarts || pod.HasEnded => MasterChange.ProcessEnded,
             _ => isFailed ? MasterChange.Unreachable : MasterChange.Handover,
@@ -57,12 +57,12 @@ public enum MasterChange
     /// <summary>The master served until its replica took over.</summary>
     Handover,
 
-    /// <summary>Its process ended in a pod that stayed.</summary>
+    /// <summary>The master's process exited, and its pod was not deleted.</summary>
     ProcessEnded,
 
-    /// <summary>Its pod went without a handover.</summary>
+    /// <summary>The master's pod was deleted without a handover.</summary>
     PodDeleted,
 
-    /// <summary>It did not answer: it hung, or its host or network was lost.</summary>
+    /// <summary>The master did not respond: it hung, or its node or network was lost.</summary>
     Unreachable,
 }

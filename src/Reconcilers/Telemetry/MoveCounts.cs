@@ -4,14 +4,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Telemetry;
 
 /// <summary>
-/// What has moved between shards. Slots count when a pass sees their new owner. Keys and bytes are exact where a step
-/// sent them. A server's own job tells neither, so its slots count with their share of what the source held.
+/// Counts what has moved between shards. Slots count when a reconcile sees their new owner. Keys and bytes are exact if
+/// a step sent them. A server's own migration job reports neither, so they are prorated from the source's totals.
 /// </summary>
 public sealed record MoveCounts(long Slots, long Keys, long Bytes)
 {
     internal static readonly MoveCounts None = new(0, 0, 0);
 
-    /// <summary>Slots whose keys a step has counted, and whose new owner no pass has seen yet.</summary>
+    /// <summary>Slots whose keys a step has counted, and whose new owner no reconcile has seen yet.</summary>
     SlotSet Counted { get; init; } = SlotSet.Empty;
 
     internal MoveCounts After(IReadOnlyList<ShardFigures> before, ClusterView view, IEnumerable<StepOutcome> outcomes)

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Telemetry;
 
-/// <summary>One pass: timed by its outcome, and the root of a trace. It has failed unless it is concluded.</summary>
+/// <summary>Times and traces one reconcile. Its outcome is "failed" unless <see cref="Conclude"/> is called.</summary>
 sealed class PassMeasure(NamespacedName cluster, TimeProvider time) : IDisposable
 {
     const string Failed = "failed";
@@ -26,7 +26,7 @@ sealed class PassMeasure(NamespacedName cluster, TimeProvider time) : IDisposabl
 
     string _outcome = Failed;
 
-    /// <summary>The span of the observation; null while nobody listens.</summary>
+    /// <summary>Starts the trace span for the observation phase; null if tracing is off.</summary>
     public static Activity? StartObserving() => Traces.StartActivity("observe");
 
     public void Conclude(Plan plan, IReadOnlyList<StepOutcome> outcomes)

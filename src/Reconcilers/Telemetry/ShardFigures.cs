@@ -3,29 +3,29 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Telemetry;
 
-/// <summary>The metrics of one shard, and what the next pass compares it with. An unknown figure is null.</summary>
+/// <summary>The metrics of one shard, and the baseline for the next reconcile. Unknown values are null.</summary>
 public sealed record ShardFigures(int Index)
 {
-    /// <summary>The server that last led the shard with slots.</summary>
+    /// <summary>The server that was last seen as the shard's master with slots.</summary>
     public KnownMaster? Master { get; init; }
 
-    /// <summary>Its slots. One that nobody serves counts here until another shard does.</summary>
+    /// <summary>The shard's slots. An unserved slot stays here until another shard serves it.</summary>
     public SlotSet Slots { get; init; } = SlotSet.Empty;
 
-    /// <summary>The keys of its master when that last answered, and the bytes that they took.</summary>
+    /// <summary>The key count and dataset size of the shard's master when it last responded.</summary>
     public (long Keys, long Bytes) Data { get; init; }
 
     public long? UsedMemory { get; init; }
 
     public long? MemoryLimit { get; init; }
 
-    /// <summary>The most bytes that one of its servers loses to fragmentation.</summary>
+    /// <summary>The most bytes that any server of the shard loses to fragmentation.</summary>
     public long? Fragmentation { get; init; }
 
-    /// <summary>Bytes that its slowest replica lacks. Replicas without a whole copy do not count.</summary>
+    /// <summary>The replication lag of the slowest replica, in bytes. Replicas in a full sync do not count.</summary>
     public long? Lag { get; init; }
 
-    /// <summary>Its slots that only other shards serve now.</summary>
+    /// <summary>Returns the slots that have moved from this shard to other shards since these metrics.</summary>
     internal SlotSet SlotsGoneIn(ClusterView view) =>
         Slots.Intersect(view.ServedSlots).Except(SlotsOf(view, Index));
 
@@ -45,7 +45,7 @@ public sealed record ShardFigures(int Index)
         {
             Master = KnownMaster.After(Master, view, Index),
 
-            // The same instance, so that a settled cluster keeps nothing new alive.
+            // Reuse the old instance, so that a settled cluster retains no new allocations.
             Slots = slots.Equals(Slots) ? Slots : slots,
             Data = info is null ? Data : (info.KeyCount, info.DatasetMemory),
             UsedMemory = info?.UsedMemory,

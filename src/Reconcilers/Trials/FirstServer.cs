@@ -3,13 +3,13 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Trials;
 
-/// <summary>Chooses the server that tries a value: the one whose end costs least.</summary>
+/// <summary>Chooses the canary for a new value: the server whose crash would cost least.</summary>
 public static class FirstServer
 {
-    /// <summary>A replica that was asked to take over becomes the master within this time, or gives up.</summary>
+    /// <summary>The time within which a replica that got CLUSTER FAILOVER becomes master or aborts.</summary>
     static readonly TimeSpan Election = TimeSpan.FromSeconds(10);
 
-    /// <summary>Null while no server can be risked.</summary>
+    /// <summary>Returns the server on which to test the value; null while none can be risked.</summary>
     public static Member? For(ClusterView view, NewValue value)
     {
         var passed = value.FindTrial(view)?.PassedOn ?? [];
@@ -17,7 +17,7 @@ public static class FirstServer
             .Where(member => !member.Pod.IsTerminating && !passed.Contains(NewValue.VersionOf(member)))
             .ToList();
 
-        // A trial that was interrupted goes on where it was. The youngest pod has the version that all will have.
+        // Prefer a server that already has the value, to resume a test. The newest pod has the version all will have.
         var replica = untried.Where(member => IsSpare(view, member) && IsWatched(member))
             .OrderBy(value.Lacking.Contains)
             .ThenByDescending(member => member.Pod.Pod.Metadata.CreationTimestamp)
@@ -27,7 +27,7 @@ public static class FirstServer
             return replica;
         }
 
-        // Replicas that are only away are waited for. In an upgrade, masters may be the last of their version.
+        // Wait for replicas that are only down. During an upgrade, masters may be the last servers of their version.
         var hasReplicas = view.Spec.ReplicasPerShard > 0 && passed.Count == 0;
         return untried.Where(master => (!hasReplicas || HasNothingToLose(view, master)) && IsWatched(master))
             .OrderBy(value.Lacking.Contains)
@@ -35,7 +35,7 @@ public static class FirstServer
             .FirstOrDefault();
     }
 
-    /// <summary>Whether the server is a replica that its shard can do without: its master works, and stays.</summary>
+    /// <summary>Whether the server is an expendable replica: its master is up, and no failover is pending.</summary>
     public static bool IsSpare(ClusterView view, Member member)
     {
         var askedAt = FailoverHistory.Of(view.StatefulSet(member.Shard)).LastOf(member.Id)?.At;
@@ -44,10 +44,12 @@ public static class FirstServer
             && !((view.Observation.At - askedAt)?.Duration() < Election);
     }
 
-    /// <summary>Until its startup probe has passed, no liveness probe would end a server that hangs.</summary>
+    /// <summary>Whether the startup probe has passed. Until then, no liveness probe would kill a hung server.</summary>
     static bool IsWatched(Member member) => member.Pod.Container is not { Started: false };
 
-    /// <summary>A new server, which may need the value to become a replica at all.</summary>
+    /// <summary>
+    /// Whether the master is new and empty. It may need the value in order to become a replica at all.
+    /// </summary>
     static bool HasNothingToLose(ClusterView view, Member master) =>
         !master.Server.HoldsKeys && (master.Server.Slots.IsEmpty || !view.Observation.WasFormed);
 }

@@ -4,19 +4,18 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Trials;
 
-/// <summary>Notes a trial, and then gives the value to the process that the note names.</summary>
-/// <param name="Note">Has the trial as the running one.</param>
-/// <param name="Server">The server.</param>
-/// <param name="Give">Gives the value to that server alone.</param>
-/// <param name="Generation">The generation of the resource, for which a refusal stands.</param>
+/// <summary>Starts a canary test: records it, and then sets the value on exactly the recorded process.</summary>
+/// <param name="Note">The step that records this test as the running one.</param>
+/// <param name="Give">The step that sets the value on the canary alone.</param>
+/// <param name="Generation">The generation of the RedisCluster for which a rejection remains valid.</param>
 public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give, long? Generation) : IStep
 {
-    /// <summary>Characters of a refusal to note: it quotes the value, and annotations have little room.</summary>
+    /// <summary>The maximum length of a recorded rejection. It quotes the value, and annotations are limited.</summary>
     const int MaxRefusal = 1000;
 
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 
-    /// <summary>None, so that a trial keeps no repair from its server.</summary>
+    /// <summary>Empty, so that a canary test blocks no repair step on its server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;
@@ -70,7 +69,7 @@ public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give
     string? CheckRole(ClusterNodesTable nodes) =>
         !Server.IsMaster && nodes.Myself is { IsMaster: true } ? $"{Server} has become a master" : null;
 
-    /// <summary>The server did not get the value, so its later fate says nothing about the value.</summary>
+    /// <summary>Aborts the test. The server did not get the value, so a later crash must not be blamed on it.</summary>
     Task<StepOutcome> EndAsync(TrialFailure? failure, StepContext context, CancellationToken cancellationToken) =>
         (Note with { Before = Note.After, After = Note.After.With(Trial with { Run = null, Failure = failure }) })
         .ExecuteAsync(context.Kubernetes, cancellationToken);

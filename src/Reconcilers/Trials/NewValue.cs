@@ -5,14 +5,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
-/// A value of the user that running servers should get, and that is not yet in the files from which they start. The
-/// rule that owns the value gives it to no server and puts it into no file before <see cref="IsProven"/> says so.
+/// A user-supplied value that running servers should get, and that is not yet in their startup files. The rule that
+/// owns the value sets it on no server and writes it to no file until <see cref="IsProven"/> is true.
 /// </summary>
-/// <param name="Field">Where the value stands in the spec, such as <c>spec.config.hz</c>.</param>
-/// <param name="Fingerprint">Changes with the value.</param>
-/// <param name="Servers">The servers that are to have the value.</param>
-/// <param name="Lacking">The servers that do not have it.</param>
-/// <param name="GiveTo">The step that gives the value to one server.</param>
+/// <param name="Field">The value's path in the spec, such as <c>spec.config.hz</c>.</param>
+/// <param name="Fingerprint">A string that changes whenever the value does.</param>
+/// <param name="Servers">The servers that should have the value.</param>
+/// <param name="Lacking">The servers that do not have the value yet.</param>
+/// <param name="GiveTo">Creates the step that sets the value on one server.</param>
 public sealed record NewValue(
     string Field,
     string Fingerprint,
@@ -21,36 +21,36 @@ public sealed record NewValue(
     Func<Member, IStep> GiveTo)
 {
     /// <summary>
-    /// How long the first server has to work with the value. A server runs each of its periodic jobs at least once a
-    /// second, and counts its uptime in whole seconds.
+    /// How long the canary must run with the value. A server runs each of its periodic jobs at least once a second, and
+    /// counts its uptime in whole seconds.
     /// </summary>
     public TimeSpan Watch { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Harm that only other servers show, in words that follow the server's name; null for none.</summary>
+    /// <summary>Detects harm that only peers show. Returns a phrase to follow the canary's name, or null.</summary>
     public Func<Member, string?> FindHarm { get; init; } = _ => null;
 
-    /// <summary>Why no server may even try the value; null unless the value is known to be fatal.</summary>
+    /// <summary>Why not even a canary may get the value; null unless the value is known to be fatal.</summary>
     public Refusal? Objection { get; init; }
 
-    /// <summary>False while the value has to wait for something else. What is noted about the value stays.</summary>
+    /// <summary>Whether the value may be tested now. While false, its recorded test results are kept.</summary>
     public bool IsDue { get; init; } = true;
 
-    /// <summary>Whether the cluster is not Ready before servers have the value: users wait for that.</summary>
+    /// <summary>Whether the Ready condition stays False until servers have the value, as users wait for that.</summary>
     public bool HoldsReady { get; init; } = true;
 
-    /// <summary>Versions differ in what ends them, so each has a trial of its own.</summary>
+    /// <summary>Returns the server's version. A value may crash only some versions, so each is tested.</summary>
     public static string VersionOf(Member member) => $"{ServerVersion.Of(member.Server.Info)}";
 
-    /// <summary>What is noted about this very value; null if it was never tried.</summary>
+    /// <summary>Returns the canary test record of exactly this value; null if it was never tested.</summary>
     public Trial? FindTrial(ClusterView view) => TrialNotes.Of(view).Find(Field, Fingerprint);
 
-    /// <summary>Why servers do not get the value; null if nothing speaks against it.</summary>
+    /// <summary>Returns a refusal if the value has failed its test or is known to be fatal; otherwise null.</summary>
     public Refusal? Refuse(ClusterView view) =>
         FindTrial(view)?.Failure is { } failure && failure.Stands(view.Observation)
             ? new Refusal(failure.Reason, failure.Message)
             : IsProven(view) ? null : Objection;
 
-    /// <summary>Whether all servers, and the files from which they start, may have the value.</summary>
+    /// <summary>Whether the value may be set on all servers and written to their startup files.</summary>
     public bool IsProven(ClusterView view)
     {
         if (FindTrial(view) is { } trial)
@@ -59,7 +59,7 @@ public sealed record NewValue(
                 && Servers.All(server => trial.PassedOn.Contains(VersionOf(server)));
         }
 
-        // All servers run with the value already. A single one may be in a trial whose note the cache lacks.
+        // All servers already run with the value. A single one may be a canary whose record is not in the cache yet.
         return Lacking.Count == 0 && Servers.Count > (view.ConfigMap is null ? 0 : 1);
     }
 }

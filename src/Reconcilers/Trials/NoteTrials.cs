@@ -5,17 +5,15 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
-/// Writes the trials to the ConfigMap, unless it has other trials than the plan saw: the cache may be behind, or
-/// another operator at work. So no two servers try at once, and no harm is forgotten.
+/// Writes the canary test records to the ConfigMap, unless they have changed since planning, as with a stale cache or a
+/// second operator. So no two canaries run at once, and no failure is forgotten.
 /// </summary>
-/// <param name="Map">The ConfigMap.</param>
-/// <param name="Before">The trials that the plan saw.</param>
-/// <param name="After">The trials to note.</param>
-/// <param name="Description">What the note says.</param>
+/// <param name="Before">The records that the plan saw.</param>
+/// <param name="After">The records to write.</param>
 public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNotes After, string Description)
     : IObjectStep
 {
-    /// <summary>The RedisCluster that the plan saw. A former spec lacks the value that is being tried.</summary>
+    /// <summary>The planned RedisCluster. It is rechecked before dropping a record, as its spec may be stale.</summary>
     public required V1ObjectMeta Resource { get; init; }
 
     bool ForgetsValue => Before.Trials.Any(trial => After.Find(trial.Field, trial.Fingerprint) is null);

@@ -5,18 +5,17 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
-/// Ends a trial in favour of the value, if the server also takes a new connection. The operator's own connection is
-/// older than the value, and may be the last one that works.
+/// Marks a canary test as passed if the server also accepts a new connection. The operator's existing connection
+/// predates the value, and may be the last one that works.
 /// </summary>
-/// <param name="Server">The server.</param>
-/// <param name="Process">The run_id of the process that got the value.</param>
-/// <param name="Passed">The note if that process answers on a new connection.</param>
-/// <param name="Lapsed">The note if it does not.</param>
+/// <param name="Process">The <c>run_id</c> of the process that got the value.</param>
+/// <param name="Passed">The record to write if that process responds on a new connection.</param>
+/// <param name="Lapsed">The record to write if it does not.</param>
 public sealed record PassTrial(ServerReference Server, string Process, NoteTrials Passed, NoteTrials Lapsed) : IStep
 {
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 
-    /// <summary>None, as no server is changed.</summary>
+    /// <summary>Empty, as this step changes no server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -5,31 +5,32 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
-/// Decides how the running trial goes on. The value passes only when the very process that got it has worked with it
-/// for the whole watch, without a lapse. The value did harm when that process ends or stays silent. A trial proves
-/// nothing when its pod or its host goes, and is repeated.
+/// Evaluates the running canary test. The value passes only if the same process that got it has worked without
+/// interruption for <see cref="NewValue.Watch"/>. It fails if that process exits or stays unresponsive. If the pod or
+/// its node goes away, the test is inconclusive and is repeated.
 /// </summary>
 sealed class TrialJudge(ClusterView view, NewValue value)
 {
-    /// <summary>A busy machine causes a lapse now and then, but not in every watch.</summary>
+    /// <summary>The interruptions after which a test fails. A busy machine causes some, but not in every try.</summary>
     const int MaxLapses = 5;
 
     /// <summary>
-    /// How long a server may be silent. Kubernetes needs most of a minute to notice a lost host, which looks the same.
+    /// How long a canary may be unresponsive. Kubernetes needs most of a minute to detect a lost node, which has the
+    /// same symptoms.
     /// </summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>A value that blocks one server for longer would block all of them at once.</summary>
+    /// <summary>The longest that a value may block the canary, as it would then block all servers at once.</summary>
     static readonly TimeSpan LongestBlock = TimeSpan.FromSeconds(10);
 
-    /// <summary>After this time a value that its server has not taken makes room for other values.</summary>
+    /// <summary>How long to keep trying to set a value on the canary before other values get their turn.</summary>
     static readonly TimeSpan LongestGiving = TimeSpan.FromSeconds(30);
 
     readonly Trial _trial = value.FindTrial(view)!;
 
     TrialRun Run => _trial.Run!;
 
-    /// <summary>How long this operator has been watching the trial.</summary>
+    /// <summary>How long this operator process has been observing the test.</summary>
     TimeSpan Age =>
         view.Observation.At - (Run.Since > view.Observation.WatchedSince ? Run.Since : view.Observation.WatchedSince);
 
@@ -45,7 +46,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             : JudgeAnswering(member);
     }
 
-    /// <summary>The process does not answer: it hangs, it has ended, or its host is lost.</summary>
+    /// <summary>Evaluates a canary that does not respond: it hangs, it has exited, or its node is lost.</summary>
     RuleResult JudgeSilent(PodObservation pod)
     {
         var hasRestarted = pod.Restarts > Run.Restarts;
@@ -55,7 +56,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             return Interrupt($"{Run.Pod} was deleted or evicted");
         }
 
-        // A kubelet does not know how the containers ended that ran before its host was started again.
+        // After a node reboot, the kubelet does not know why the earlier containers terminated.
         if (view.Observation.Host(pod.Host)?.ReadySince != Run.HostReadySince
             || end?.Reason is "Unknown" or "ContainerStatusUnknown")
         {
@@ -75,18 +76,18 @@ sealed class TrialJudge(ClusterView view, NewValue value)
 
         if (pod.IsLoading)
         {
-            // After a silence, this may be the next process, of which the kubelet has not told yet.
+            // After an unresponsive period, this may be a restarted process that the kubelet has not reported yet.
             return Age > Patience && !Run.IsUnanswered ? Interrupt($"{Run.Pod} is loading its data") : GoOn();
         }
 
-        // Where no server answers, the operator may be cut off. The liveness probe ends a server that hangs.
+        // If no server responds, the operator itself may be cut off. The liveness probe kills a server that hangs.
         return Age > Patience && view.Members.Count > 0
             ? Fail("stopped answering", $"The last try: {pod.WhyNoAnswer ?? "another process answers"}; see {Logs}")
             : Run is { WatchedFrom: null, Lapses: 0 } ? GoOn(Run with { IsUnanswered = true })
             : GoOn(AfterLapse);
     }
 
-    /// <summary>The process answers and has the value.</summary>
+    /// <summary>Evaluates a canary that responds and has the value.</summary>
     RuleResult JudgeAnswering(Member member)
     {
         if (Run.IsUnanswered && Age > LongestBlock)
@@ -118,12 +119,14 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             : Pass(member);
     }
 
-    /// <summary>The watch begins anew. One lapse counts once, however many passes see it.</summary>
+    /// <summary>The run with its observation period reset. An interruption counts once across reconciles.</summary>
     TrialRun AfterLapse => Run.WatchedFrom is null ? Run : Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 };
 
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
 
-    /// <summary>The operator died before it gave the value, or the server could not take the value yet.</summary>
+    /// <summary>
+    /// Sets the value again, as the operator died before setting it or the server could not take it yet.
+    /// </summary>
     RuleResult GiveAgain(Member member)
     {
         if (!value.IsDue || !IsAsSafe(member))
@@ -140,7 +143,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         return With(GiveValue.Of(view, Notes(_trial with { Run = Run with { IsUnanswered = false } }), value, member));
     }
 
-    /// <summary>A replica may have become a master since it was chosen, or the last copy of its shard.</summary>
+    /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
     bool IsAsSafe(Member member) => FirstServer.IsSpare(view, member) || FirstServer.For(view, value) == member;
 
     RuleResult Pass(Member member)

@@ -4,24 +4,23 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
-/// Has every new value prove itself on one server before a second server gets it (law 14). A trial is noted before the
-/// server gets the value, so the next operator knows what ended that server. <see cref="TrialJudge"/> decides how a
-/// trial ends.
+/// Tests every new value on one canary server before a second server gets it (law 14). The test is recorded first, so
+/// that a restarted operator knows what crashed the canary. <see cref="TrialJudge"/> evaluates the test.
 /// </summary>
 /// <remarks>
-/// A value that servers read only when they start is not tried here. It stands in the pod template, and the first pod
-/// of that template is its trial.
+/// Startup-only values are not tested here. They are in the pod template, whose first pod is the canary.
 /// </remarks>
 public static class TryNewValues
 {
-    /// <summary>Kubelets mostly bring the files of a certificate within two minutes.</summary>
+    /// <summary>
+    /// How long until an unaccepted value is reported. Kubelets mostly sync certificates in 2 minutes.
+    /// </summary>
     static readonly TimeSpan TakenWithin = TimeSpan.FromMinutes(5);
 
-    /// <param name="view">The cluster.</param>
-    /// <param name="findValues">The new values of all kinds, in the order in which they are tried.</param>
+    /// <param name="findValues">Returns the new values of all kinds, in the order in which they are tested.</param>
     public static RuleResult Plan(ClusterView view, Func<ClusterView, IEnumerable<NewValue>> findValues)
     {
-        // Trials are noted on the ConfigMap. Where it is missing, this very pass creates it.
+        // Tests are recorded on the ConfigMap. If that is missing, this reconcile is creating it.
         if (InvalidSpec.Of(view).Count > 0 || view.ConfigMap is not { Metadata.Uid: not null })
         {
             return RuleResult.Nothing;
@@ -35,7 +34,10 @@ public static class TryNewValues
         return result with { Refusals = [.. refusals.OfType<Refusal>()] };
     }
 
-    /// <summary>A server says the same of a file that it lacks and of one that it cannot use, so tries go on.</summary>
+    /// <summary>
+    /// Reports a value that no server has accepted in time. Retries continue, because a server gives the same error for
+    /// a file that has not arrived yet as for an unusable one.
+    /// </summary>
     static Refusal? ReportUntaken(ClusterView view, NewValue value) =>
         view.Observation.At - value.FindTrial(view)?.UntakenSince > TakenWithin
             ? new Refusal(
@@ -45,7 +47,7 @@ public static class TryNewValues
                 + "says why: correct the value, or take it back")
             : null;
 
-    /// <summary>The wait for a running trial. It holds back handovers, which could promote its server.</summary>
+    /// <summary>Returns the wait for a running test. It blocks handovers, which could promote the canary.</summary>
     internal static Wait WaitFor(ClusterView view, NewValue value, TrialRun run)
     {
         var age = (view.Observation.At - run.Since).Duration();
@@ -58,7 +60,7 @@ public static class TryNewValues
 
     static RuleResult BeginNext(ClusterView view, List<NewValue> values)
     {
-        // The trial of a field is forgotten when its value is in the files, or has left the spec.
+        // A field's test record is dropped once its value is in the startup files or has left the spec.
         var notes = TrialNotes.Of(view);
         var kept = new TrialNotes(
         [
