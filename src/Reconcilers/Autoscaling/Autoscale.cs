@@ -4,19 +4,21 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Autoscaling;
 
-/// <summary>Chooses the number of shards. The rules for scaling then carry it out as they do for the spec.</summary>
+/// <summary>Chooses the number of shards. The scaling rules then treat that number as spec.shards.</summary>
 public static class Autoscale
 {
-    /// <summary>Until shards whose pods did not start are tried again.</summary>
+    /// <summary>The delay before shards whose pods did not start are tried again.</summary>
     public const int RetrySeconds = 300;
 
-    /// <summary>A pod that does not exist by then is refused, as by a quota.</summary>
+    /// <summary>The time after which a pod that does not exist is assumed to be rejected, as by a quota.</summary>
     static readonly TimeSpan CreatedWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>Long enough for a new host.</summary>
+    /// <summary>How long a new pod may take to run: long enough to provision a node.</summary>
     static readonly TimeSpan RunsWithin = TimeSpan.FromMinutes(10);
 
-    /// <summary>Until more shards are added although the last ones still lack slots, as a move may be stuck.</summary>
+    /// <summary>
+    /// How long to wait for new shards to get their slots before adding more, in case a move is stuck.
+    /// </summary>
     static readonly TimeSpan FillsWithin = TimeSpan.FromMinutes(15);
 
     /// <param name="isSettled">Whether no other rule has anything to do.</param>
@@ -35,7 +37,7 @@ public static class Autoscale
             return note is not null && shards == seen.AskedShards ? new(map, null, "forget autoscaling") : null;
         }
 
-        // A restore has checked that its keys fit, and must not meet new shards.
+        // A restore has checked that its keys fit the current shards, so their number must not change.
         if (Demand.Of(view) is not { } demand || RestoreState.Of(view).WasClosed
             || WriteState.Of(view).Now.IsRestoring)
         {
@@ -50,14 +52,14 @@ public static class Autoscale
 
         if (FindUnstarted(view, seen.At - note.At) is { } unstarted && unstarted >= demand.Range.MinShards)
         {
-            // Later shards may have taken the room that one shard needs.
+            // Later shards may have taken the capacity that one shard needs, so retry soon after removing several.
             var rest = shards - unstarted > 1 ? 1 : RetrySeconds;
             return To(unstarted, $"the pods of shard {unstarted} do not start", rest);
         }
 
         if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
         {
-            // No slot moves while pods start, so further shards would keep those that were just added empty.
+            // No slot moves while pods start, so further shards would keep the newly added ones empty.
             return demand.IsScalingOut && seen.At - note.At < FillsWithin ? null
                 : note.RetryAfter is not { } seconds ? To(needed, demand.Figures)
                 : demand.IsAtRest && seen.At > note.At.AddSeconds(seconds)
@@ -78,7 +80,8 @@ public static class Autoscale
     }
 
     /// <summary>
-    /// No slot moves before all pods run, so one shard without pods would keep the other new ones empty.
+    /// Returns the first new shard with a pod that has failed to start in time; or null. No slot moves before all pods
+    /// run, so that shard would keep the other new ones empty.
     /// </summary>
     static int? FindUnstarted(ClusterView view, TimeSpan waited) => (
         from shard in Enumerable.Range(0, view.Spec.Shards).Reverse().TakeWhile(shard => view.MasterOf(shard) is null)

@@ -6,16 +6,16 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Autoscaling;
 
-/// <summary>How many shards the keys and the traffic need, by the masters' own figures.</summary>
+/// <summary>Calculates how many shards the keys and the traffic need, from the masters' own statistics.</summary>
 public sealed class Demand
 {
-    /// <summary>Of maxmemory.</summary>
+    /// <summary>The default memory target, as a fraction of maxmemory.</summary>
     const double DefaultTarget = 0.7;
 
-    /// <summary>Of the targets: what the shards that stay may reach when one goes.</summary>
+    /// <summary>The fraction of the targets that the remaining shards may reach after one is removed.</summary>
     const double ShrinksBelow = 0.75;
 
-    /// <summary>New shards need this long to take keys, so a steady growth counts for so long ahead.</summary>
+    /// <summary>How far ahead steady growth is extrapolated: the time that new shards need to receive keys.</summary>
     static readonly TimeSpan Lead = TimeSpan.FromMinutes(1);
 
     static readonly TimeSpan GrowthLasts = TimeSpan.FromSeconds(15);
@@ -25,7 +25,7 @@ public sealed class Demand
     readonly SlotPlan _plan;
     readonly List<RedisInfo> _masters;
 
-    /// <summary>The bytes of keys, and the cores, with which one shard meets the targets.</summary>
+    /// <summary>The key bytes and CPU cores that one shard may use within the targets.</summary>
     readonly (double Bytes, double Cores) _budget;
 
     Demand(ClusterView view, SlotPlan plan, RedisClusterAutoscaling range)
@@ -34,7 +34,7 @@ public sealed class Demand
         _masters = [.. view.Masters.Where(master => !master.Server.Slots.IsEmpty).Select(master => master.Server.Info)];
         var limits = view.Spec.Resources.Limits!;
 
-        // A limit that is being changed counts with its larger value: a typing mistake must not add shards.
+        // While the limit is being changed, its larger value counts, so that a typo does not add shards.
         var wanted = RedisConfig.Directives(view.Observation.Cluster, limits["memory"].Amount)["maxmemory"];
         var asked = DirectiveText.Amount(wanted) is > 0 and var bytes ? bytes : (double)limits["memory"].Amount;
         var capacity = Math.Max(asked, _masters.Min(info => info.MaxMemory));
@@ -51,14 +51,16 @@ public sealed class Demand
     /// <summary>Whether the servers may evict any key. Such a cluster fills whatever memory it gets.</summary>
     public bool IsCache => _masters.TrueForAll(info => info.EvictablePart == 1);
 
-    /// <summary>The shards that are needed now or within the lead, whatever the range allows.</summary>
+    /// <summary>The number of shards needed now or within <see cref="Lead"/>, ignoring the spec's limits.</summary>
     public double Need => Math.Max(
         Math.Max(ExpectedBytes / _budget.Bytes, (LastingCores ?? 0) / _budget.Cores),
         RelievesFullest() ? Shards + 1 : 0);
 
     public int Needed => (int)Math.Ceiling(Need);
 
-    /// <summary>Clients would fill the new shards of a full cache before all slots have arrived there.</summary>
+    /// <summary>
+    /// Whether scaling out would evict keys: clients of a full cache fill new shards before all slots arrive.
+    /// </summary>
     public bool WouldEvict => IsCache && !_view.AllowsEviction && Weighing.IsAnyFuller(_view, Weighing.NearlyFull);
 
     public string Figures =>
@@ -83,39 +85,44 @@ public sealed class Demand
 
     double? LastingCores => Since(LoadLasts)?.Min(sample => sample.Cores ?? 0);
 
-    /// <summary>The slowest of the last samples, so that one large write is no trend.</summary>
+    /// <summary>
+    /// The lowest growth in bytes per second between recent samples, so that one large write is no trend.
+    /// </summary>
     double GrowthPerSecond => Since(GrowthLasts) is [_, _, ..] last
         ? Math.Max(0, last.Zip(last.Skip(1), (a, b) => (b.Bytes - a.Bytes) / (b.At - a.At).TotalSeconds).Min())
         : 0;
 
-    /// <summary>Null without autoscaling, with an invalid spec, and while a slot has no master.</summary>
+    /// <summary>
+    /// Returns the demand; null without autoscaling, with an invalid spec, or while a slot has no master.
+    /// </summary>
     public static Demand? Of(ClusterView view) => view.GetOrDerive(nameof(Demand), view =>
         view.Spec.Autoscaling is { } range && InvalidSpec.Of(view).Count == 0 && SlotPlan.Of(view) is { } plan
             ? new Demand(view, plan, range)
             : null);
 
-    /// <summary>Whether the keys would fit well into one shard less, right now.</summary>
+    /// <summary>Whether the keys would fit comfortably into one fewer shard right now.</summary>
     public bool FitsFewer() =>
         IsAtRest && Shards > Math.Max(Range.MinShards, Needed) && Bytes <= ShrinksBelow * _budget.Bytes * (Shards - 1)
         && _view.Observation.Usage.Figures?.WithKeysAbove(SlotMove.StallingKey)
             .Overlaps(_plan.Holders[^1].Slots) != true
         && FullestWith(Shards - 1) <= _budget.Bytes;
 
-    /// <summary>Whether one shard less would have done for the whole time that the spec asks.</summary>
+    /// <summary>Whether one fewer shard would have been enough throughout the last shrinkAfterSeconds.</summary>
     public bool HasBeenCalm() =>
         Since(TimeSpan.FromSeconds(Range.ShrinkAfterSeconds))?.TrueForAll(sample =>
             !sample.HasEvicted
             && sample.Bytes <= ShrinksBelow * _budget.Bytes * (Shards - 1)
             && sample.Cores <= ShrinksBelow * _budget.Cores * (Shards - 1)) == true;
 
-    /// <summary>The samples that cover this time; null if it began before the first.</summary>
+    /// <summary>Returns the samples that cover this span up to now; null if they do not reach back that far.</summary>
     List<UsageSample>? Since(TimeSpan span) =>
         Samples.Count(sample => sample.At <= _view.Observation.At - span) is > 0 and var earlier
             ? [.. Samples.Skip(earlier - 1)]
             : null;
 
     /// <summary>
-    /// A mean hides one shard that is about to refuse writes. A balance by memory relieves it anyway.
+    /// Whether another shard would relieve one that is about to reject writes, which the mean hides. False when
+    /// balancing by memory, which relieves that shard anyway.
     /// </summary>
     bool RelievesFullest() =>
         IsAtRest && Weighing.MeasureOf(_view) != RebalanceMeasure.Memory

@@ -4,10 +4,12 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Autoscaling;
 
-/// <summary>Writes the <see cref="AutoscaledShards"/>, unless the ConfigMap has changed since it was read.</summary>
+/// <summary>
+/// Writes the <see cref="AutoscaledShards"/> annotation, unless the ConfigMap changed since it was read.
+/// </summary>
 public sealed record NoteShards(V1ObjectMeta Map, AutoscaledShards? Note, string Description) : IObjectStep
 {
-    /// <summary>The figures of a decision; null where the number stays.</summary>
+    /// <summary>The explanation of the scaling decision; null if the shard count stays the same.</summary>
     public string? Reason { get; init; }
 
     public StepLabel Label => new("record-autoscaling");

@@ -18,7 +18,9 @@ static class OtherAutoscalers
         return name is null ? seen : seen with { Usage = seen.Usage with { OtherAutoscaler = name } };
     }
 
-    /// <summary>Null also if the API server does not tell, as under the roles of an earlier release.</summary>
+    /// <summary>
+    /// Returns the HPA's name; null if there is none or the request fails, as with an earlier release's RBAC.
+    /// </summary>
     static async Task<string?> FindAsync(ClusterObservation seen, IKubernetesApi api, TimeProvider time)
     {
         try

@@ -2,17 +2,21 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Balancing;
 
-/// <summary>Slots of unequal weight, and the shards that should carry equal parts of it.</summary>
-/// <param name="Shards">Each numbered by its place in this list.</param>
-/// <param name="Bytes">What a move of each slot costs.</param>
-/// <param name="Rooms">The bytes that each shard can take. What it gives does not count, as it may go last.</param>
+/// <summary>
+/// The input for balancing by weight: slots of unequal weight, and shards that should get equal shares.
+/// </summary>
+/// <param name="Shards">The shards, each numbered by its index in this list.</param>
+/// <param name="Bytes">The size of each slot, which is the cost of moving it.</param>
+/// <param name="Rooms">The bytes that each shard can receive. Outgoing slots free none, as they may move last.</param>
 public sealed record BalanceProblem(
     IReadOnlyList<ShardShare> Shards, SlotWeights Weights, SlotWeights Bytes, IReadOnlyList<double> Rooms)
 {
     /// <summary>Slots that move only if their shard is removed.</summary>
     public SlotSet Pinned { get; init; } = SlotSet.Empty;
 
-    /// <summary>The slots that outweigh a whole shard's share, the heaviest first, and the share of the rest.</summary>
+    /// <summary>
+    /// Returns the slots that exceed a shard's share, heaviest first, and the share of the other shards.
+    /// </summary>
     static (IReadOnlyList<int> Slots, double Share) FindOversized(SlotWeights weights, int shards)
     {
         var (found, left) = (new List<int>(), weights.Total);
@@ -28,7 +32,9 @@ public sealed record BalanceProblem(
         return (found, Math.Max(0, left) / (shards - found.Count));
     }
 
-    /// <summary>Slots that weigh next to nothing even together count as empty. Moves would scatter them.</summary>
+    /// <summary>
+    /// Zeroes the weights of slots that are negligible even in total, so that moves do not scatter them.
+    /// </summary>
     internal BalanceProblem WithoutDust()
     {
         var (weight, bytes) = (Weights.Total / Shards.Count, Bytes.Total / Shards.Count);
@@ -38,7 +44,7 @@ public sealed record BalanceProblem(
             : this with { Weights = new(slot => dust.Contains(slot) ? 0 : Weights[slot]) };
     }
 
-    /// <summary>The slots with the short runs of empty slots between them, so that they form ranges.</summary>
+    /// <summary>Returns the slots plus the short runs of empty slots between them, so that they form ranges.</summary>
     internal SlotSet WithGaps(SlotSet slots)
     {
         const int LongestGap = 32;
@@ -48,7 +54,7 @@ public sealed record BalanceProblem(
             .Aggregate(slots, (a, b) => a.Union(b));
     }
 
-    /// <summary>An oversized slot counts as one share, so that it gets its shard for itself.</summary>
+    /// <summary>Caps an oversized slot's weight at one share, so that the slot gets a shard to itself.</summary>
     internal BalanceProblem WithoutOversized()
     {
         var (slots, share) = FindOversized(Weights, Shards.Count(shard => shard.Stays));

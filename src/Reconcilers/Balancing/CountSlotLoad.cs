@@ -7,7 +7,7 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
-/// Has a server count processor time by slot. The directive stays out of redis.conf, as older servers would not start.
+/// Enables per-slot CPU statistics with CONFIG SET. In redis.conf the directive would keep older servers from starting.
 /// </summary>
 public sealed record CountSlotLoad(ServerReference Server) : IStep
 {
@@ -25,14 +25,16 @@ public sealed record CountSlotLoad(ServerReference Server) : IStep
            select new CountSlotLoad(member.Reference),
     ]);
 
-    /// <summary>The user's own value of the directive wins.</summary>
+    /// <summary>
+    /// Whether the server supports the directive, and spec.config, which takes precedence, does not set it.
+    /// </summary>
     public static bool IsPossible(ClusterView view, Member member) =>
         member.Server.Config.ContainsKey(SlotStats.Directive)
         && !view.Spec.Config.Keys.Contains(SlotStats.Directive, StringComparer.OrdinalIgnoreCase);
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // Since Redis 8.6, yes includes the memory, which can be switched on only at the start.
+        // Since Redis 8.6, "yes" includes memory statistics, which can be enabled only at startup.
         return await SetAsync("yes") is { Result: not StepResult.Failed } outcome ? outcome : await SetAsync("cpu");
 
         async Task<StepOutcome> SetAsync(string value) => StepOutcome.Of(

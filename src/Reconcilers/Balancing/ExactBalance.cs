@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
-/// Tries all places for the heaviest slots that could beat the present layout. With few heavy slots, a greedy plan
-/// can be far from the best.
+/// Searches all placements of the heaviest slots (branch and bound) for one that beats the current layout. With few
+/// heavy slots, a greedy plan can be far from optimal.
 /// </summary>
 sealed class ExactBalance(SlotLayout layout)
 {
@@ -18,12 +18,12 @@ sealed class ExactBalance(SlotLayout layout)
     readonly int[] _chosen = new int[MostSlots];
     readonly double[] _rooms = [.. layout.Problem.Rooms];
 
-    /// <summary>Of each shard: the weight that is placed, and that of its own slots that are not.</summary>
+    /// <summary>Per shard: the weight placed so far, and the weight of its own slots that are not placed yet.</summary>
     readonly (double Placed, double Open)[] _weights = new (double, double)[layout.Problem.Shards.Count];
 
     (double Excess, double Bytes, int[] Owners) _best = (layout.Excess, layout.MovedBytes, []);
 
-    /// <summary>The fewest bytes for which a unit of weight moves.</summary>
+    /// <summary>The lowest cost, in bytes, of moving one unit of weight.</summary>
     double _price;
 
     int _effort = 1_500_000;
@@ -83,7 +83,7 @@ sealed class ExactBalance(SlotLayout layout)
         _weights[origin].Open += weight;
     }
 
-    /// <summary>The least excess that can still be reached, and the least weight that has to move for none.</summary>
+    /// <summary>Returns lower bounds for the final excess, and for the weight that must move to eliminate it.</summary>
     (double Excess, double ToMove) FindBounds(double left)
     {
         var (over, under, surplus, lack) = (0.0, 0.0, 0.0, 0.0);

@@ -1,11 +1,11 @@
 namespace Slotwise.Reconcilers.Balancing;
 
-/// <summary>Empties the shards that go, and then pours weight from the heaviest shard into the lightest.</summary>
+/// <summary>Drains the shards to be removed, then moves weight from the heaviest shard to the lightest.</summary>
 sealed class GreedyBalance(SlotLayout layout)
 {
     const int NoSlot = -1;
 
-    /// <summary>Slots or pairs of them that are looked at. It bounds the time of a pass.</summary>
+    /// <summary>How many more slots or slot pairs may be examined. This bounds the duration of a reconcile.</summary>
     int _effort = 2_000_000;
 
     public void Run()
@@ -22,10 +22,14 @@ sealed class GreedyBalance(SlotLayout layout)
 
     double BytesOf(int slot) => slot == NoSlot ? 0 : layout.Problem.Bytes[slot];
 
-    /// <summary>Light slots keep their order, so that they arrive in ranges.</summary>
+    /// <summary>
+    /// Returns a slot's sort key. Light slots all tie and keep their order, so that they move in ranges.
+    /// </summary>
     double RankOf(int slot) => layout.IsHeavy(slot) ? WeightOf(slot) : 0;
 
-    /// <summary>A slot that fits nowhere goes to the largest room, and the plan is refused for it later.</summary>
+    /// <summary>
+    /// Drains surplus shards. A slot that fits nowhere goes to the most headroom, and is refused later.
+    /// </summary>
     void Drain()
     {
         var leaving = layout.Problem.Shards.Where(shard => !shard.Stays).SelectMany(one => layout.MovableOf(one.Shard));
@@ -52,7 +56,7 @@ sealed class GreedyBalance(SlotLayout layout)
                select (heavy, light);
     }
 
-    /// <summary>Moves slots that bring neither shard further than is needed.</summary>
+    /// <summary>Moves slots between two shards without overshooting on either. Returns whether any moved.</summary>
     bool Pour(int from, int to)
     {
         double[] bounds = [layout[from] - layout.High, layout.Low - layout[to]];
@@ -71,11 +75,13 @@ sealed class GreedyBalance(SlotLayout layout)
 
         return slots.Count > 0;
 
-        // Weight for each byte, in coarse steps.
+        // The slot's weight per byte, in coarse steps.
         double YieldOf(int slot) => Math.Round(Math.Log2(WeightOf(slot) / (1 + BytesOf(slot)) / usual));
     }
 
-    /// <summary>Swaps one slot for one of the returns: the two that gain most for their bytes.</summary>
+    /// <summary>
+    /// Swaps one slot for one of <paramref name="returns"/>, choosing the pair with the best gain per byte.
+    /// </summary>
     bool Trade(int from, int to, List<int> returns)
     {
         var before = layout.ExcessOf(layout[from]) + layout.ExcessOf(layout[to]);

@@ -1,16 +1,15 @@
 namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
-/// Decides which slots go where, so that every shard owns its share and as few slots as possible move. A plan made
-/// half-way contains the rest of the moves and no others: no slot moves twice, and nothing has to be remembered.
+/// Balances slots by count, so that every shard owns its share and as few slots as possible move. Replanning midway
+/// yields exactly the remaining moves, so no slot moves twice and no state has to be stored.
 /// </summary>
 public static class SlotBalancer
 {
-    /// <summary>How many slots each shard should own, in the order of <paramref name="shards"/>.</summary>
-    /// <param name="shards">The shards, each once.</param>
+    /// <summary>Returns how many slots each shard should own, in the order of <paramref name="shards"/>.</summary>
+    /// <param name="shards">The shards, without duplicates.</param>
     /// <param name="rebalance">
-    /// Whether any shard may give slots. If not, only those to be emptied do, and shards with few slots receive them
-    /// first.
+    /// Whether slots may leave any shard. If not, only drained shards' slots move, first to the shards with the fewest.
     /// </param>
     public static IReadOnlyList<int> Targets(IReadOnlyList<ShardShare> shards, bool rebalance)
     {
@@ -24,7 +23,7 @@ public static class SlotBalancer
         var targets = new SortedDictionary<int, int>();
         if (!rebalance)
         {
-            // Shards above their share keep what they have. That lowers the share of the others, so look again.
+            // Shards above their share keep their slots. That lowers the others' share, so repeat.
             while (sharing.FindAll(shard => shard.Slots.Count * sharing.Count > slots) is { Count: > 0 } full)
             {
                 foreach (var shard in full)
@@ -36,8 +35,8 @@ public static class SlotBalancer
             }
         }
 
-        // Slots left over by rounding go, one each, to the shards with the most slots: their targets stay the same
-        // half-way, or the next plan would move a slot back.
+        // Slots left over by rounding go, one each, to the shards with the most slots. That keeps the targets stable
+        // midway; otherwise the next plan would move a slot back.
         var largestFirst = sharing.OrderByDescending(shard => shard.Slots.Count).ThenBy(shard => shard.Shard);
         foreach (var (rank, shard) in largestFirst.Index())
         {
@@ -47,14 +46,14 @@ public static class SlotBalancer
         return [.. shards.Select(shard => targets.GetValueOrDefault(shard.Shard))];
     }
 
-    /// <summary>The transfers that bring every shard to its target.</summary>
+    /// <summary>Returns the transfers that bring every shard to its target slot count.</summary>
     public static IReadOnlyList<SlotTransfer> Plan(IReadOnlyList<ShardShare> shards, bool rebalance) =>
         Plan(shards, Targets(shards, rebalance));
 
     public static IReadOnlyList<SlotTransfer> Plan(IReadOnlyList<ShardShare> shards, IReadOnlyList<int> targets)
     {
-        // Ordered by index and not by size: planned again half-way, each slot still goes to the same shard, and long
-        // ranges arrive in one piece.
+        // Order by index, not by size, so that each slot still goes to the same shard when replanned midway, and long
+        // ranges stay in one piece.
         var changes = shards
             .Select((shard, index) => (Shard: shard, Surplus: shard.Slots.Count - targets[index]))
             .OrderBy(change => change.Shard.Shard)
@@ -85,7 +84,7 @@ public static class SlotBalancer
         return transfers;
     }
 
-    /// <summary>What shards that are numbered by their places will own.</summary>
+    /// <summary>Returns each shard's slots after the transfers. Shards must be numbered by their position.</summary>
     public static IReadOnlyList<ShardShare> After(IEnumerable<ShardShare> shards, IEnumerable<SlotTransfer> transfers)
     {
         var shares = shards.ToList();
@@ -102,10 +101,7 @@ public static class SlotBalancer
     public static bool AreInUse(IEnumerable<ShardShare> shards) => shards.All(one => one.Stays != one.Slots.IsEmpty);
 
     /// <summary>Whether every shard is close to its share, and none that should own slots is empty.</summary>
-    /// <param name="shards">The shards, each once.</param>
-    /// <param name="tolerancePercent">
-    /// How far from its share a shard may be, in percent of that share. One slot is always tolerated.
-    /// </param>
+    /// <param name="tolerancePercent">The allowed deviation in percent of the share; at least one slot.</param>
     public static bool IsBalanced(IReadOnlyList<ShardShare> shards, int tolerancePercent)
     {
         var staying = shards.Count(shard => shard.Stays);
@@ -115,16 +111,15 @@ public static class SlotBalancer
             : shard.Slots.IsEmpty);
     }
 
-    /// <summary>Whether a shard with so many slots is as close to its share as tolerated.</summary>
+    /// <summary>Whether a shard with this many slots is within the tolerance of its share.</summary>
     public static bool IsNearShare(int slots, double share, int tolerancePercent) =>
         Math.Abs(slots - share) <= Math.Max(1, share * tolerancePercent / 100);
 }
 
-/// <summary>The slots of a shard, and whether it gets a share of all slots.</summary>
+/// <summary>The slots that a shard owns now, as input for balancing.</summary>
 /// <param name="Shard">The index of the shard.</param>
-/// <param name="Slots">The slots that it owns now.</param>
-/// <param name="Stays">False for a shard to be emptied.</param>
+/// <param name="Stays">False for a shard to be drained, which gets no share of the slots.</param>
 public sealed record ShardShare(int Shard, SlotSet Slots, bool Stays);
 
-/// <summary>Slots that go from one shard to another.</summary>
+/// <summary>Slots that are to move from one shard to another.</summary>
 public sealed record SlotTransfer(int From, int To, SlotSet Slots);

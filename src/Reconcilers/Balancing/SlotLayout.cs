@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Balancing;
 
-/// <summary>Where the slots with weight would lie, while a plan is being made.</summary>
+/// <summary>The tentative assignment of weighted slots to shards while a plan is being computed.</summary>
 sealed class SlotLayout
 {
     readonly short[] _origins = new short[SlotSet.SlotCount];
@@ -9,7 +9,7 @@ sealed class SlotLayout
     readonly double[] _weights;
     readonly double[] _rooms;
 
-    /// <param name="tolerance">How far from the mean a shard may be, as a part of the mean.</param>
+    /// <param name="tolerance">How far a shard's weight may be from the mean, as a fraction of the mean.</param>
     public SlotLayout(BalanceProblem problem, double tolerance)
     {
         Problem = problem;
@@ -41,12 +41,12 @@ sealed class SlotLayout
 
     public double High { get; }
 
-    /// <summary>Differences below this are errors of rounding.</summary>
+    /// <summary>The threshold below which weight differences count as rounding errors.</summary>
     public double Grain => Mean / 1e7;
 
     public IEnumerable<int> Movable => _movable.SelectMany(slots => slots);
 
-    /// <summary>The weight that lies outside of the tolerance; without end if a shard lacks room.</summary>
+    /// <summary>The total weight outside the tolerance; infinite if a shard lacks the memory for its slots.</summary>
     public double Excess => Staying.Sum(shard => _rooms[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
 
     public double MovedBytes => Movable.Where(HasMoved).Sum(slot => Problem.Bytes[slot]);

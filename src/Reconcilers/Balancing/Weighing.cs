@@ -5,24 +5,30 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
-/// Puts a cluster's figures before the <see cref="WeightBalancer"/>, and says when a skew is worth moves.
+/// Feeds usage data to the <see cref="WeightBalancer"/>, and decides when a skew justifies slot moves.
 /// </summary>
 public static class Weighing
 {
-    /// <summary>Of maxmemory. From here on a shard may refuse writes soon.</summary>
+    /// <summary>The fraction of maxmemory above which a shard may soon reject writes.</summary>
     public const double NearlyFull = 0.8;
 
-    /// <summary>Sizes are estimates, and clients go on writing.</summary>
+    /// <summary>
+    /// The fraction of headroom that a plan may use, because sizes are estimates and clients keep writing.
+    /// </summary>
     const double UsableRoom = 0.95;
 
-    /// <summary>Of maxmemory. Moves for the load must fill no shard so far that autoscaling adds one.</summary>
+    /// <summary>
+    /// The fraction of maxmemory that moves by load may fill, so that autoscaling does not add a shard.
+    /// </summary>
     const double FilledForLoad = 0.7;
 
     static readonly long UnmovableKey = SlotMove.StallingKey * (long)SlotMove.LongestStall.TotalSeconds;
     static readonly TimeSpan SkewLasts = TimeSpan.FromMinutes(1);
     static readonly TimeSpan UrgentSkewLasts = TimeSpan.FromSeconds(10);
 
-    /// <summary><c>spec.rebalance.by</c>, but memory stands in for a load that the servers cannot tell.</summary>
+    /// <summary>
+    /// Returns <c>spec.rebalance.by</c>, or Memory instead of Load if a master cannot report per-slot load.
+    /// </summary>
     public static RebalanceMeasure MeasureOf(ClusterView view) =>
         view.Spec.Rebalance.Measure is var by && by == RebalanceMeasure.Load && !view.Masters.All(master =>
             master.Server.CountsSlotLoad || CountSlotLoad.IsPossible(view, master))
@@ -33,7 +39,7 @@ public static class Weighing
         view.Observation.At - view.Observation.Usage.SkewedSince
             >= (IsAnyFuller(view, NearlyFull) ? UrgentSkewLasts : SkewLasts);
 
-    /// <summary>The moves for shards that come or go; null where only the number of slots counts.</summary>
+    /// <summary>Returns the weighted moves for adding or removing shards; null if only slot counts apply.</summary>
     public static IReadOnlyList<SlotTransfer>? PlanScaling(
         ClusterView view, IReadOnlyList<ShardShare> shards, bool rebalance)
     {
@@ -46,7 +52,7 @@ public static class Weighing
         var byLoad = by == RebalanceMeasure.Load && figures.Load?.Total > Skew.LeastLoad && !IsAnyFuller(view, 0.5);
         var moves = Recall(view, $"scaling {rebalance}", shards, () =>
         {
-            // Large keys stay, unless a shard would then get too little relief.
+            // Slots with large keys stay, unless a shard would then remain too heavy.
             var gentle = Describe(view, shards, byLoad, view.AllowsEviction);
             var first = Plan(gentle);
             var heaviest = SlotBalancer.After(shards, first ?? []).Max(shard => gentle.Weights.Of(shard.Slots));
@@ -63,7 +69,9 @@ public static class Weighing
             : WeightBalancer.PlanScaling(problem, rebalance);
     }
 
-    /// <summary>The moves that lessen a lasting skew; null if there is none, or if they gain too little.</summary>
+    /// <summary>
+    /// Returns the moves that reduce a lasting skew; null if there is none, or if they gain too little.
+    /// </summary>
     public static IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shards)
     {
         var (usage, by) = (view.Observation.Usage, MeasureOf(view));
@@ -81,7 +89,7 @@ public static class Weighing
             var after = SlotBalancer.After(shards, moves);
             var rest = Skew.Find([.. after.Select(shard => (shard.Shard, problem.Weights.Of(shard.Slots)))], 0);
 
-            // Where the skew stays, noise must not trade two heavy slots to and fro.
+            // If the skew remains, require a larger gain, so that noise does not swap two heavy slots back and forth.
             var least = rest is { IsNotable: true }
                 ? Math.Max(skew.Mean / 20, moves.Sum(move => problem.Weights.Of(move.Slots)) / 4)
                 : skew.Mean / 200;
@@ -92,7 +100,7 @@ public static class Weighing
     public static bool IsAnyFuller(ClusterView view, double part) =>
         view.Masters.Any(master => master.Server.Info.UsedMemory > part * MemoryRoom.CapacityOf(view, master));
 
-    /// <summary>A plan takes up to some tenths of a second, and holds until the next survey or move.</summary>
+    /// <summary>Caches a plan until the next usage survey or move, as it takes up to some tenths of a second.</summary>
     static IReadOnlyList<SlotTransfer>? Recall(
         ClusterView view, string what, IReadOnlyList<ShardShare> shards, Func<IReadOnlyList<SlotTransfer>?> plan) =>
         view.Lasting.GetOrDerive(
@@ -104,7 +112,7 @@ public static class Weighing
     {
         var figures = view.Observation.Usage.Figures!;
 
-        // An idle slot with keys gets a little weight, so that it is placed where it has room.
+        // An idle slot with keys gets a little weight, so that it is placed where there is memory for it.
         var perByte = byLoad ? figures.Load!.Total / 1000 / Math.Max(1, figures.Bytes.Total) : 0;
         var weights = byLoad ? new(slot => figures.Load![slot] + (perByte * figures.Bytes[slot])) : figures.Bytes;
         return new(shards, weights, figures.Bytes, [.. shards.Select(RoomOf)])

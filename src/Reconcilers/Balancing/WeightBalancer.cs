@@ -1,24 +1,28 @@
 namespace Slotwise.Reconcilers.Balancing;
 
-/// <summary>Decides which slots go where when slots differ in size or load. All of it is pure.</summary>
+/// <summary>Pure functions that balance slots by weight, that is, by size or load.</summary>
 public static class WeightBalancer
 {
-    /// <summary>Less than the tolerated skew, so that a balanced cluster is not skewed again at once.</summary>
+    /// <summary>
+    /// The target deviation from the mean: below the tolerated skew, so that a skew does not recur at once.
+    /// </summary>
     public const double Aim = 0.09;
 
-    /// <summary>A closer balance is taken if it costs at most so many times the bytes.</summary>
+    /// <summary>A closer balance is chosen if it moves at most this many times the bytes.</summary>
     const double Allowance = 1.2;
 
     static readonly double[] CloserAims = [0.01, 0.04, 0.07];
 
-    /// <summary>Brings every shard close to the mean weight. Slots without weight are left out.</summary>
-    /// <returns>The moves, and the weight that they bring within the aim.</returns>
+    /// <summary>
+    /// Plans moves that bring every shard close to the mean weight. Slots without weight are ignored.
+    /// </summary>
+    /// <returns>The moves, and how much they reduce the weight that lies outside <see cref="Aim"/>.</returns>
     public static (IReadOnlyList<SlotTransfer> Transfers, double Gain) Plan(BalanceProblem problem)
     {
         problem = problem.WithoutDust().WithoutOversized();
         var least = Solve(problem, Aim);
 
-        // A few heavy slots are better than thousands of light ones, which would fray the ranges.
+        // Prefer moving a few heavy slots to thousands of light ones, which would fragment the slot ranges.
         var light = SlotSet.Of([.. least.Movable.Where(slot => !least.IsHeavy(slot))]);
         var coarse = problem with { Pinned = problem.Pinned.Union(light) };
         var closer = CloserAims.Append(Aim).Where(_ => !light.IsEmpty).Select(aim => (Problem: coarse, Aim: aim))
@@ -33,7 +37,9 @@ public static class WeightBalancer
         return ([.. moves], new SlotLayout(problem, Aim).Excess - least.Excess);
     }
 
-    /// <summary>The same, and the empty slots are spread by their number, for the keys to come.</summary>
+    /// <summary>
+    /// Balances by weight like <see cref="Plan"/>, and also spreads empty slots by count, for future keys.
+    /// </summary>
     /// <param name="rebalance">See <see cref="SlotBalancer.Targets"/>.</param>
     public static IReadOnlyList<SlotTransfer> PlanScaling(BalanceProblem problem, bool rebalance)
     {
@@ -47,8 +53,8 @@ public static class WeightBalancer
     }
 
     /// <summary>
-    /// Gives every shard the number of slots that <see cref="SlotBalancer"/> would. The heavy slots are placed by their
-    /// weight, and light ones make up the numbers. Null if no slot is heavy, or too few are light.
+    /// Gives every shard the slot count that <see cref="SlotBalancer"/> would. Heavy slots are placed by weight, and
+    /// light ones make up the counts. Returns null if no slot is heavy, or too few are light.
     /// </summary>
     public static IReadOnlyList<SlotTransfer>? PlanEvenNumbers(BalanceProblem problem, bool rebalance)
     {

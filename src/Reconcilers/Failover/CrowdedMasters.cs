@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Failover;
 
-/// <summary>While masters share hosts or zones: a hash of who the masters are, and since when.</summary>
+/// <summary>An annotation for masters that share a node or zone: a hash of their IDs, and since when.</summary>
 public sealed record CrowdedMasters(string Roles, DateTimeOffset Since)
 {
     public static readonly Annotation<CrowdedMasters> Annotation =

@@ -4,11 +4,11 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Checks that the votes for a handover can arrive. A vote travels on the voter's own bus link to the candidate. Right
-/// after the candidate's start that link may still be connecting, for two minutes if it went to a Service that led to
-/// the former pod. The master would then hold its clients back for five seconds, and the handover would fail.
+/// Checks that the cluster bus links for a handover's election are connected. A vote travels on the voter's own link to
+/// the candidate. After the candidate starts, that link may still be connecting, for two minutes if it went through a
+/// Service to the former pod. The master would then pause its clients for five seconds, and the handover would fail.
 /// </summary>
-/// <param name="Candidate">The replica.</param>
+/// <param name="Candidate">The replica to promote.</param>
 /// <param name="Master">Its master, whose links to the candidate are always needed.</param>
 /// <param name="Voters">The masters that would vote for the candidate, including its own.</param>
 /// <param name="Quorum">The number of votes that the candidate needs.</param>
@@ -37,7 +37,7 @@ public sealed record ElectionLinks(
             : null;
     }
 
-    /// <summary>Returns null for a server that does not answer.</summary>
+    /// <summary>Returns the server's peers whose bus links are still connecting; null if it is unresponsive.</summary>
     static async Task<IReadOnlyList<NodeId>?> ReadPendingAsync(
         NodeReference server, StepContext context, CancellationToken cancellationToken)
     {

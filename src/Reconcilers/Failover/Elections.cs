@@ -3,22 +3,21 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// What servers remember of elections. Voters refuse a second vote about the same master for twice
-/// cluster-node-timeout. A candidate that is asked again within four times of it may promote itself on old votes, and
-/// then there are two masters for a moment.
+/// Calculates when Redis allows another failover election. Voters refuse a second vote about the same master for 2 x
+/// cluster-node-timeout. A candidate that gets CLUSTER FAILOVER again within 4 x cluster-node-timeout may promote
+/// itself on old votes, which briefly leaves two masters.
 /// </summary>
 static class Elections
 {
-    /// <summary>From the note that a replica is to be asked until others have voted for it.</summary>
+    /// <summary>The time allowed from recording a failover request until the masters have voted.</summary>
     static readonly TimeSpan Decision = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long until the other masters vote about this one again; null when they would now.</summary>
-    /// <param name="view">What was observed.</param>
-    /// <param name="history">The failovers of the shard.</param>
-    /// <param name="master">The master that is to be replaced.</param>
+    /// <summary>
+    /// Returns the time until the other masters will vote again on replacing this master; null if they would now.
+    /// </summary>
     /// <param name="canWait">
-    /// Whether the master serves. If it does not, an earlier candidate that never asked for votes is not waited for: it
-    /// has used up none.
+    /// Whether the master is serving. If not, there is no wait for an earlier candidate that never requested votes,
+    /// because it has used up none.
     /// </param>
     public static TimeSpan? UntilVotersForget(ClusterView view, FailoverHistory history, NodeId master, bool canWait)
     {
@@ -29,14 +28,11 @@ static class Elections
         });
     }
 
-    /// <summary>How long until the candidate has forgotten its last election; null when it has.</summary>
-    /// <param name="view">What was observed.</param>
-    /// <param name="history">The failovers of the shard.</param>
-    /// <param name="candidate">The replica that is to become master.</param>
+    /// <summary>Returns the time until the candidate's last election has expired; null if it has.</summary>
     /// <param name="canWait">
-    /// Whether its master serves. If so, a candidate that does not tell whether it stood is taken to have stood right
-    /// before the operator started: a replica stands on its own, and in vain, when it still takes its master for failed
-    /// after a partition.
+    /// Whether the candidate's master is serving. If so, a candidate that does not report its vote requests is assumed
+    /// to have run an election just before the operator started: a replica starts a futile election on its own if it
+    /// still considers its master failed after a partition.
     /// </param>
     public static TimeSpan? UntilCandidateForgets(
         ClusterView view, FailoverHistory history, Member candidate, bool canWait)
@@ -47,14 +43,14 @@ static class Elections
             return Until(view, asked, HandoverLimits.Duration);
         }
 
-        // A failover that others asked for, such as the hook of a pod that ends, is noted as soon as it is seen.
+        // Failovers requested by others, such as a preStop hook, are recorded as soon as they are observed.
         var stood = ((DateTimeOffset?[])[asked, LastElection(view, candidate)?.At]).Max();
         return Until(view, stood ?? (canWait ? view.Observation.WatchedSince : null), CandidateMemory(view) + Decision);
     }
 
     /// <summary>
-    /// How many votes a process has asked for, and when that number was first seen; null if it asked for none or does
-    /// not tell.
+    /// Returns how many vote requests the server has sent, and when that count was first observed; null if it has sent
+    /// none or does not report the count.
     /// </summary>
     public static (long VoteRequests, DateTimeOffset At)? LastElection(ClusterView view, Member member)
     {
@@ -63,16 +59,16 @@ static class Elections
             return null;
         }
 
-        // A process that restarted may have asked for as many votes as the one before it.
+        // A restarted process may have sent as many vote requests as its predecessor.
         var startedAt = view.Observation.At - member.Server.Info.LongestAge;
         var noted = view.Notes.FirstOrDefault(note => note.Id == member.Id)?.LastElection;
         return noted is var (requests, at) && requests == sent && at >= startedAt ? noted : (sent, view.Observation.At);
     }
 
     /// <summary>
-    /// Whether the candidate asks for votes without being told to, as soon as it has forgotten its last election: it
-    /// takes its master for failed, and has stood before. FORCE would not make it ask sooner, but would go by the votes
-    /// of that election.
+    /// Whether the candidate will request votes on its own once its last election has expired: it considers its master
+    /// failed, and has run an election before. CLUSTER FAILOVER FORCE would not start a new election sooner, but would
+    /// count the votes of the old one.
     /// </summary>
     public static bool StandsUnasked(ClusterView view, Member candidate, NodeId master) =>
         !NeverStood(candidate)
@@ -80,27 +76,27 @@ static class Elections
         && !candidate.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover)
         && candidate.Server.Info.MasterSilentFor < LongestDisconnection(view) + CandidateMemory(view);
 
-    /// <summary>Whether the servers had the time to notice that the master is gone and to elect another one.</summary>
+    /// <summary>
+    /// Whether the servers have had enough time to detect the master's failure and elect a successor.
+    /// </summary>
     public static bool IsOverdue(ClusterView view, Member candidate) =>
         candidate.Server.Info.MasterSilentFor > VoterMemory(view) + HandoverLimits.Duration;
 
-    /// <summary>For how long a replica may have been disconnected for the servers to elect it.</summary>
+    /// <summary>Returns how long a replica may be disconnected from its master and still be elected.</summary>
     public static TimeSpan LongestDisconnection(ClusterView view) =>
         RedisConfig.ReplicaValidity(view.Spec) ?? TimeSpan.FromDays(36500);
 
-    /// <summary>
-    /// How long until a failover that the operator asked for has succeeded or failed; null when there is none.
-    /// </summary>
+    /// <summary>Returns the time until the shard's pending failover times out; null if none is pending.</summary>
     public static TimeSpan? UntilAttemptEnds(ClusterView view, FailoverHistory history) =>
         history.Last is { } last && view.Find(last.Candidate) is { Server.IsMaster: false }
             ? Until(view, last.Latest(view), HandoverLimits.Duration)
             : null;
 
     /// <summary>
-    /// Whether the voter would vote for the candidate. It must know the candidate as a replica of that master, at its
-    /// present address. Both must be connected, as a request for votes goes only to nodes that the candidate has met,
-    /// and neither it nor the vote is sent twice. And the candidate must have heard of the newest epoch: no master
-    /// votes twice in an epoch, and clients would wait five seconds for nothing.
+    /// Whether the voter would vote for the candidate. The voter must list it as a replica of that master, at its
+    /// current address. Their bus links must be up, because vote requests go only to servers that the candidate has
+    /// met, and neither a request nor a vote is resent. The candidate must also know the newest epoch: no master votes
+    /// twice in an epoch, and clients would be paused for five seconds in vain.
     /// </summary>
     public static bool CanVote(Member voter, Member candidate, NodeId master) =>
         voter.Server.Nodes.Find(candidate.Id) is { HasFailed: false, IsInHandshake: false, IsLinkUp: true } entry
@@ -109,13 +105,13 @@ static class Elections
         && candidate.Server.Nodes.Find(voter.Id) is { IsInHandshake: false, IsLinkUp: true }
         && candidate.Server.Cluster.CurrentEpoch >= voter.Server.Cluster.CurrentEpoch;
 
-    /// <summary>How many masters would vote for the candidate.</summary>
+    /// <summary>Returns how many masters would vote for the candidate.</summary>
     public static int CountVotes(ClusterView view, Member candidate, NodeId master) =>
         view.Masters.Count(voter => !voter.Server.Slots.IsEmpty && CanVote(voter, candidate, master));
 
     /// <summary>
-    /// A process that never asked for votes has no memory of an election. So a replica that was started
-    /// since is a safe candidate right after another handover.
+    /// Whether the candidate's process has never requested votes, and so holds no state of an earlier election. A newly
+    /// started replica is therefore a safe candidate right after another handover.
     /// </summary>
     static bool NeverStood(Member candidate) => candidate.Server.Cluster.VoteRequestsSent == 0;
 

@@ -6,12 +6,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Keeps servers from electing a replica that lacks writes, for as long as the reason lasts.
+/// Sets cluster-replica-no-failover on replicas that may lack writes, and clears it when the reason is gone.
 /// </summary>
 /// <remarks>
-/// A replica that is older than its master, as during an upgrade, skips the commands that it does not know, and reports
-/// that it is in sync all the same. And Redis prefers the replica with the most data only in the first election: after
-/// one that failed, each replica asks again by its own clock.
+/// A replica on an older Redis version than its master, as during an upgrade, skips unknown commands but still reports
+/// that it is in sync. Also, Redis prefers the replica with the most data only in the first election: after a failed
+/// one, each replica retries on its own timer.
 /// </remarks>
 public static class ExcludeReplicas
 {
@@ -24,7 +24,10 @@ public static class ExcludeReplicas
            select step,
     ]);
 
-    /// <summary>While the master does not answer, the replica's note or the master's image tells.</summary>
+    /// <summary>
+    /// Whether the replica's Redis version is too old to replicate its master. If the master is unresponsive, the
+    /// replica's member annotation or the master's image decides.
+    /// </summary>
     public static bool IsOlderThanItsMaster(ClusterView view, Member member)
     {
         if (member.Server.Myself.MasterId is not { } id)
@@ -39,7 +42,7 @@ public static class ExcludeReplicas
                 : view.Notes.Any(note => note.Id == member.Id && note.IsOlder) || HasOlderImage(view, member, id);
     }
 
-    /// <summary>A newer master may fall silent before any pass has noted it.</summary>
+    /// <summary>Compares versions by image: an upgraded master may fail before a reconcile has recorded it.</summary>
     static bool HasOlderImage(ClusterView view, Member replica, NodeId master)
     {
         var trace = NodeTrace.Of(view, master);
@@ -67,15 +70,15 @@ public static class ExcludeReplicas
             return isExcluded ? null : new ForbidElection(member.Reference, reason, member.Server.IsMaster);
         }
 
-        // A host that shuts down runs the hooks of its pods without deleting them.
+        // A node that shuts down runs its pods' preStop hooks without deleting the pods.
         return isExcluded && !MayBeOlderUnnoted(view, member) && !view.IsShuttingDown(member.Pod)
             ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
             : null;
     }
 
     /// <summary>
-    /// Whether a newer master may have come and fallen silent since the notes were written. The pass that excludes a
-    /// replica writes them last, and that write can be lost.
+    /// Whether an upgraded master may have started and failed since the member annotations were written. The reconcile
+    /// that excludes a replica writes them last, and that write can be lost.
     /// </summary>
     static bool MayBeOlderUnnoted(ClusterView view, Member member)
     {
@@ -87,8 +90,9 @@ public static class ExcludeReplicas
     }
 
     /// <summary>
-    /// After fast failovers both sides of a cut can have a majority, and take each other's servers for failed. When the
-    /// cut heals, a master that stayed fenced follows its successor, and would at once be elected in its place.
+    /// Whether a fenced master could win an election against its own successor. After fast failovers, both sides of a
+    /// partition can have a majority and mark each other's servers as failed. When the partition heals, the fenced
+    /// master becomes its successor's replica, and would immediately be elected in its place.
     /// </summary>
     static bool MayDeposeSuccessor(ClusterView view, Member member, bool isExcluded) =>
         view.Spec.FencesMasters
@@ -96,7 +100,9 @@ public static class ExcludeReplicas
             ? isExcluded && back.Shard == member.Shard
             : node.MasterId == member.Id && member.Server.Info.GoodReplicas == 0));
 
-    /// <summary>A sibling with more of a lost master's data, which will ask for votes again and can get them.</summary>
+    /// <summary>
+    /// Returns another replica of the lost master that has more data, will request votes again and can win; or null.
+    /// </summary>
     static Member? FindBetterCandidate(ClusterView view, Member member) =>
         member.Server.Myself.MasterId is { } master && view.Find(master) is null
             ? view.Members.FirstOrDefault(sibling => sibling.Server.Myself.MasterId == master
@@ -108,8 +114,8 @@ public static class ExcludeReplicas
 }
 
 /// <summary>
-/// Keeps a replica from standing in elections until it restarts or <see cref="AllowElection"/>. It can still be told to
-/// replace its master.
+/// Sets cluster-replica-no-failover, so that a replica starts no election until it restarts or
+/// <see cref="AllowElection"/> runs. CLUSTER FAILOVER can still promote it.
 /// </summary>
 public sealed record ForbidElection(ServerReference Replica, string Reason, bool IsStillMaster = false) : IStep
 {
@@ -139,11 +145,9 @@ public sealed record ForbidElection(ServerReference Replica, string Reason, bool
 }
 
 /// <summary>
-/// Lets a server stand in elections again. The hook of a pod that ends excludes its server as well, so the pod is read
-/// afresh first.
+/// Clears cluster-replica-no-failover, so that a server can be elected again. The preStop hook sets the same flag, so
+/// the step first reads the pod from the API server to check that it is not terminating.
 /// </summary>
-/// <param name="Namespace">The namespace of its pod.</param>
-/// <param name="Server">The server.</param>
 public sealed record AllowElection(string Namespace, ServerReference Server) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [Server];

@@ -4,11 +4,11 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// The failovers of a shard that servers may still remember, as noted on its StatefulSet. Those that the operator asks
-/// for are noted before it asks, those of others when they are first seen. So the next one does not come too soon, even
-/// if the operator restarts in between.
+/// The recent failovers of a shard, stored in an annotation on its StatefulSet. The operator records its own failovers
+/// before it requests them, and others when it first observes them. This keeps the next failover from starting too
+/// soon, even across an operator restart.
 /// </summary>
-/// <param name="Notes">The oldest first.</param>
+/// <param name="Notes">The failovers, oldest first.</param>
 public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
 {
     public static readonly Annotation<IReadOnlyList<FailoverNote>> Annotation = new(
@@ -18,31 +18,31 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
         Codecs.List(", ", Codecs.Of(FailoverNote.Parse)));
 
     /// <summary>
-    /// Four times the longest cluster-node-timeout that may be configured: no server remembers an older election.
+    /// How long failovers are kept: four times the maximum cluster-node-timeout. No server remembers older elections.
     /// </summary>
     internal static readonly TimeSpan Memory = TimeSpan.FromMinutes(4);
 
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
-    /// <summary>The last note before <see cref="With"/> added one, even if that one is dropped as too old.</summary>
+    /// <summary>The latest failover before <see cref="With"/> added one, even if it was dropped as expired.</summary>
     FailoverNote? Previous { get; init; }
 
     public FailoverNote? Last => Notes.Count == 0 ? null : Notes[^1];
 
-    /// <summary>What is noted on the set. Notes that cannot be read are left out.</summary>
+    /// <summary>Reads the history from the StatefulSet's annotation, skipping malformed entries.</summary>
     public static FailoverHistory Of(V1StatefulSet? set) => new(Annotation.Read(set) ?? []);
 
-    /// <summary>The last failover in which the node was to become master; null where none is noted.</summary>
+    /// <summary>Returns the latest failover with this candidate; null if none is recorded.</summary>
     public FailoverNote? LastOf(NodeId candidate) => Notes.LastOrDefault(note => note.Candidate == candidate);
 
-    /// <summary>The same history with one more failover, without those that no server remembers by then.</summary>
+    /// <summary>Returns the history with this failover appended and expired ones removed.</summary>
     public FailoverHistory With(FailoverNote note) =>
         new([.. Notes.Where(earlier => note.At - earlier.At < Memory), note]) { Previous = Last };
 
     /// <summary>
-    /// Writes the history to the set, unless a failover is noted there that it lacks: the cache may be behind, or
-    /// another operator at work. The version of the object keeps others from writing in between. The last note gets
-    /// the time of the candidate's clock.
+    /// Writes the history to the StatefulSet, and stamps the last entry with the candidate's clock. Skips the write if
+    /// the live annotation has an unknown failover, because the cache is stale or another operator is active. The
+    /// resourceVersion prevents concurrent writes.
     /// </summary>
     public async Task<StepOutcome> NoteAsync(
         ObjectReference set,
@@ -78,20 +78,20 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
         }
     }
 
-    /// <summary>As it is noted.</summary>
+    /// <summary>Formats the history as the annotation's value.</summary>
     public override string ToString() => Annotation.Codec.Format(Notes)!;
 }
 
-/// <summary>One failover of a shard: the operator asked for it, or saw that it had happened.</summary>
-/// <param name="Candidate">The replica that was to become master.</param>
-/// <param name="Master">The master that it was to replace.</param>
-/// <param name="At">When the operator asked for it or first saw it.</param>
+/// <summary>One failover of a shard, which the operator requested or observed.</summary>
+/// <param name="Candidate">The replica to be promoted.</param>
+/// <param name="Master">The master to be replaced.</param>
+/// <param name="At">When the operator requested or first observed the failover.</param>
 public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffset At)
 {
     const string Failed = "failed";
 
     /// <summary>
-    /// The same moment by the candidate's clock, in milliseconds since 1970; null in notes of earlier releases.
+    /// <see cref="At"/> by the candidate's clock, in Unix milliseconds; null in entries written by earlier releases.
     /// </summary>
     public long? CandidateClock { get; init; }
 
@@ -102,9 +102,9 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
     public bool HasFailed { get; init; }
 
     /// <summary>
-    /// When it happened at the latest, by the clock of this pass. The operator's clock may have jumped since, or
-    /// another operator with another clock wrote the note. So the note is only as old as the candidate's clock
-    /// confirms. A candidate whose clock was set back confirms nothing, and delays nothing.
+    /// Returns the latest time at which the failover can have happened, by this reconcile's clock. The operator's clock
+    /// may have jumped, or another operator may have written the entry, so its age is capped at the time elapsed on the
+    /// candidate's clock. A candidate's clock that was set back is ignored.
     /// </summary>
     public DateTimeOffset Latest(ClusterView view) =>
         view.Find(Candidate)?.Server.Info.ClockMilliseconds - CandidateClock is >= 0 and var passed
@@ -112,7 +112,7 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
             ? view.Observation.At - TimeSpan.FromMilliseconds(passed)
             : At;
 
-    /// <summary>Reads a note; null where it cannot be read.</summary>
+    /// <summary>Parses one entry of the annotation; returns null if it is malformed.</summary>
     public static FailoverNote? Parse(string? note) =>
         note?.Split(' ') is [var candidate, var master, var at, .. var rest]
         && NodeId.TryParse(candidate, out var candidateId)
@@ -126,7 +126,7 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
             }
             : null;
 
-    /// <summary>As it is noted.</summary>
+    /// <summary>Formats the failover as an entry of the annotation.</summary>
     public override string ToString() =>
         $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock} {EpochBefore}".TrimEnd()
         + (HasFailed ? $" {Failed}" : "");

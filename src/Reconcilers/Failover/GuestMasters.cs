@@ -4,15 +4,16 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// A replica that somebody told to follow another shard's master may take that master's place: the servers elect it,
-/// or it has most of the data. Its own shard has two masters then, and the other shard none. So this guest hands over
-/// to a replica of the other shard, and follows its own master afterwards. No key moves for it.
+/// Hands a shard back to its own pods when its master is a "guest", a pod of another shard. That happens if somebody
+/// makes a replica replicate another shard's master, and it is then promoted, by election or for having the most data.
+/// The guest's shard then has two masters, and the other shard none. After the handover, the guest replicates its own
+/// shard's master. No keys are migrated.
 /// </summary>
 public static class GuestMasters
 {
     public static RuleResult Plan(ClusterView view)
     {
-        // The conditions of a handover are those of a whole cluster. Other rules say what is missing.
+        // A handover needs a formed, consistent cluster. Other rules report what is missing.
         if (!view.IsFormed || !view.AllAgreeOnRoles || !view.Owners.Contested.IsEmpty)
         {
             return RuleResult.Nothing;
@@ -34,7 +35,9 @@ public static class GuestMasters
                 [wait, Handovers.Plan(view, set, guest, candidates, $"{guest} serves the slots of another shard")]);
     }
 
-    /// <summary>Whether the replica is to take over from a guest, so that it must go on following that one.</summary>
+    /// <summary>
+    /// Whether the replica is to take over from a master of another shard, and so must stay its replica.
+    /// </summary>
     public static bool IsSuccessor(ClusterView view, Member replica) =>
         FollowedBy(view, replica) is { } guest
         && guest.Shard != replica.Shard
@@ -44,22 +47,22 @@ public static class GuestMasters
         && !replica.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
 
     /// <summary>
-    /// Whether the replica follows another node and has not copied it yet: it still holds the keys of its own shard's
-    /// master.
+    /// Whether the replica was pointed at another master but has not synced with it yet, so that it still holds the
+    /// keys of its own shard's master.
     /// </summary>
     public static bool HoldsOnlyKeysOfOwnMaster(ClusterView view, Member replica) =>
         view.MasterOf(replica.Shard) is { Server.Info.ReplicationId: { } history } own
         && own.Id != replica.Server.Myself.MasterId
         && replica.Server.Info.ReplicationId == history;
 
-    /// <summary>The master with slots that a replica follows; null if it follows none that answers.</summary>
+    /// <summary>Returns the replica's master; null if that master is unresponsive or owns no slots.</summary>
     static Member? FollowedBy(ClusterView view, Member replica) =>
         replica.Server.Myself.MasterId is { } id
         && view.Find(id) is { Server: { IsMaster: true, Slots.IsEmpty: false } } master
             ? master
             : null;
 
-    /// <summary>A shard whose pods all follow masters that cannot hand over gets no master by itself.</summary>
+    /// <summary>Reports a shard whose pods all replicate other shards' masters. Only the user can fix that.</summary>
     static IEnumerable<Refusal> Refuse(ClusterView view, int shard)
     {
         var members = view.MembersOf(shard).ToList();

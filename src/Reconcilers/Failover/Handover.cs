@@ -5,17 +5,19 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Has a replica in sync take over from its master. The master holds its clients back meanwhile, so no write is lost.
-/// The servers do it moments after they were asked; a later pass sees whether they did.
+/// Sends CLUSTER FAILOVER to a replica that is in sync. Its master pauses clients meanwhile, so no write is lost. The
+/// failover completes asynchronously; a later reconcile checks the result.
 /// </summary>
 /// <param name="Election">The replica, its master and the voters.</param>
-/// <param name="Applied">How many bytes of its master's writes the replica had when this was decided.</param>
-/// <param name="Set">The StatefulSet of the shard, on which the handover is noted first.</param>
-/// <param name="History">What to note there.</param>
+/// <param name="Applied">The replica's replication offset when the step was planned.</param>
+/// <param name="Set">The shard's StatefulSet, on which the handover is recorded first.</param>
+/// <param name="History">The failover history to record, including this handover.</param>
 public sealed record Handover(ElectionLinks Election, long Applied, ObjectReference Set, FailoverHistory History)
     : IStep
 {
-    /// <summary>Clients wait for the election, so the next reconcile must not keep its servers busy.</summary>
+    /// <summary>
+    /// A delay after the request: clients wait for the election, so the next reconcile must not load its servers.
+    /// </summary>
     static readonly TimeSpan UsualElection = TimeSpan.FromMilliseconds(50);
 
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
@@ -27,8 +29,8 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     public string Reason { get; init; } = "";
 
     /// <summary>
-    /// The pod that is to replace the master's; null if that pod stays. No master hands over for a pod that the API
-    /// server would refuse.
+    /// The pod that will replace the master's pod; null if that pod stays. The handover is refused if the API server
+    /// would reject the new pod.
     /// </summary>
     public NewPods? Successor { get; init; }
 
@@ -43,7 +45,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
         await PostponeAsync(context, cancellationToken) ?? await StartAsync(context, cancellationToken);
 
-    /// <summary>Returns the outcome if the election would fail now; null if it can succeed.</summary>
+    /// <summary>Returns a failed outcome if the election would fail now; null if it can succeed.</summary>
     internal async Task<StepOutcome?> PostponeAsync(StepContext context, CancellationToken cancellationToken) =>
         await Election.FindObstacleAsync(context, cancellationToken) is { } obstacle
             ? StepOutcome.Failed($"{Master} cannot hand over yet: {obstacle}")
@@ -120,13 +122,15 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     }
 
     /// <summary>
-    /// Whether the replica lacks writes and has got none since this was decided. That is so when it has just copied its
-    /// master: it reports that it is in sync, but gets no writes until the master hears from it again, up to a second
-    /// later. Clients would be held back for as long: half a second in every second restart of all pods (Redis 7.0).
+    /// Whether the replica is behind and has received no writes since the step was planned. After a full sync, a
+    /// replica reports that it is in sync, but gets no writes until its next acknowledgement, up to a second later.
+    /// Clients would be paused for that long: for half a second in every other rolling restart (Redis 7.0).
     /// </summary>
     bool IsStalled(long written, long applied) => applied < written && applied == Applied;
 
-    /// <summary>A master ignores a candidate that it does not list, and the attempt would delay the next one.</summary>
+    /// <summary>
+    /// Rechecks the master's CLUSTER NODES. It ignores an unlisted candidate, and a failed attempt delays the next.
+    /// </summary>
     string? FindObstacleAtMaster(ClusterNodesTable nodes) =>
         nodes.Myself is not { IsMaster: true } myself || myself.Id != Master.Id ? $"{Master} is no longer the master"
         : nodes.Find(Candidate.Id)?.MasterId != Master.Id ? $"{Master} does not list {Candidate} as its replica"

@@ -4,15 +4,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// A user's request that a pod become master. It is an annotation of that pod, which no tool applies again from Git.
+/// A user's request to make a pod the master of its shard. It is an annotation on the pod, so that no GitOps tool
+/// reapplies it.
 /// </summary>
-/// <param name="MadeAt">Keeps an operator that comes late from carrying it out. Null if it is no time.</param>
+/// <param name="MadeAt">When the request was made, so that it can expire. Null if the value is not a timestamp.</param>
 public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
 {
     public static readonly Annotation<DateTimeOffset?> Annotation =
         new("slotwise.dev/take-over", Carrier.Pod, Lasts.WhileNeeded, Codecs.RoundedTime with { Parse = ParseTime });
 
-    /// <summary>Longer than servers remember an election, for which a request may have to wait.</summary>
+    /// <summary>How long a request is valid. It must outlast the wait for an earlier election to expire.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
     /// <summary>How far the user's clock may be ahead of the operator's.</summary>
@@ -27,7 +28,7 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
 
     public static string ValueAt(DateTimeOffset time) => Annotation.Codec.Format(time)!;
 
-    /// <summary>Why it does not count, with the remedy; null if it does.</summary>
+    /// <summary>Returns why the request is invalid or expired, with the remedy; null if it is valid.</summary>
     public string? FindFault(DateTimeOffset now)
     {
         var fault = MadeAt is not { } made ? "is not a time"
@@ -41,8 +42,8 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
         Target.NoteAsync<V1Pod>(api, Annotation.To(MadeAt), cancellationToken);
 
     /// <summary>
-    /// Removes it, unless the pod has changed since it was read. So of an operator that carries it out and a user who
-    /// withdraws it, only one succeeds.
+    /// Removes the annotation, unless the pod has changed since it was read. So if the operator executes the request
+    /// while the user withdraws it, only one of them succeeds.
     /// </summary>
     public async Task<bool> TryTakeAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {

@@ -6,25 +6,20 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Whether a master may hand over now, and to which replica. Servers remember elections: a handover that is asked for
-/// too early, or twice, makes two masters for a moment.
+/// Decides whether a master may hand over now, and to which replica. Servers keep state from earlier elections, so a
+/// handover that is requested too early, or twice, briefly leaves two masters.
 /// </summary>
 public static class Handovers
 {
     /// <summary>
-    /// For how long its master may have heard nothing from a replica, which says every second how far it is, in
-    /// seconds. After a partition its connection seems to be up while either side waits up to half a minute until it
-    /// sends again: it would not catch up in those five seconds, and clients would wait for nothing.
+    /// The maximum age, in seconds, of the candidate's last acknowledgement, which replicas send every second. After a
+    /// partition, the link appears to be up while either side waits up to 30 s to retransmit. The replica would not
+    /// catch up within the handover's five seconds, and clients would be paused in vain.
     /// </summary>
     const long MaxSilence = 3;
 
-    /// <summary>A handover to one of the candidates, or what it waits for.</summary>
-    /// <param name="view">What was observed.</param>
-    /// <param name="set">The StatefulSet of the shard.</param>
-    /// <param name="master">The master that hands over.</param>
-    /// <param name="candidates">
-    /// Who may take over, the preferred one first. Those that are not in sync are passed over.
-    /// </param>
+    /// <summary>Returns a handover to one of the candidates, or a wait that says why none is possible yet.</summary>
+    /// <param name="candidates">The replicas in order of preference. Those that are not in sync are skipped.</param>
     public static RuleResult Plan(
         ClusterView view, V1StatefulSet set, Member master, IReadOnlyList<Member> candidates, string reason)
     {
@@ -44,8 +39,8 @@ public static class Handovers
             return Await(view, $"{master} owns no slot, and the servers elect no successor for such a master");
         }
 
-        // Others made it the master. The next pass finds that noted, with the time from which it counts. A guest is
-        // never noted.
+        // The operator did not promote this master. The next reconcile finds that failover recorded, with the time from
+        // which to wait. A master from another shard is never recorded.
         if (view.MasterOf(master.Shard) == master
             && FindNotedMaster(view, master.Shard) is { } noted
             && noted.Id != master.Id)
@@ -83,7 +78,10 @@ public static class Handovers
     static RuleResult Await(ClusterView view, string message) =>
         RuleResult.Of(new Wait("HandingOver", message, view.GossipInterval));
 
-    /// <summary>Of two elections in one epoch one fails, and its clients wait five seconds for nothing.</summary>
+    /// <summary>
+    /// Whether another shard has a failover pending. Of two elections in one epoch, one fails, and its clients are
+    /// paused for five seconds in vain.
+    /// </summary>
     static bool IsAnotherShardElecting(ClusterView view, V1StatefulSet own) => view.Observation.Objects.StatefulSets
         .Any(set => set.Metadata.Uid != own.Metadata.Uid
             && Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null);
@@ -105,7 +103,7 @@ public static class Handovers
         return new Handover(links, applied, ObjectReference.Of(set), history.With(note));
     }
 
-    /// <summary>A candidate counts only the votes of masters whose slots it has heard of.</summary>
+    /// <summary>Returns the masters whose votes would count: the candidate must know that they own slots.</summary>
     static List<Member> FindVoters(ClusterView view, Member master, Member candidate) =>
     [
         .. from voter in view.Masters
@@ -114,7 +112,9 @@ public static class Handovers
            select voter,
     ];
 
-    /// <summary>The candidate's majority includes the masters that do not answer.</summary>
+    /// <summary>
+    /// Returns the number of masters of which the candidate needs a majority, unresponsive ones included.
+    /// </summary>
     static int CountMasters(ClusterView view, Member candidate) =>
         Math.Max(view.Masters.Count(master => !master.Server.Slots.IsEmpty), (int)candidate.Server.Cluster.Size);
 

@@ -4,13 +4,13 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Pings the masters between passes, and starts a pass when one falls silent. A node that loses its power closes no
-/// connection, and Kubernetes reports it only after most of a minute.
+/// Pings the masters between reconciles, and triggers a reconcile when one is unresponsive. A node that loses power
+/// closes no connections, and Kubernetes takes most of a minute to report it.
 /// </summary>
-/// <param name="onMissed">Receives the cluster with a master that does not answer.</param>
+/// <param name="onMissed">Called with the cluster whose master did not answer.</param>
 public sealed class Heartbeats(IRedisNodes redis, TimeProvider time, Action<NamespacedName> onMissed) : IClusterWatcher
 {
-    /// <summary>All masters share this many pings, so that a large fleet costs little processor time.</summary>
+    /// <summary>The total ping rate across all clusters, which limits CPU use in a large fleet.</summary>
     const double PingsPerSecond = 100;
 
     const double LeastSeconds = 5;

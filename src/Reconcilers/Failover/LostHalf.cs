@@ -4,14 +4,15 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Proof that exactly half of the masters take no writes (law 4), as after the loss of a zone with two of four. Neither
-/// half can elect. But a master that reaches no majority stops its own writes, which is all that an election relies on.
+/// Proof that exactly half of the masters accept no writes (law 4), as when a zone with two of four masters is lost.
+/// Neither half can hold an election. But a master that cannot reach a majority rejects writes, and elections rely on
+/// nothing more, so a replica may be promoted without votes.
 /// </summary>
-/// <param name="Survivors">The masters with slots that answer.</param>
-/// <param name="Masters">The silent masters.</param>
-/// <param name="Rivals">The silent replicas.</param>
-/// <param name="Silence">For how long a ping must have gone unanswered.</param>
-/// <param name="Since">When the oldest unanswered ping to a silent master was sent.</param>
+/// <param name="Survivors">The responsive masters that own slots.</param>
+/// <param name="Masters">The unresponsive masters.</param>
+/// <param name="Rivals">The unresponsive replicas.</param>
+/// <param name="Silence">How long a ping must have gone unanswered.</param>
+/// <param name="Since">When the oldest unanswered ping to a lost master was sent.</param>
 /// <param name="Sets">The StatefulSets of the survivors.</param>
 public sealed record LostHalf(
     IReadOnlyList<ServerReference> Survivors,
@@ -21,28 +22,31 @@ public sealed record LostHalf(
     DateTimeOffset Since,
     IReadOnlyList<ObjectReference> Sets)
 {
-    /// <summary>One of two masters has no second witness, and may only be busy.</summary>
+    /// <summary>
+    /// The minimum cluster size. With two masters, no second survivor confirms that the other is not just busy.
+    /// </summary>
     const int LeastMasters = 4;
 
-    /// <summary>For timers that tick late.</summary>
+    /// <summary>An allowance for server timers that fire late.</summary>
     static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
     static readonly RedisCommand<RedisInfo> Clock = ServerCommands.Info("server");
 
-    /// <summary>The newest that a survivor knows. A handover needs a survivor's vote, under a new epoch.</summary>
+    /// <summary>The highest epoch known to a survivor. A handover needs a survivor's vote, which raises it.</summary>
     long Epoch { get; init; }
 
-    /// <summary>Whether the operator replaces so many masters that are lost at once, and which are half.</summary>
+    /// <summary>Whether this loss is handled: exactly half of at least four masters, with quorumLoss Auto.</summary>
     public static bool Covers(RedisClusterSpec spec, int lost, int masters) =>
         lost * 2 == masters && masters >= LeastMasters && spec.Recovery.QuorumLoss == QuorumLossPolicy.Auto;
 
-    /// <summary>Null while there is no such proof.</summary>
+    /// <summary>Returns the proof for this cluster; null while there is none.</summary>
     public static LostHalf? Of(ClusterView view) => view.GetOrDerive(nameof(LostHalf), Find);
 
     /// <summary>
-    /// For after the failover is noted. Of two operators on both sides, at least one then finds the other's note.
+    /// Rechecks the proof against the API server and the survivors. Call it after recording the failover: if an
+    /// operator runs on each side of a partition, at least one then sees the other's record.
     /// </summary>
-    /// <returns>Why the proof does not hold any more; null if it does.</returns>
+    /// <returns>Why the proof no longer holds; null if it holds.</returns>
     public async Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken)
     {
         try
@@ -69,7 +73,9 @@ public sealed record LostHalf(
         return doubts.FirstOrDefault(doubt => doubt is not null);
     }
 
-    /// <summary>Whether a server has heard from one of the silent masters since, as when the cut has healed.</summary>
+    /// <summary>
+    /// Whether this server has had contact with a lost master again, as when the partition has healed.
+    /// </summary>
     public bool IsHeardAgain(ClusterNodesTable nodes, RedisInfo observer) =>
         Masters.Any(id => nodes.Find(id) is { } master && SilenceOf(master, observer) < Silence);
 
@@ -78,7 +84,8 @@ public sealed record LostHalf(
         var survivors = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
         var silent = FindSilent(view);
 
-        // A master without slots may have some on its own side: it was replaced here, or has just imported them.
+        // A master without slots may own some on its side of the partition: it was replaced here, or just imported
+        // them.
         var masters = silent.Where(one => one.Node.IsMaster).Select(one => one.Node.Id).Distinct().ToList();
         if (survivors.Count < masters.Count
             || survivors is []
@@ -87,8 +94,8 @@ public sealed record LostHalf(
             return null;
         }
 
-        // A master pings within half the timeout, and gives up after a whole one. Any server that reaches both sides
-        // would put that ping off by its gossip, so replicas count too.
+        // A master pings within half the timeout, and marks the peer as failing after a full one. Gossip from any
+        // server that reaches both sides would postpone that ping, so replicas count too.
         var silence = (LongestTimeout(view) * 1.5) + Margin;
         if (!silent.TrueForAll(one => one.For >= silence))
         {
@@ -108,7 +115,7 @@ public sealed record LostHalf(
         return SetsOf(view, survivors).Any(half.MayHaveRival) ? null : half;
     }
 
-    /// <summary>What each server knows of each node that does not answer, and that may run or owns slots.</summary>
+    /// <summary>Returns all CLUSTER NODES entries for unresponsive servers that may still run or own slots.</summary>
     static List<(ClusterNode Node, TimeSpan For)> FindSilent(ClusterView view) =>
     [
         .. from member in view.Members
@@ -126,7 +133,10 @@ public sealed record LostHalf(
             ? TimeSpan.FromMilliseconds(observer.ClockMilliseconds - node.PingSentMs ?? 0)
             : TimeSpan.Zero;
 
-    /// <summary>Servers have a longer one while a large key moves, or until a change of the spec has arrived.</summary>
+    /// <summary>
+    /// Returns the longest cluster-node-timeout that any server may have. It exceeds the spec's while a large key
+    /// migrates, or until a spec change is applied.
+    /// </summary>
     static TimeSpan LongestTimeout(ClusterView view) => view.Members
         .Select(member => member.Server.Config.GetValueOrDefault("cluster-node-timeout"))
         .Select(text => TimeSpan.FromMilliseconds(long.TryParse(text, out var timeout) ? timeout : 0))
@@ -134,7 +144,9 @@ public sealed record LostHalf(
         .Append(IsTimeoutRaised(view) ? RaisedTimeout.Longest : TimeSpan.Zero)
         .Max();
 
-    /// <summary>A cut keeps the silent servers at the raised timeout, although the others have theirs back.</summary>
+    /// <summary>
+    /// Whether the timeout is recorded as raised. Partitioned servers keep it after the others are reset.
+    /// </summary>
     static bool IsTimeoutRaised(ClusterView view) =>
         view.Observation.Objects.StatefulSets.Where(view.IsOurs).Any(RaisedTimeout.Annotation.IsOn);
 
@@ -142,8 +154,9 @@ public sealed record LostHalf(
         masters.Select(master => view.StatefulSet(master.Shard)).OfType<V1StatefulSet>();
 
     /// <summary>
-    /// With one more master, the silent side has the majority. An operator there may have promoted a replica, or a
-    /// handover may have ended there. This side records such a failover later as its own master's return.
+    /// Whether the StatefulSet records a failover that may have given the unreachable side one more master, and so a
+    /// majority. An operator there may have promoted a replica, or a handover may have completed there. This side later
+    /// records such a failover as the return of its own master.
     /// </summary>
     bool MayHaveRival(V1StatefulSet? set) => FailoverHistory.Of(set).Notes.Any(note =>
         (Rivals.Contains(note.Candidate) && note.At > Since - Silence && !(Epoch <= note.EpochBefore))

@@ -3,27 +3,26 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// A master whose slots are not served, although it has replicas that answer. Either it does not answer, or it
-/// restarted without its keys, which its replicas lose as soon as they copy it.
+/// A master whose slots are not served, although it has responsive replicas. Either it is unresponsive, or it restarted
+/// empty, in which case its replicas lose their keys as soon as they resync.
 /// </summary>
 /// <remarks>
-/// A replica copies a master that came back empty some 5 s after its start. CLUSTER FAILOVER FORCE is in time: sent
-/// 0.1 s after the start, it had made the replica the master, with all keys, 0.25 s later (Redis 7.0). The empty server
-/// then follows the new master.
+/// A replica resyncs from an empty master about 5 s after that master starts. CLUSTER FAILOVER FORCE is fast enough:
+/// sent 0.1 s after the start, it promoted the replica, with all keys, within 0.25 s (Redis 7.0). The empty server then
+/// replicates the new master.
 /// </remarks>
-/// <param name="Id">Its node id.</param>
-/// <param name="Name">Its pod, or, if that is unknown, its id.</param>
-/// <param name="Shard">Its shard, or, if that is unknown, that of a replica.</param>
-/// <param name="Fate">What is known of the end of its process.</param>
-/// <param name="Replicas">
-/// Its replicas that answer, the one with most of the data first. Among equals, those of its own shard come first.
-/// </param>
+/// <param name="Name">The master's pod name, or its node ID if the pod is unknown.</param>
+/// <param name="Shard">The master's shard, or a replica's if that is unknown.</param>
+/// <param name="Fate">The evidence that the master's process has exited.</param>
+/// <param name="Replicas">The responsive replicas, most data first. Ties favour the master's own shard.</param>
 public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate, IReadOnlyList<Member> Replicas)
 {
-    /// <summary>A master that has run for longer is empty because a user emptied it.</summary>
+    /// <summary>
+    /// The uptime after which an empty master is assumed to have been emptied by a user, not a restart.
+    /// </summary>
     static readonly TimeSpan JustStarted = TimeSpan.FromMinutes(1);
 
-    /// <summary>A gate that waits for longer than this waits for a person.</summary>
+    /// <summary>The time after which a pod at its startup gate (gate.sh) is assumed to need manual action.</summary>
     static readonly TimeSpan LongestGate = TimeSpan.FromMinutes(4);
 
     /// <summary>A pod whose containers are not created in this time may have lost its disk.</summary>
@@ -32,33 +31,33 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// <summary>The kubelet takes about five minutes for this many restarts.</summary>
     const int MostRestarts = 5;
 
-    /// <summary>The master itself if it restarted without its keys; null if it does not answer.</summary>
+    /// <summary>The master itself if it restarted without its keys; null if it is unresponsive.</summary>
     public Member? Returned { get; init; }
 
-    /// <summary>Where it ran; null if that is unknown.</summary>
+    /// <summary>The pod and node in which the master ran; null if unknown.</summary>
     public NodeTrace? Trace { get; init; }
 
-    /// <summary>When its container ended, by the clock of its host; null where that was not reported.</summary>
+    /// <summary>When the master's container terminated, by its node's clock; null if not reported.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>
-    /// Whether it is starting, or will start when its last pod is gone, with all the data that it had.
-    /// </summary>
+    /// <summary>Whether the master is starting with all its data, or will once its old pod is gone.</summary>
     public bool IsStarting { get; init; }
 
     /// <summary>
-    /// Its pod, if that still has its volume and a node to run on; otherwise null. The master can then return with all
-    /// its keys, so nobody is advised to promote a replica that lacks some.
+    /// The master's pod, if it still has its volume and a node to run on; otherwise null. The master can then return
+    /// with all its keys, so the status does not advise promoting a replica that lacks some.
     /// </summary>
     public PodObservation? ReturningPod { get; init; }
 
-    /// <summary>Whether its pod has been trying to start for so long that it may never do so.</summary>
+    /// <summary>Whether the master's pod has been trying to start for so long that it may never succeed.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>Whether it was importing its first slots. Redis elects no replica of such a master.</summary>
+    /// <summary>
+    /// Whether the master was importing its first slots. Redis elects no replica of a slotless master.
+    /// </summary>
     public bool HadNoSlot { get; init; }
 
-    /// <summary>The lost masters, by shard.</summary>
+    /// <summary>Returns the lost masters, ordered by shard.</summary>
     public static IReadOnlyList<LostMaster> Find(ClusterView view)
     {
         var returned = from master in view.Masters where IsEmptied(view, master) select OfReturned(view, master);
@@ -73,14 +72,14 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     }
 
     /// <summary>
-    /// Whether the server lost keys that a replica of it still holds, so that it must not be given slots.
+    /// Whether the master restarted empty while a replica still holds its keys. It must not be assigned slots then.
     /// </summary>
     public static bool IsEmptied(ClusterView view, Member master) =>
         master.Server is { IsMaster: true, HoldsKeys: false, Info.IsLoading: false }
         && master.Server.Info.Uptime < JustStarted
         && view.Members.Any(replica => HoldsKeysOf(view, master, replica));
 
-    /// <summary>Where the master answers if it has restarted.</summary>
+    /// <summary>Returns the endpoints at which the master would answer if it had restarted.</summary>
     public IReadOnlyList<RedisEndpoint> Addresses(ClusterView view)
     {
         var present = view.Observation.Pods.FirstOrDefault(pod => pod.Name == Trace?.Pod)?.Address;
@@ -151,12 +150,15 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         (container?.State?.Terminated ?? container?.LastState?.Terminated)?.FinishedAt;
 
     /// <summary>
-    /// Whether any server believes that it owns slots that no master claims. Otherwise it is replaced already.
+    /// Whether any server lists this master with slots that no responsive master claims. If not, it has been replaced.
     /// </summary>
     static bool OwnsUnservedSlots(ClusterView view, NodeId id) => view.Members.Any(member =>
         member.Server.Nodes.Find(id) is { } entry && !entry.Slots.Except(view.Owners.Claimed).IsEmpty);
 
-    /// <summary>Whether no master has taken over the replica's keys, and clients or a gate wait for them.</summary>
+    /// <summary>
+    /// Whether the replica holds keys that its slotless master imported, no other master has taken them over, and an
+    /// open slot or a pod's startup gate is waiting for them.
+    /// </summary>
     static bool HasImportsOf(ClusterView view, NodeId id, Member replica) =>
         replica.Server.HoldsKeys
         && view.Owners.Claimed.IsFull

@@ -5,13 +5,10 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Decides how one lost master is replaced. A sign that its process ended is enough to have the other masters vote for
-/// a replica (CLUSTER FAILOVER FORCE). Where votes cannot be had it takes proof (CLUSTER FAILOVER TAKEOVER): otherwise
-/// there may be two masters, and what clients write to one of them is lost.
+/// Decides how one lost master is replaced. A sign that its process has exited is enough for an election (CLUSTER
+/// FAILOVER FORCE). A promotion without votes (CLUSTER FAILOVER TAKEOVER) needs proof: otherwise there may be two
+/// masters, and the writes to one of them are lost.
 /// </summary>
-/// <param name="view">What was observed.</param>
-/// <param name="lost">The master.</param>
-/// <param name="set">The StatefulSet of its shard.</param>
 sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet set)
 {
     readonly FailoverHistory _history = FailoverHistory.Of(set);
@@ -19,10 +16,10 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     readonly List<string> _obstacles = [];
     readonly List<Member> _stale = [];
 
-    /// <summary>A replica with all the data that only lacks votes.</summary>
+    /// <summary>A replica that has all the data, but cannot get votes because of a recent election.</summary>
     Member? _unelected;
 
-    /// <summary>The replica with the most data, of those that are fit but cannot be elected yet.</summary>
+    /// <summary>The replica with the most data among those that are eligible but cannot be elected yet.</summary>
     Member? _awaited;
 
     bool MayTakeOver =>
@@ -68,8 +65,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             _awaited ??= replica;
         }
 
-        // Servers remember votes, and a takeover needs none: a master that ends right after another election is not
-        // missed for a minute.
+        // Recent votes block a new election, but a takeover needs none. This avoids a minute of downtime when a master
+        // exits right after another election.
         if (_unelected is not null && MayTakeOver && Elections.UntilAttemptEnds(view, _history) is null)
         {
             return Promote(_unelected, FailoverMode.Takeover);
@@ -83,7 +80,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     bool CanBeElected(Member replica) => !lost.HadNoSlot && _voters.Count * 2 > replica.Server.Cluster.Size;
 
     /// <summary>
-    /// The first promotion makes a majority, which elects the other replicas, unless they have waited for too long.
+    /// Plans a takeover if exactly half of the masters are lost; otherwise returns null. The first one restores a
+    /// majority, which elects the other replicas, unless they have been disconnected for too long.
     /// </summary>
     RuleResult? PromoteOverLostHalf()
     {
@@ -100,7 +98,10 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
                 : null;
     }
 
-    /// <summary>The master may live. If only the network fails, its peers can tell: they ask each other.</summary>
+    /// <summary>
+    /// Leaves a master that may still be running to Redis' own failure detection, which a failure of only the
+    /// operator's network cannot mislead.
+    /// </summary>
     RuleResult AwaitElection()
     {
         var replica = lost.Replicas[0];
@@ -131,7 +132,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             return lack;
         }
 
-        // Replicas copy a master that came back empty within seconds, so there is no time to wait for the best one.
+        // Replicas resync from an empty master within seconds, so there is no time to wait for the best one.
         return lost.Returned is null && _awaited is not null && ReplicaFitness.HasLess(replica, _awaited)
             ? $"{replica} has less data than {_awaited}"
             : null;
@@ -194,7 +195,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         return PromoteUnlessAsked(replica);
     }
 
-    /// <summary>Every replica that answers lacks some of the data.</summary>
+    /// <summary>Decides what to do when every responsive replica lacks some of the data.</summary>
     RuleResult PromoteStale(Member best)
     {
         var lack = string.Join(", ", _obstacles);
@@ -220,7 +221,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
                     + $"or accept that {loss} and {HowToPromote(best)}")]);
         }
 
-        // Without volumes nothing can bring back more than the replicas have.
+        // Without volumes, the replicas hold all the data that can be recovered.
         return MayTakeOver
             ? PromoteUnlessAsked(best, despite: lack)
             : Await("AwaitingProof", $"{Loss}, and {lack}. {HowToProceed(best)}");
@@ -254,7 +255,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         }]);
     }
 
-    /// <summary>A replica that does not answer and may live: it may have more of the data than the others.</summary>
+    /// <summary>
+    /// Describes an unresponsive replica that may still run and have the most data; null if there is none.
+    /// </summary>
     string? FindUnreachableReplica()
     {
         foreach (var id in SurvivingCopies.FollowersOf(view, lost.Id).Where(id => view.Find(id) is null))
@@ -289,8 +292,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     }
 
     /// <summary>
-    /// The command for users who know more than the operator. Where clients need a password or TLS, the script of the
-    /// probes knows how to log in.
+    /// Returns the kubectl command with which a user can force the promotion. With authentication or TLS, it uses the
+    /// probes' script to log in.
     /// </summary>
     string HowToPromote(Member replica)
     {
@@ -304,7 +307,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     }
 
     /// <summary>
-    /// Looks again often in the first seconds, when a kubelet reports, and less often in large clusters.
+    /// Returns a wait that requeues quickly in the first seconds, when the kubelet reports, and slower in large
+    /// clusters.
     /// </summary>
     RuleResult Await(string reason, string message)
     {

@@ -3,31 +3,31 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// What is known of the end of a process. That it does not answer says nothing: it may serve other clients.
+/// The evidence that a Redis process has exited. Being unresponsive is none: the server may still serve other clients.
 /// </summary>
-/// <param name="End">How much is known.</param>
-/// <param name="Description">What is known, as in "POD does not answer (DESCRIPTION)".</param>
+/// <param name="End">How certain the exit is.</param>
+/// <param name="Description">The evidence, for messages such as "POD does not answer (DESCRIPTION)".</param>
 public sealed record NodeFate(ProcessEnd End, string Description)
 {
-    /// <summary>For clocks that differ and for reports that are late.</summary>
+    /// <summary>An allowance for clock skew and late kubelet reports.</summary>
     static readonly TimeSpan Margin = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Whether time alone will prove the end. A host that reports ends every process without a pod, and the age of the
-    /// new pod tells since when the old one is gone.
+    /// Whether waiting will prove the exit. A Ready node kills every process whose pod is gone, and the age of the
+    /// replacement pod shows how long the old pod has been gone.
     /// </summary>
     public bool IsProvenInTime { get; init; }
 
-    /// <summary>Whether its kubelet reports that the kernel killed it for memory.</summary>
+    /// <summary>Whether the kubelet reports that the process was OOM-killed.</summary>
     public bool RanOutOfMemory { get; init; }
 
-    /// <summary>Whether its container has started anew, so that another process may serve under its id.</summary>
+    /// <summary>Whether the container has restarted, so that a new process may serve under the same node ID.</summary>
     public bool MayRunAgain { get; init; }
 
-    /// <summary>Whether a connection that a replica still has to the node can only be a dead one.</summary>
+    /// <summary>Whether any connection that a replica still has to the server must be dead.</summary>
     public bool RulesOutConnection => End == ProcessEnd.Proven && !MayRunAgain;
 
-    /// <summary>The fate of a node that does not answer, from what was observed.</summary>
+    /// <summary>Returns the fate of an unresponsive server, based on this reconcile's observation.</summary>
     public static NodeFate Of(ClusterView view, NodeId id)
     {
         if (NodeTrace.Of(view, id) is not { } trace)
@@ -39,10 +39,9 @@ public sealed record NodeFate(ProcessEnd End, string Description)
         return Judge(trace, pod, view.Observation.Host, EndsBefore(view));
     }
 
-    /// <summary>The fate of a node, from what was just read.</summary>
-    /// <param name="trace">Where it ran.</param>
-    /// <param name="pod">The pod that has the name of its pod now; null if there is none.</param>
-    /// <param name="find">Finds a host by its name.</param>
+    /// <summary>Returns the fate of a server, based on the given pod and nodes, which may be read live.</summary>
+    /// <param name="pod">The pod that now has the name of the server's pod; null if there is none.</param>
+    /// <param name="find">Looks up a Kubernetes node by name.</param>
     /// <param name="endsBefore">See <see cref="EndsBefore"/>.</param>
     public static NodeFate Judge(
         NodeTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
@@ -52,7 +51,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
             return JudgePresent(trace, pod, find(pod.Host));
         }
 
-        // The node may run in either pod, so the less certain result counts.
+        // The server may run in either pod, so the less certain result counts.
         var gone = JudgeGone(trace, pod, find, endsBefore);
         var present = pod?.Uid == trace.PossiblePodUid && pod is not null
             ? JudgePresent(trace, pod, find(pod.Host))
@@ -61,13 +60,13 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     }
 
     /// <summary>
-    /// How long a kubelet takes at most to end a process without a pod: the pod's grace period and a margin.
+    /// Returns the longest time that a kubelet takes to kill a deleted pod's process: the grace period plus a margin.
     /// </summary>
     public static TimeSpan EndsWithin(ClusterView view) =>
         TimeSpan.FromSeconds(view.Spec.TerminationGracePeriodSeconds) + Margin;
 
     /// <summary>
-    /// If a pod was gone before this time, and its host has reported since before it, the process has ended by now.
+    /// Returns a cutoff time: a process has exited by now if its pod was gone before it, and its node Ready since then.
     /// </summary>
     public static DateTimeOffset EndsBefore(ClusterView view) => view.Observation.At - EndsWithin(view);
 
@@ -81,8 +80,8 @@ public sealed record NodeFate(ProcessEnd End, string Description)
         var isReporting = host is { IsReady: true };
         var hasEnded = trace.HasEndedIn(pod);
 
-        // A kubelet reports the end of a process a second later. A firewall may refuse connections as well, so this is
-        // no proof. A pod that is being deleted hands over in its hook.
+        // The kubelet reports an exit a second late. A firewall can also refuse connections, so this is no proof. A
+        // terminating pod hands over in its preStop hook.
         if (isReporting && !hasEnded && pod.Uid == trace.PodUid
             && pod is { IsRefused: true, IsTerminating: false, IsRunning: true })
         {
@@ -132,15 +131,15 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     }
 }
 
-/// <summary>How much is known of the end of a process.</summary>
+/// <summary>How certain it is that a Redis process has exited.</summary>
 public enum ProcessEnd
 {
-    /// <summary>It may live, and be partitioned, busy or stopped.</summary>
+    /// <summary>The process may be alive, but partitioned, busy or suspended.</summary>
     Unknown,
 
-    /// <summary>There is a sign that it ended: enough to ask other masters for votes.</summary>
+    /// <summary>There is a sign that the process has exited, which is enough to start an election.</summary>
     Likely,
 
-    /// <summary>It ended, and serves nothing any more.</summary>
+    /// <summary>The process has exited, and serves no clients.</summary>
     Proven,
 }

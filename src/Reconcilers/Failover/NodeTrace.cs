@@ -3,35 +3,34 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Where a node ran that does not answer, from the note about it and from what the other servers know.
+/// Where an unresponsive server last ran, according to its member annotation and the other servers' CLUSTER NODES.
 /// </summary>
-/// <param name="Id">The node id.</param>
-/// <param name="Pod">The name of its pod.</param>
-/// <param name="Addresses">The addresses at which other servers know it.</param>
+/// <param name="Pod">The name of the server's pod.</param>
+/// <param name="Addresses">The addresses at which other servers list the server.</param>
 public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addresses)
 {
-    /// <summary>The uid of its pod when it last answered; null where that was not noted.</summary>
+    /// <summary>The UID of the server's pod when it last answered; null if not recorded.</summary>
     public string? PodUid { get; init; }
 
-    /// <summary>Its host when it last answered; null where that was not noted.</summary>
+    /// <summary>The server's Kubernetes node when it last answered; null if not recorded.</summary>
     public string? Host { get; init; }
 
-    /// <summary>How often its container had restarted when it last answered.</summary>
+    /// <summary>The container's restart count when the server last answered.</summary>
     public int Restarts { get; init; }
 
     /// <summary>
-    /// Whether its process is known to have ended: that was reported before its pod went, or its successor on the same
-    /// host has the lock on the volume.
+    /// Whether the process is known to have exited: the exit was reported before its pod was deleted, or its successor
+    /// on the same node holds the lock on the volume.
     /// </summary>
     public bool HasEnded { get; init; }
 
     /// <summary>
-    /// The uid of a later pod on the node's volume, in which the node may run. Behind a Service, other servers know of
-    /// a new process only by its bus port, and not in which pod it runs.
+    /// The UID of a later pod on the same volume, in which the server may be running. Behind a Service, peers recognize
+    /// a new process only by its bus port, and cannot see which pod it runs in.
     /// </summary>
     public string? PossiblePodUid { get; init; }
 
-    /// <summary>The trace of a node; null if it is unknown in which pod it ran.</summary>
+    /// <summary>Returns the trace of a server; null if its pod is unknown.</summary>
     public static NodeTrace? Of(ClusterView view, NodeId id)
     {
         var note = view.Notes.FirstOrDefault(note => note.Id == id);
@@ -55,20 +54,20 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
     }
 
     /// <summary>
-    /// Whether the node ran in this very pod. That is the noted one or, as a node may have restarted on its volume in
-    /// another pod before that was noted, the one at whose address other servers know it.
+    /// Whether the server ran in this pod instance: the recorded pod, or the pod at whose address other servers list
+    /// it. The server may have restarted from its volume in a new pod before that was recorded.
     /// </summary>
     public bool IsIn(PodObservation pod) =>
         pod.Uid == PodUid || (pod.Address is { Length: > 0 } address && Addresses.Contains(address) && !IsAnother(pod));
 
-    /// <summary>Whether the kubelet reports that the process ended in the pod in which it ran.</summary>
+    /// <summary>Whether the kubelet reports that the server's process has exited in this pod.</summary>
     public bool HasEndedIn(PodObservation pod)
     {
-        // The restarts that were noted are those of the noted pod.
+        // The recorded restart count applies only to the recorded pod.
         return pod.HasEndedSince(pod.Uid == PodUid ? Restarts : 0);
     }
 
-    /// <summary>Whether the server of the pod answers and is another node.</summary>
+    /// <summary>Whether the pod's server answers with a different node ID.</summary>
     public bool IsAnother(PodObservation pod) => pod.Server is { } server && server.Id != Id;
 
     static PodObservation? FindPossiblePod(ClusterView view, NodeId id, string name)
@@ -85,7 +84,9 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
         || view.Observation.EndedPods.Contains(note.PodUid)
         || view.Observation.Pods.Any(pod => HasLockOf(note, pod));
 
-    /// <summary>The lock proves nothing on another host, nor under another kernel.</summary>
+    /// <summary>
+    /// Whether the successor's volume lock proves the exit. It does so only on the same node and kernel.
+    /// </summary>
     static bool HasLockOf(MemberNote note, PodObservation successor) =>
         successor.EndedPredecessor == note.PodUid
         && successor.Host == note.Host

@@ -4,16 +4,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Has a replica become master in place of one that is gone or lost its keys. The failover is noted first, so that the
-/// next one does not come too soon. Right before it, the addresses of the master are asked once more: a server that
-/// answers there with its id has restarted.
+/// Promotes a replica in place of a master that is gone or has lost its keys. The failover is recorded first, so that
+/// the next one does not start too soon. Just before the promotion, the master's addresses are probed again: if a
+/// server answers there with its node ID, the master has restarted and the step is skipped.
 /// </summary>
-/// <param name="Candidate">The replica.</param>
-/// <param name="MasterId">The node id of its master.</param>
-/// <param name="MasterName">The pod of its master, for messages.</param>
-/// <param name="Set">The StatefulSet of the shard.</param>
-/// <param name="History">What to note on it.</param>
-/// <param name="Mode">Whether the other masters vote. Without votes it takes proof that the master has stopped.</param>
+/// <param name="MasterName">The master's pod name, for messages.</param>
+/// <param name="Set">The shard's StatefulSet.</param>
+/// <param name="History">The failover history to record, including this promotion.</param>
+/// <param name="Mode">FORCE (with votes), or TAKEOVER, which needs proof that the master has stopped.</param>
 public sealed record PromoteReplica(
     NodeReference Candidate,
     NodeId MasterId,
@@ -25,57 +23,58 @@ public sealed record PromoteReplica(
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication", "keyspace");
     static readonly RedisCommand<RedisInfo> Keys = ServerCommands.Info("keyspace");
 
-    /// <summary>The master if it answers, without its keys. It is asked then whether it has some again.</summary>
+    /// <summary>The master, if it restarted empty. The step is skipped if it has keys again.</summary>
     public NodeReference? Returned { get; init; }
 
-    /// <summary>Where the master ran, to prove once more that it ended.</summary>
+    /// <summary>Where the master ran, which is needed to recheck that its process has exited.</summary>
     public NodeTrace? Trace { get; init; }
 
-    /// <summary>See <see cref="ReplicaFitness.IsConnected"/>. Then even an election needs that proof.</summary>
+    /// <summary>
+    /// Whether the candidate is still connected to the master (<see cref="ReplicaFitness.IsConnected"/>). If so, even
+    /// an election needs proof that the master has exited.
+    /// </summary>
     public bool IsConnected { get; init; }
 
-    /// <summary>The proof for a master that may still run; null where its end is the proof.</summary>
+    /// <summary>
+    /// The proof that a master that may still run accepts no writes; null if its exit is the evidence.
+    /// </summary>
     public LostHalf? Half { get; init; }
 
     /// <summary>See <see cref="NodeFate.EndsBefore"/>.</summary>
     public DateTimeOffset EndsBefore { get; init; }
 
-    /// <summary>Where the master would answer if it were back.</summary>
+    /// <summary>The endpoints at which the master would answer if it were back.</summary>
     public IReadOnlyList<RedisEndpoint> Addresses { get; init; } = [];
 
-    /// <summary>The master's bus port when this was decided. Behind a Service, a restart changes only that.</summary>
+    /// <summary>The master's bus port at planning time. Behind a Service, a restart changes only this port.</summary>
     public int? BusPort { get; init; }
 
-    /// <summary>
-    /// How many votes the candidate had asked for when this was decided; null where that does not matter.
-    /// </summary>
+    /// <summary>The candidate's count of vote requests at planning time; null if it is not rechecked.</summary>
     public long? VoteRequests { get; init; }
 
     /// <summary>
-    /// Whether the master is starting on its volume. Then a replica that lacks anything that the master had told other
-    /// servers of is not promoted over it. Its connection may have stood still for long behind a cut, and have broken
-    /// only when the master ended.
+    /// Whether the master is starting from its volume. If so, a replica that is behind the offset that the master last
+    /// gossiped is not promoted. Its link may have been stalled by a partition for a long time, and have closed only
+    /// when the master exited.
     /// </summary>
     public bool MayReturn { get; init; }
 
     /// <summary>
-    /// The history of the candidate's data when this was decided. It gets another one from a master that has started
-    /// again, and when it restarts itself.
+    /// The candidate's replication ID at planning time. It changes if the candidate restarts, or syncs with a restarted
+    /// master.
     /// </summary>
     public string? ReplicationId { get; init; }
 
-    /// <summary>
-    /// Why the candidate may lack writes, which no other server has either; null where it was in sync.
-    /// </summary>
+    /// <summary>Why the candidate may lack writes that no other server has either; null if it was in sync.</summary>
     public string? Despite { get; init; }
 
-    /// <summary>Whether the candidate had no keys when this was decided.</summary>
+    /// <summary>Whether the candidate had no keys at planning time.</summary>
     public bool IsEmpty { get; init; }
 
     /// <summary>See <see cref="NodeFate.RanOutOfMemory"/>.</summary>
     public bool RanOutOfMemory { get; init; }
 
-    /// <summary>What is known of the end of the master, for messages.</summary>
+    /// <summary>The evidence that the master has stopped, for messages.</summary>
     public required string Fate { get; init; }
 
     public IReadOnlyList<ServerReference> Servers =>
@@ -108,7 +107,7 @@ public sealed record PromoteReplica(
             return StepOutcome.Skipped(doubt);
         }
 
-        // The master may have come back while the note was written.
+        // The master may have come back while the annotation was being written.
         if (await FindReturnAsync(context, cancellationToken) is { } back)
         {
             return StepOutcome.Skipped(back);
@@ -149,7 +148,9 @@ public sealed record PromoteReplica(
         return await context.CheckAsync(Candidate.Server, Questions, FindObstacle, cancellationToken);
     }
 
-    /// <summary>Checks the proof against what the API server says now, as the caches may be behind.</summary>
+    /// <summary>
+    /// Rechecks the master's exit against the API server, as the caches may be stale. Returns an objection, or null.
+    /// </summary>
     async Task<string?> DoubtProofAsync(IKubernetesApi kubernetes, NodeTrace trace, CancellationToken cancellationToken)
     {
         try
@@ -175,7 +176,7 @@ public sealed record PromoteReplica(
         }
     }
 
-    /// <summary>Whether the master is back, or has keys again.</summary>
+    /// <summary>Returns a reason to skip the step if the master is back or has keys again; otherwise null.</summary>
     async Task<string?> FindReturnAsync(StepContext context, CancellationToken cancellationToken)
     {
         if (Returned is not null)
@@ -227,9 +228,9 @@ public sealed record PromoteReplica(
             : null;
 
     /// <summary>
-    /// Whether the candidate has heard from its master again. The master may be at an address that was unknown when
-    /// this was decided, as an observation takes a second and a half while any server is silent. Or it has started
-    /// while its former address was asked in vain.
+    /// Returns a reason to skip the step if the candidate is in contact with its master again; otherwise null. The
+    /// master may have an address that was unknown at planning time, because an observation takes 1.5 s while any
+    /// server is unresponsive. Or it may have started while its old address was being probed.
     /// </summary>
     string? FindReturn(ClusterNodesTable nodes, RedisInfo info)
     {

@@ -4,14 +4,14 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Replaces masters that are gone, or that restarted without their keys, by their best replica. One at a time: every
-/// voter has one vote in an epoch, and two candidates that split the votes could not try again for a minute. If a
-/// majority is gone, replicas take over without votes, under proof, until there is a majority again, which elects
-/// the others.
+/// Replaces masters that are gone, or that restarted empty, with their best replica. Promotions run one at a time: each
+/// master votes once per epoch, and two candidates that split the votes could not retry for a minute. If the majority
+/// is lost, replicas take over without votes, given proof that their masters have stopped, until a majority exists
+/// again and elects the rest.
 /// </summary>
 public static class PromoteReplicas
 {
-    /// <summary>When to look at a vote. It is decided within milliseconds.</summary>
+    /// <summary>The requeue interval during an election, which is decided within milliseconds.</summary>
     static readonly TimeSpan VoteInterval = TimeSpan.FromMilliseconds(50);
 
     public static RuleResult Plan(ClusterView view)
@@ -29,7 +29,7 @@ public static class PromoteReplicas
             answers.Add(isVoting ? answer with { Steps = [] } : answer);
             if (answer.Steps.Count > 0)
             {
-                // The wait also brings the next pass soon if the step finds that the master is back.
+                // The wait also requeues soon if the step finds that the master is back.
                 answers.Add(RuleResult.Of(Await(isVoting
                     ? $"{lost.Name} is replaced as soon as another failover is decided"
                     : $"{lost.Name} is being replaced: {lost.Fate.Description}")));
@@ -41,7 +41,7 @@ public static class PromoteReplicas
     }
 
     /// <summary>
-    /// Whether a replica of any shard was asked within the last second, so that the vote may not be over.
+    /// Whether any shard's failover was requested in the last second, so that its election may still be running.
     /// </summary>
     static bool IsVoting(ClusterView view) => view.Observation.Objects.StatefulSets.Any(set =>
         view.IsOurs(set)

@@ -2,25 +2,27 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Failover;
 
-/// <summary>Whether a replica may take the place of its lost master without losing data.</summary>
+/// <summary>Decides whether a replica can replace its lost master without losing data.</summary>
 static class ReplicaFitness
 {
-    /// <summary>What keeps the replica from being promoted now; null where nothing does.</summary>
+    /// <summary>Returns why the replica cannot be promoted now; null if it can.</summary>
     public static string? FindObstacle(ClusterView view, LostMaster lost, Member replica) =>
         FindOwnObstacle(view, lost, replica)
         ?? (IsConnected(lost, replica) && !lost.Fate.RulesOutConnection ? $"{replica} still hears from it" : null);
 
     /// <summary>
-    /// Whether the replica has a connection to a master that is silent, and has not failed for the others. A process
-    /// that is being ended may still serve, and so may its successor. Proof counts for more than the connection: the
-    /// replica does not notice when a host loses its power.
+    /// Whether the replica's link to an unresponsive master is up, and that master is not marked as failed. A
+    /// terminating process may still serve clients, and so may its successor. Proof of an exit overrides the link,
+    /// because a replica does not notice when a node loses power.
     /// </summary>
     public static bool IsConnected(LostMaster lost, Member replica) =>
         replica.Server.Info.IsMasterLinkUp
         && lost.Returned is null
         && replica.Server.Nodes.Find(lost.Id) is not { HasFailed: true };
 
-    /// <summary>The same for a master that is known to take no writes.</summary>
+    /// <summary>
+    /// Like <see cref="FindObstacle"/>, but ignores the link, for a master known to accept no writes.
+    /// </summary>
     public static string? FindOwnObstacle(ClusterView view, LostMaster lost, Member replica)
     {
         if (replica.Pod.IsTerminating && !HasLastCopy(view, lost, replica))
@@ -39,8 +41,8 @@ static class ReplicaFitness
     }
 
     /// <summary>
-    /// Which of the master's data the replica may lack; null where it has all. For how long it was disconnected is not
-    /// said: the status would change in every pass.
+    /// Describes which of the master's data the replica may lack; null if it has all. The text omits how long the
+    /// replica has been disconnected, because the status would then change in every reconcile.
     /// </summary>
     public static string? FindMissingData(ClusterView view, LostMaster lost, Member replica)
     {
@@ -60,14 +62,14 @@ static class ReplicaFitness
             : null;
     }
 
-    /// <summary>Whether the replica lacks writes of the same history that its sibling has.</summary>
+    /// <summary>Whether the replica has the same replication ID as its sibling, but a lower offset.</summary>
     public static bool HasLess(Member replica, Member sibling) =>
         replica.Server.Info.ReplicationId == sibling.Server.Info.ReplicationId
         && replica.Server.Info.ReplicaOffset < sibling.Server.Info.ReplicaOffset;
 
     /// <summary>
-    /// Whether the keys, or the newest writes, would end with this replica. The hook of its deleted pod then keeps it
-    /// running, so that it can become the master and hand over to the next pod.
+    /// Whether the keys, or the newest writes, would be lost with this terminating replica. Its preStop hook then keeps
+    /// it running, so that it can be promoted and hand over to the next pod.
     /// </summary>
     static bool HasLastCopy(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.HoldsKeys
@@ -75,9 +77,9 @@ static class ReplicaFitness
             other.Pod.IsTerminating || HasLess(other, replica) || FindMissingData(view, lost, other) is not null);
 
     /// <summary>
-    /// A replica claims the slots that it takes for its master's. Some may have moved to another master while the
-    /// replica started, and that one would delete their keys. The replica hears of it from the first ping of each
-    /// server, and servers ping each other within half of cluster-node-timeout.
+    /// Returns a master that owns slots which a newly started replica still attributes to its lost master; or null.
+    /// Once promoted, the replica would claim those slots, and their real owner would delete their keys. The replica
+    /// learns the owners from each server's first ping, within half of cluster-node-timeout.
     /// </summary>
     static Member? FindUnheardOwner(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.Info.Uptime < RedisConfig.NodeTimeout(view.Spec)
@@ -86,8 +88,8 @@ static class ReplicaFitness
             : null;
 
     /// <summary>
-    /// Whether the replica was connected when the master last answered or ended, or lost it so recently that Redis
-    /// itself would elect the replica. Otherwise the master may have served for long without it.
+    /// Whether the replica was connected when the master last answered or exited, or was disconnected so recently that
+    /// Redis itself would elect it. Otherwise the master may have long accepted writes without the replica.
     /// </summary>
     static bool IsFresh(ClusterView view, LostMaster lost, Member replica, TimeSpan downFor) =>
         view.Notes.Any(note => note.Id == replica.Id && note.IsInSync)

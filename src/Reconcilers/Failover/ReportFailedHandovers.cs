@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Follows each handover that the operator has requested to its end. One that timed out is reported once, as a Warning,
-/// because the master has held its clients back in vain.
+/// Tracks each handover that the operator has requested until it completes. One that times out is reported once, as a
+/// Warning, because the master has paused its clients in vain.
 /// </summary>
 public static class ReportFailedHandovers
 {

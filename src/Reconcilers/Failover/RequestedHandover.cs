@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Uses up a request, and then hands over. An operator that ends in between loses the request, but none carries it out
-/// twice, or after it was withdrawn.
+/// Removes a user's take-over annotation, and then hands over. An operator that exits in between loses the request, but
+/// a request never runs twice, or after it was withdrawn.
 /// </summary>
 public sealed record RequestedHandover(HandoverRequest Request, Handover Handover) : IStep
 {
@@ -25,7 +25,7 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
             return postponed;
         }
 
-        // This precedes the removal of the request, which must outlast a fence that cannot be lifted yet.
+        // Lift the fences before removing the request, so that the request is kept if a fence cannot be lifted yet.
         if (!await context.TryLiftFencesAsync(Servers))
         {
             return StepOutcome.FenceStands(this);
@@ -39,7 +39,7 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
         var outcome = await Handover.StartAsync(context, cancellationToken);
         if (outcome.Result == StepResult.Skipped)
         {
-            // No server was asked, so the request is still open.
+            // No failover was requested, so restore the annotation.
             await Request.WriteAsync(context.Kubernetes, cancellationToken);
         }
 

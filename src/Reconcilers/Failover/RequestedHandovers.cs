@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Makes a replica the master because a user asks for it. It runs only in a cluster that wants nothing else, as a
-/// handover would break a slot move, and undo the order of a rolling update.
+/// Promotes a replica whose pod has the slotwise.dev/take-over annotation. The rule runs only when no other change is
+/// pending, because a handover would break a slot migration or upset the order of a rolling update.
 /// </summary>
 public static class RequestedHandovers
 {
@@ -19,7 +19,9 @@ public static class RequestedHandovers
         return answers.Find(answer => answer.Steps.Count > 0) ?? RuleResult.Join(answers);
     }
 
-    /// <summary>Why this replica must not take over however long it waits, with the remedy; else null.</summary>
+    /// <summary>
+    /// Returns why the request must be rejected rather than delayed, with the remedy; otherwise null.
+    /// </summary>
     public static string? FindObjection(Member master, Member replica) =>
         ServerVersion.Of(master.Server.Info) is { } present
         && ServerVersion.Of(replica.Server.Info) is { } next

@@ -7,16 +7,18 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Spreads masters that failovers have brought together over hosts and zones again, by one handover at a time. The
-/// cluster works as well without it, but the next failure would be worse.
+/// Spreads masters over nodes and zones again after failovers have brought them together, one handover at a time.
+/// Co-located masters work just as well, but make the next failure worse.
 /// </summary>
 /// <remarks>
-/// The rule first notes who the masters are, and hands over only when they have been the same for five minutes. So it
-/// makes at most one handover in that time, no server remembers an election, and a new operator goes on counting.
+/// The rule first records the masters in an annotation, and hands over only once they have been unchanged for five
+/// minutes. That limits it to one handover in that time, lets elections expire, and survives an operator restart.
 /// </remarks>
 public static class SpreadMasters
 {
-    /// <summary>Longer than servers remember an election: four times the longest cluster-node-timeout.</summary>
+    /// <summary>
+    /// How long the masters must be unchanged: more than four times the maximum cluster-node-timeout.
+    /// </summary>
     static readonly TimeSpan Calm = TimeSpan.FromMinutes(5);
 
     public static RuleResult Plan(ClusterView view)
@@ -42,7 +44,8 @@ public static class SpreadMasters
             return RuleResult.Of([Note(noted, new(roles, view.Observation.At), purpose)]);
         }
 
-        // A handover that has to wait does not make the cluster unfinished: a later pass looks again.
+        // Waits are dropped, so that a delayed handover does not mark the cluster as changing. A later reconcile
+        // retries.
         return view.Observation.At - note.Since >= Calm && view.StatefulSet(master.Shard) is { } set
             ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a node or a zone").Steps)
             : RuleResult.Nothing;
@@ -78,7 +81,7 @@ public static class SpreadMasters
     static ChangeStatefulSet Note(V1StatefulSet set, CrowdedMasters? note, string purpose) =>
         new(ObjectReference.Of(set), [CrowdedMasters.Annotation.To(note)], purpose) { IsClusterWide = true };
 
-    /// <summary>Short, as it is noted, and different for other masters.</summary>
+    /// <summary>Returns a hash of the masters' node IDs that is short enough for the annotation.</summary>
     static string Fingerprint(IEnumerable<Member> masters)
     {
         var ids = string.Join(',', masters.Select(master => master.Id));

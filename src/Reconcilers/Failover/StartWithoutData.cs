@@ -5,9 +5,9 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// A master that restarted waits at its gate (gate.sh) for a silent replica that may have its keys, or newer ones. This
-/// rule lets the master start when that replica is past saving. Other lost slots are recovered only while every pod
-/// answers, and this one does not.
+/// Lets a restarted master start once the replica that it waits for is unrecoverable. Such a master blocks in gate.sh
+/// while an unresponsive replica may have its keys, or newer ones. The other rules for lost slots do not apply, because
+/// they need every pod to answer, and the blocked pod does not.
 /// </summary>
 public static class StartWithoutData
 {
@@ -18,14 +18,14 @@ public static class StartWithoutData
     {
         if (!pod.IsAtGate)
         {
-            // A permission that stayed would also give up the keys of the next crash.
+            // If the start-empty annotation stayed, it would also discard the keys after the next crash.
             var used = new StepOutcome(StepResult.Done, $"{pod.Name} has used its permission to start");
             return PodNotes.StartEmpty.IsOn(pod.Pod) && pod.Server is not null
                 ? Tell(pod, id: null, "wait at its next start", used)
                 : null;
         }
 
-        // Only the user may give up what damaged files hold.
+        // Only the user may discard the contents of damaged files.
         if (ReleasedWords.DamageOf(pod) is not null)
         {
             return null;
@@ -43,7 +43,10 @@ public static class StartWithoutData
                 "KeysGivenUp", $"{pod.Name} lost its keys, and no replica has a copy: it starts empty"))
             : null;
 
-    /// <summary>A replica that took over may have newer keys on its volume, and any other one in its memory.</summary>
+    /// <summary>
+    /// Returns a step that lets the pod start from its volume, or null while a replica may have newer keys: on its
+    /// volume if it was promoted, otherwise in its memory.
+    /// </summary>
     static AnnotatePod? AllowVolume(ClusterView view, PodObservation pod, VolumeOffer offer)
     {
         if (offer.Node is not { } id
@@ -70,9 +73,9 @@ public static class StartWithoutData
         done with { IsWarning = id is not null });
 
     /// <summary>
-    /// Whether every copy of the keys is gone, and no other server serves the slots. A replica that answers is promoted
-    /// instead, and where another master serves the slots the gate opens on its own. Where no server knows the node, as
-    /// in a cluster of one shard, only the notes name its replicas.
+    /// Whether every copy of the master's keys is gone, and no other server serves its slots. A responsive replica is
+    /// promoted instead, and if another master serves the slots, the gate opens on its own. If no server lists the
+    /// master, as in a single-shard cluster, only the member annotations identify its replicas.
     /// </summary>
     static bool IsLost(ClusterView view, int shard, NodeId id) =>
         !view.Members.Any(member => member.Id == id || member.Server.Myself.MasterId == id)
@@ -81,7 +84,9 @@ public static class StartWithoutData
             || SurvivingCopies.FindAmongSiblings(view, shard, id) is null)
         && !IsReplaced(view, id);
 
-    /// <summary>Whether servers know the node, and other masters serve all slots that any gives it.</summary>
+    /// <summary>
+    /// Whether some server lists this master, and other masters serve all the slots attributed to it.
+    /// </summary>
     static bool IsReplaced(ClusterView view, NodeId id)
     {
         var entries = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();

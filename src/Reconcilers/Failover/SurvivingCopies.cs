@@ -2,28 +2,26 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Failover;
 
-/// <summary>
-/// Whether the keys of a node that does not answer may survive: in its process or in one of its replicas.
-/// </summary>
+/// <summary>Checks whether an unresponsive server's keys may survive in its own or a replica's process.</summary>
 static class SurvivingCopies
 {
     /// <summary>
-    /// For so long a host may be called ready although it reports nothing (node-monitor-grace-period: 40 s, 50 s since
-    /// Kubernetes 1.32).
+    /// How long a node can stay Ready without reporting (node-monitor-grace-period: 40 s, or 50 s since Kubernetes
+    /// 1.32).
     /// </summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The first node that may live and hold keys of this one, with what is known of it; null when all are gone.
+    /// Describes the first unresponsive server, this one or a replica, that may be alive; null if all have exited.
     /// </summary>
     public static string? FindPossibleCopy(ClusterView view, NodeId node) =>
         FirstAlive(view, FollowersOf(view, node).Prepend(node));
 
-    /// <summary>The same among the other nodes that are noted in the node's shard.</summary>
+    /// <summary>Like <see cref="FindPossibleCopy"/>, but among the other servers recorded for the shard.</summary>
     public static string? FindAmongSiblings(ClusterView view, int shard, NodeId node) =>
         FirstAlive(view, MemberNote.ReadAll(view.StatefulSet(shard)).Select(note => note.Id).Where(id => id != node));
 
-    /// <summary>The nodes that any server takes for replicas of the node.</summary>
+    /// <summary>Returns the IDs that any server lists as replicas of this server.</summary>
     public static IEnumerable<NodeId> FollowersOf(ClusterView view, NodeId node) => new SortedSet<NodeId>(
         from member in view.Members
         from other in member.Server.Nodes.Nodes
@@ -31,12 +29,13 @@ static class SurvivingCopies
         select other.Id);
 
     /// <summary>
-    /// The same for slots whose owner is unknown: any noted node of a shard without a master may hold their keys.
+    /// Like <see cref="FindPossibleCopy"/>, for slots whose owner is unknown: any server recorded for a shard without a
+    /// master may hold their keys.
     /// </summary>
     public static string? FindInShardsWithoutMaster(ClusterView view) =>
         FirstAlive(view, NotesOfLostNodes(view).Select(note => note.Id));
 
-    /// <summary>What is noted of nodes that do not answer, in shards that have no master any more.</summary>
+    /// <summary>Returns the member annotations of unresponsive servers in shards that have no master.</summary>
     public static IEnumerable<MemberNote> NotesOfLostNodes(ClusterView view) =>
         from set in view.Observation.Objects.StatefulSets
         where view.IsOurs(set) && ClusterMetadata.ShardOf(set.Metadata) is { } shard && view.MasterOf(shard) is null
@@ -61,8 +60,8 @@ static class SurvivingCopies
     }
 
     /// <summary>
-    /// Whether the kubelet is ending the process, as it has reported since the pod was replaced. Its keys cannot be
-    /// brought back then, only waited for until they are gone.
+    /// Whether the kubelet is killing the process, as its node has reported since the pod was replaced. The keys cannot
+    /// be recovered then, so waiting is pointless.
     /// </summary>
     static bool IsBeingEnded(ClusterView view, NodeId id, NodeFate fate) =>
         fate.End == ProcessEnd.Likely

@@ -1,22 +1,24 @@
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// How long a server's last answers took, and so how late its fence may close. A master counts its replicas after a
-/// second's worth of timer ticks. Each tick waits for the commands that are running, as a question does.
+/// Tracks a server's recent response times to estimate how late its fence may close. A master recounts its good
+/// replicas after one second's worth of timer ticks, and running commands delay each tick as they delay a probe.
 /// </summary>
 public sealed class AnswerTimes
 {
-    /// <summary>Those of three seconds, on a server that is not busy.</summary>
+    /// <summary>The number of samples kept: three seconds' worth, unless the server is busy.</summary>
     const int Kept = 15;
 
     const int DefaultHz = 10;
 
     readonly Queue<TimeSpan> _times = [];
 
-    /// <summary>From a replica's last confirmation to the master's last write.</summary>
+    /// <summary>
+    /// The longest time from a replica's last acknowledgement to the last write that the master accepts.
+    /// </summary>
     public TimeSpan FenceClosesWithin { get; private set; } = Fence.ClosesUnmeasuredWithin;
 
-    /// <param name="info">The answer.</param>
+    /// <summary>Records the duration of a probe, whose INFO reply supplies the server's hz.</summary>
     public void Add(TimeSpan took, RedisInfo info)
     {
         _times.Enqueue(took);
@@ -25,10 +27,10 @@ public sealed class AnswerTimes
             _times.Dequeue();
         }
 
-        // The server divides whole milliseconds. The last confirmation and the last reply wait like two more ticks.
+        // Redis uses integer milliseconds per tick. The last acknowledgement and the last reply add two more waits.
         var waits = (1000 / (1000 / (info.Hz ?? DefaultHz))) + 2;
 
-        // A question waits for half a command on average. A tick can wait for a whole one every time.
+        // A probe waits for half a command on average, but a tick can wait for a full one every time.
         var delay = TimeSpan.FromSeconds(2 * waits * _times.Average(time => time.TotalSeconds));
         FenceClosesWithin = Fence.ClosesWithin + (delay > Fence.Margin ? delay - Fence.Margin : TimeSpan.Zero);
     }

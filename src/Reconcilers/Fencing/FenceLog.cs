@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>Logs what became of an action on a fence, and records it as an event.</summary>
+/// <summary>Logs the outcome of a fence action, and records it as a Kubernetes event.</summary>
 static partial class FenceLog
 {
     public static void Announce(

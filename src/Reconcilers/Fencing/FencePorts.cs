@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>What the watch over fences works with.</summary>
+/// <summary>The dependencies of <see cref="FenceWatch"/>.</summary>
 public sealed record FencePorts(
     ClusterCaches Caches,
     IKubernetesApi Kubernetes,

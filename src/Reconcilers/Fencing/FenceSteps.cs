@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>Changes one shard's fence and its note, each after another look at the server.</summary>
+/// <summary>Changes one shard's fence and its annotation, rechecking the server before each change.</summary>
 sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken cancellationToken)
 {
     static readonly RedisCommand[] Questions = [ServerProbe.Info, ServerProbe.Config, ClusterCommands.Info];
@@ -35,7 +35,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
         return StepOutcome.Of(answer, $"{replica} is still fenced", new(StepResult.Done, $"{replica} is not fenced"));
     }
 
-    /// <param name="cutFor">For how long the master has not heard from replicas that the operator reaches.</param>
+    /// <summary>Lifts the master's fence, unless one of its replicas may have been promoted or may still be.</summary>
+    /// <param name="cutFor">How long the master has been disconnected from replicas that the operator reaches.</param>
     public async Task<StepOutcome> LiftAsync(Pulse master, OtherSide others, TimeSpan? cutFor)
     {
         var live = await ReadSetAsync();
@@ -65,7 +66,10 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
                 : "it does not serve as a master";
     }
 
-    /// <summary>The note is read before the master is asked, so a lift in between makes the write fail.</summary>
+    /// <summary>
+    /// Writes the fence annotation. The StatefulSet is read before the master is checked, so that a lift in between
+    /// makes the write conflict.
+    /// </summary>
     public async Task<StepOutcome> NoteAsync(Pulse master, FenceNote? note)
     {
         var live = await ReadSetAsync();
@@ -80,11 +84,13 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             : await WriteAsync(live, note);
     }
 
-    /// <summary>Null if the StatefulSet is gone, and with it any proof.</summary>
+    /// <summary>Reads the live StatefulSet; null if it is gone, and its fence annotation with it.</summary>
     public Task<V1StatefulSet?> ReadSetAsync() =>
         LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, set, cancellationToken);
 
-    /// <summary>Fails if the StatefulSet has changed since it was read.</summary>
+    /// <summary>
+    /// Writes the fence annotation and any failovers. Fails if the StatefulSet changed since it was read.
+    /// </summary>
     public async Task<StepOutcome> WriteAsync(V1StatefulSet live, FenceNote? note, FailoverHistory? failovers = null)
     {
         var purpose = $"record the fence on StatefulSet {set.Name}";
@@ -111,7 +117,9 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
         return null;
     }
 
-    /// <summary>A switch-over may have set the same directive meanwhile, so the expected value is checked.</summary>
+    /// <summary>
+    /// Sends the command only if min-replicas-to-write has the expected value, as a switchover sets it too.
+    /// </summary>
     Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
         ServerReference server, int? bar, RedisCommand command, Check check) => context.ExecuteAsync(
             server,

@@ -4,14 +4,16 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// Keeps the fences of all clusters that have them. It runs beside the passes, as a pass can take seconds and a
-/// settled cluster gets one a minute. Without such a cluster it sleeps.
+/// Maintains the fences (min-replicas-to-write) of all clusters with nodeLoss: Fast, and is idle if there are none. It
+/// runs beside the reconciles, which can take seconds and run only once a minute on a settled cluster.
 /// </summary>
 public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
 {
     internal static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A lift takes a few ticks. A pass must not wait for one that keeps failing.</summary>
+    /// <summary>
+    /// How long a reconcile waits for a fence to be lifted. A lift takes a few ticks, unless it fails.
+    /// </summary>
     static readonly TimeSpan LiftsWithin = TimeSpan.FromSeconds(3);
 
     readonly Lock _lock = new();
@@ -71,7 +73,7 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
     }
 
     /// <summary>Lifts the fences of these servers' shards, and keeps them lifted for some seconds.</summary>
-    /// <returns>False if a fence still stands.</returns>
+    /// <returns>False if a fence is still raised.</returns>
     public async Task<bool> TryPrepareInterruptionAsync(
         NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken)
     {

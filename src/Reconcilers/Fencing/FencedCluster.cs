@@ -3,14 +3,16 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>The little that the watch keeps of a cluster's last pass.</summary>
+/// <summary>The data that <see cref="FenceWatch"/> keeps from a cluster's last reconcile.</summary>
 sealed class FencedCluster(ClusterView view)
 {
     public ClusterObservation Observation { get; } = view.Observation with { Pods = [] };
 
     public RedisCredentials? Login { get; } = Credentials.ForOperator(view.Observation.CredentialsSecret);
 
-    /// <summary>A paused operator would lift no fence after a replica's crash, so it lifts them all first.</summary>
+    /// <summary>
+    /// Whether masters should be fenced. False while paused, as nobody would lift a fence after a replica's crash.
+    /// </summary>
     public bool IsWanted { get; } =
         view.Spec is { FencesMasters: true, Paused: false } && !view.Spec.Config.ContainsKey(WriteBar.Directive);
 
@@ -24,7 +26,7 @@ sealed class FencedCluster(ClusterView view)
 
     public IReadOnlyList<ClusterNode> Masters { get; } = [.. view.Masters.Select(master => master.Server.Myself)];
 
-    /// <summary>The nodes of shards that have never had a master with slots.</summary>
+    /// <summary>The servers of shards that have never had a master with slots.</summary>
     public IReadOnlyList<NodeId> Unused { get; } =
     [
         .. from notes in view.Observation.Objects.StatefulSets.Select(MemberNote.ReadAll)
@@ -33,7 +35,7 @@ sealed class FencedCluster(ClusterView view)
            select note.Id,
     ];
 
-    /// <summary>The nodes whose processes have provably ended.</summary>
+    /// <summary>The servers whose processes are proven to have exited.</summary>
     public IReadOnlyList<NodeId> Ended { get; } =
     [
         .. from note in view.Notes

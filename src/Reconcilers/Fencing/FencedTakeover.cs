@@ -5,17 +5,19 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// Replaces a fenced master on a lost node. Silence proves nothing: the master may still hear its replicas. So they
-/// drop their links first. If none connects again until the fence has closed, the master takes no writes (law 4).
+/// Replaces a fenced master on an unreachable node. The master may still receive its replicas' acknowledgements, so the
+/// replicas first drop their links. If none reconnects before the fence closes, the master accepts no writes (law 4).
 /// </summary>
-/// <param name="lost">The shard when its master was found lost.</param>
-/// <param name="now">The shard and the cluster as they are now.</param>
+/// <param name="lost">The shard's state when its master was found unreachable.</param>
+/// <param name="now">Returns the current state of the shard and the cluster.</param>
 sealed class FencedTakeover(
     ShardPulse lost, Func<FenceSight> now, FenceSteps steps, CancellationToken cancellationToken)
 {
     static readonly RedisCommand DropLink = new("CLIENT", "KILL", "TYPE", "master");
 
-    /// <summary>Another operator waits far longer before it lifts the fence over a noted takeover.</summary>
+    /// <summary>
+    /// The deadline for TAKEOVER after recording it. Another operator waits far longer to lift the fence.
+    /// </summary>
     static readonly TimeSpan NoteLasts = TimeSpan.FromSeconds(2);
 
     readonly List<Pulse> _replicas = [.. lost.Replicas];
@@ -48,7 +50,9 @@ sealed class FencedTakeover(
             : StepOutcome.Skipped($"{_master} is not replaced yet: {obstacle}") with { Event = "FastFailoverSkipped" };
     }
 
-    /// <returns>False as soon as the master is back, or the shard has another.</returns>
+    /// <summary>
+    /// Waits until the fence has closed. Returns false as soon as the old master or a new one answers.
+    /// </summary>
     async Task<bool> AwaitFenceAsync()
     {
         var closing = Delays.WaitAsync(_master.FenceClosesWithin, Time, cancellationToken);
@@ -71,7 +75,7 @@ sealed class FencedTakeover(
         var noted = await NoteAsync(master);
         if (noted.Result != StepResult.Done)
         {
-            // The loss of a node makes others write to the StatefulSet too.
+            // Retry once: after a node loss, other writers update the StatefulSet too.
             noted = await NoteAsync(master);
         }
 
@@ -109,7 +113,10 @@ sealed class FencedTakeover(
             : await steps.WriteAsync(live, lost.Note with { Master = Candidate.Id }, history.With(failover));
     }
 
-    /// <summary>A master counts a replica before that has heard so. Then the replica is in its handshake.</summary>
+    /// <summary>
+    /// Returns an objection if the replica may have reconnected or the takeover is unsafe; otherwise null. ROLE is
+    /// checked because a master counts a replica that is still in its handshake.
+    /// </summary>
     string? FindContact(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
     {
         var downFor = ServerProbe.Info.Read(answers[0]).MasterLinkDownFor;
@@ -132,7 +139,7 @@ sealed class FencedTakeover(
             : others.FindObstacleToTakeover(nodes, cluster.Observation.Cluster.Spec.Recovery.QuorumLoss);
     }
 
-    /// <returns>Why a replica did not carry the command out; null if all did.</returns>
+    /// <returns>Why a replica did not run the command; null if all did.</returns>
     async Task<string?> SendAsync(
         IEnumerable<Pulse> replicas,
         RedisCommand command,
@@ -155,7 +162,10 @@ sealed class FencedTakeover(
         return null;
     }
 
-    /// <summary>The hook of an ending replica stands aside before it lifts the fence.</summary>
+    /// <summary>
+    /// Returns an objection if the replica has changed since the master was lost; otherwise null. A terminating
+    /// replica's preStop hook sets nofailover before it lifts the fence.
+    /// </summary>
     static string? FindChange(Pulse replica, ClusterNodesTable nodes, RespValue answer)
     {
         var info = ServerProbe.Info.Read(answer);

@@ -3,26 +3,25 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// What the servers that the operator does not reach may do among themselves. They may all be alive, and elect.
+/// Assesses what the servers that the operator cannot reach may do. They may all be alive, and hold elections.
 /// </summary>
-/// <param name="Shards">All shards of the cluster.</param>
-/// <param name="Ended">The nodes whose processes have provably ended.</param>
-/// <param name="Unused">The nodes of shards that have never had a master with slots.</param>
+/// <param name="Ended">The servers whose processes are proven to have exited.</param>
+/// <param name="Unused">The servers of shards that have never had a master with slots.</param>
 public sealed record OtherSide(
     IReadOnlyList<ShardPulse> Shards, IReadOnlyList<NodeId> Ended, IReadOnlyList<NodeId> Unused)
 {
     IEnumerable<Pulse> Servers => Shards.SelectMany(shard => shard.Servers);
 
-    /// <summary>Why a master has to go on refusing writes; null if none of its replicas can take its place.</summary>
-    /// <param name="nodes">The master's table.</param>
-    /// <param name="note">The note of its shard.</param>
+    /// <summary>Returns why a master must stay fenced; null if none of its replicas can replace it.</summary>
+    /// <param name="nodes">The master's CLUSTER NODES.</param>
+    /// <param name="note">The shard's fence annotation.</param>
     /// <param name="cutSince">
-    /// Where the operator reaches both ends of a dead link, either may be the isolated one. Then only masters count
-    /// from which this master has heard after this time, in its own milliseconds.
+    /// Set if the operator reaches both ends of a dead link, either of which may be isolated. Then only masters whose
+    /// pong this master received after this time (its own clock, in milliseconds) count as reachable.
     /// </param>
     public string? FindObstacleToLift(ClusterNodesTable nodes, FenceNote? note, long? cutSince)
     {
-        // A successor with the same epoch is a master in this table, but has no slots there.
+        // A successor with the same epoch is listed here as a master without slots.
         var rivals = nodes.Nodes
             .Where(node => node.MasterId == nodes.Myself!.Id || (node.Id == note?.Master && !node.IsMyself))
             .Select(node => (node.Id, Pulse: Servers.FirstOrDefault(server => server.Answers && server.Id == node.Id)))
@@ -40,8 +39,8 @@ public sealed record OtherSide(
             : null;
     }
 
-    /// <summary>Why a fenced master must not be replaced without votes; null if it may be.</summary>
-    /// <param name="nodes">The candidate's table.</param>
+    /// <summary>Returns why a fenced master must not be replaced without votes; null if it may be.</summary>
+    /// <param name="nodes">The candidate's CLUSTER NODES.</param>
     /// <param name="policy">Whether the user allows a failover without a majority.</param>
     public string? FindObstacleToTakeover(ClusterNodesTable nodes, QuorumLossPolicy policy)
     {
@@ -61,8 +60,9 @@ public sealed record OtherSide(
     }
 
     /// <summary>
-    /// A shard is safe if its silent pod is a fenced master, replaced already or not. It is also safe if its master
-    /// answers and is left without replicas: <see cref="FindObstacleToLift"/> keeps that fence closed.
+    /// Whether the shard could accept writes on both sides of a partition. It cannot if its unreachable pod is a fenced
+    /// master, replaced or not, or if its master answers and has no replicas left: <see cref="FindObstacleToLift"/>
+    /// keeps that fence closed.
     /// </summary>
     static bool MayHaveTwoWriters(ShardPulse shard)
     {
@@ -75,7 +75,9 @@ public sealed record OtherSide(
 
     static int CountOwners(ClusterNodesTable nodes) => nodes.Nodes.Count(node => !node.Slots.IsEmpty);
 
-    /// <summary>A master that was replaced has no slots here, but does not know that, and still votes there.</summary>
+    /// <summary>
+    /// Counts the masters that may vote on the unreachable side, including replaced ones that do not know of it yet.
+    /// </summary>
     int CountMasters(ClusterNodesTable nodes, long? cutSince)
     {
         SortedSet<NodeId> near = [.. Servers.Where(server => server.IsFresh).Select(server => server.Id)];

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>What the last probe found at one server. The server's words are those of its last answer.</summary>
+/// <summary>The result of the last probe of one server. Values that it reports are from its last reply.</summary>
 public sealed record Pulse(ServerReference Server)
 {
     public Reach Reach { get; init; }
@@ -10,23 +10,27 @@ public sealed record Pulse(ServerReference Server)
     /// <summary>Whether the server was <see cref="Reach.Busy"/> since its last answer.</summary>
     public bool WasBusy { get; init; }
 
-    /// <summary>Whether the last answer is so recent that it came after any silence that is noticed by now.</summary>
+    /// <summary>
+    /// Whether the last reply is so recent that it came after any outage that has been detected by now.
+    /// </summary>
     public bool IsFresh { get; init; }
 
     public NodeId Id { get; init; }
 
     public RedisInfo Info { get; init; } = RedisInfo.Parse("");
 
-    /// <summary>The value of <see cref="WriteBar.Directive"/>; null before the first answer.</summary>
+    /// <summary>The server's min-replicas-to-write; null before the first reply.</summary>
     public int? Bar { get; init; }
 
-    /// <summary>Whether the server has the directives and the operator's rights that a fence needs.</summary>
+    /// <summary>
+    /// Whether the server has the directives, and the operator the ACL permissions, that a fence needs.
+    /// </summary>
     public bool IsPrepared { get; init; }
 
-    /// <summary>Whether the pod is ending, or the server must not be elected for another reason.</summary>
+    /// <summary>Whether the pod is terminating, or the server has cluster-replica-no-failover set.</summary>
     public bool StandsAside { get; init; }
 
-    /// <summary>For how long the replication offset has stayed the same.</summary>
+    /// <summary>How long the replication offset has been unchanged.</summary>
     public TimeSpan StillFor { get; init; }
 
     /// <summary>See <see cref="AnswerTimes"/>.</summary>
@@ -42,12 +46,12 @@ public enum Reach
     NotAsked,
     Answers,
 
-    /// <summary>The connection broke, was refused, or fell silent.</summary>
+    /// <summary>The connection broke, was refused or timed out.</summary>
     Silent,
 
-    /// <summary>The node accepts connections, and the server does not answer them.</summary>
+    /// <summary>The node is reachable, but the server does not reply, or replies with an error.</summary>
     Busy,
 
-    /// <summary>Not even the node answers.</summary>
+    /// <summary>The node is unreachable: it neither accepts nor refuses connections.</summary>
     Dark,
 }

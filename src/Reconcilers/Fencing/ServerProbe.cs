@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>Takes one server's pulse five times a second, on connections that no pass can hold up.</summary>
+/// <summary>Probes one server five times a second, on dedicated connections that no reconcile can block.</summary>
 sealed class ServerProbe(ServerReference server, FencePorts ports)
 {
     const string NoFailover = "cluster-replica-no-failover";
@@ -14,17 +14,22 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
         ServerCommands.ConfigGet([WriteBar.Directive, NoFailover, .. Fence.Periods]);
 
     /// <summary>
-    /// Has a master ask its replicas for a confirmation, and returns after 1 ms. Unasked, replicas confirm once a
-    /// second, and the smallest delay could close the fence.
+    /// Makes a master request an acknowledgement from its replicas, and returns after 1 ms. On their own, replicas
+    /// acknowledge once a second, so the smallest delay could close the fence.
     /// </summary>
     static readonly RedisCommand Prompt = new("WAIT", 99, 1);
 
     static readonly TimeSpan Interval = FenceWatch.Tick * 1.5;
 
-    /// <summary>Short enough to lift the fence for a silent replica before it closes.</summary>
+    /// <summary>
+    /// The probe timeout: short enough to lift the fence for an unresponsive replica before it closes.
+    /// </summary>
     static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>Longer than the limits for connecting and greeting, whose errors tell dark from busy.</summary>
+    /// <summary>
+    /// The timeout after a failed probe. It exceeds the connect and handshake timeouts, whose errors distinguish an
+    /// unreachable node from a busy server.
+    /// </summary>
     static readonly TimeSpan ConnectsWithin = TimeSpan.FromSeconds(2);
 
     readonly AnswerTimes _answerTimes = new();
@@ -37,7 +42,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
 
     public ServerReference Server => server;
 
-    /// <summary>Takes in an answer that has come, and asks again when that is due. It never waits.</summary>
+    /// <summary>Returns the latest probe result, and starts the next probe if it is due. Never blocks.</summary>
     public Pulse Advance(RedisCredentials? login)
     {
         var time = ports.Time;
@@ -101,7 +106,9 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
         }
     }
 
-    /// <summary>It knocks twice, as a link that flaps may fail in the middle of the server's greeting.</summary>
+    /// <summary>
+    /// Whether the node responds twice in a row. A flapping link may fail during the server's handshake.
+    /// </summary>
     async Task<bool> IsNodeAliveAsync()
     {
         if (!await KnockAsync())
@@ -114,8 +121,9 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     }
 
     /// <summary>
-    /// Clients can fill a busy server's queue of connections, and its kernel then ignores further ones. The gate's
-    /// port is closed while a server runs, so the kernel refuses there.
+    /// Whether the node accepts or refuses a connection to the startup gate's port. The Redis port is no use for this:
+    /// clients can fill a busy server's accept queue, and the kernel then drops further connections. The gate's port is
+    /// closed while a server runs, so the kernel refuses there.
     /// </summary>
     async Task<bool> KnockAsync()
     {
@@ -131,7 +139,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
         }
     }
 
-    /// <summary>Null if another pod has the address by now.</summary>
+    /// <summary>Parses a probe's replies; returns null if another pod has the address by now.</summary>
     Pulse? Read(IReadOnlyList<RespValue> replies)
     {
         var info = Info.Read(replies[0]);
@@ -158,7 +166,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
         }
         catch (RedisException)
         {
-            // The next pulse tells what is wrong.
+            // The next probe reports the failure.
         }
     }
 }

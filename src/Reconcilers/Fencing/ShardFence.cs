@@ -3,13 +3,18 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>Keeps one shard's fence: looks at every tick, and takes one action at a time.</summary>
+/// <summary>Maintains one shard's fence: checks the shard on every tick, and runs one action at a time.</summary>
 sealed class ShardFence(int shard, FencePorts ports)
 {
-    /// <summary>A kernel goes on sending the last bytes of a closed connection for up to 100 s.</summary>
+    /// <summary>
+    /// How long an unanswered lift may still arrive: the kernel retransmits for up to 100 s after a close.
+    /// </summary>
     static readonly TimeSpan RequestsLast = TimeSpan.FromMinutes(2);
 
-    /// <summary>Longer than a handover, or than the news of another address takes to reach a replica.</summary>
+    /// <summary>
+    /// How long a fence stays lifted for a step: longer than a handover, or than a replica takes to learn a new
+    /// address.
+    /// </summary>
     static readonly TimeSpan HoldLasts = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan ActionLasts = TimeSpan.FromSeconds(6);
@@ -26,7 +31,9 @@ sealed class ShardFence(int shard, FencePorts ports)
     volatile ServerReference? _replaced;
     int _failures;
 
-    /// <summary>Whether an interruption would close a fence that the operator has raised.</summary>
+    /// <summary>
+    /// Whether the operator has raised a fence that would block writes if replication were interrupted.
+    /// </summary>
     public bool Stands => _sight?.Shard is { IsBarOfUser: false } pulse
         && pulse.Servers.Any(server => server is { Answers: true, Bar: Fence.Raised, Info.GoodReplicas: > 0 });
 
@@ -58,7 +65,7 @@ sealed class ShardFence(int shard, FencePorts ports)
             _replaced = null;
         }
 
-        // A fence without a proof may be one that an earlier operator was lifting.
+        // If the annotation has no proof, an earlier operator may have been lifting this fence.
         _knowsFence |= note?.Proof is not null || servers.TrueForAll(server => server.Bar == 0);
         return new ShardPulse(servers, note)
         {
@@ -73,7 +80,7 @@ sealed class ShardFence(int shard, FencePorts ports)
             ports.Caches.Pods.Get(key with { Name = server.Pod })?.Metadata;
     }
 
-    /// <summary>Starts what is due, and does not wait for it.</summary>
+    /// <summary>Starts the action that is due, if any, without waiting for it.</summary>
     public void Act(FenceSight sight, CancellationToken stopping)
     {
         _sight = sight;
@@ -132,10 +139,10 @@ sealed class ShardFence(int shard, FencePorts ports)
         _replaced = isDone && action.Change == FenceChange.ReplaceMaster ? action.Server : _replaced;
         ports.Announce(seen, action, outcome);
 
-        // Until the probes have seen the result. What keeps failing is tried once a second.
+        // Wait until the probes have seen the result. Repeated failures back off to one attempt a second.
         await Task.Delay(FenceWatch.Tick * (isDone ? 3 : Math.Min(_failures++, 10)), Time, stopping);
     }
 }
 
-/// <summary>Everything that an action on one shard's fence goes by.</summary>
+/// <summary>The state of the shard and the cluster on which a fence action is based.</summary>
 sealed record FenceSight(ShardPulse Shard, OtherSide Others, FencedCluster Cluster);

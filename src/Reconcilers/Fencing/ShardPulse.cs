@@ -3,24 +3,34 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>One shard at one moment, and what its fence needs. Pure, like the rules of a pass.</summary>
-/// <param name="Servers">Its pods that have an address, by ordinal.</param>
-/// <param name="Note">The note on its StatefulSet, as cached.</param>
+/// <summary>
+/// A snapshot of one shard, which decides the next fence action. It is pure, like the reconcile rules.
+/// </summary>
+/// <param name="Servers">The probe results of the shard's pods that have an address, by ordinal.</param>
+/// <param name="Note">The cached fence annotation of the shard's StatefulSet.</param>
 public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
 {
-    /// <summary>A master pings its replicas once a second.</summary>
+    /// <summary>The time without replication traffic that shows a missed ping. Masters send one every second.</summary>
     static readonly TimeSpan MissedPing = TimeSpan.FromSeconds(1.2);
 
-    /// <summary>So a hook that has lifted the fence is noticed first, and a shaky replica costs few notes.</summary>
+    /// <summary>
+    /// The delay before a fence is raised, so that a preStop hook that has lifted it is noticed first, and a flapping
+    /// replica causes few annotation writes.
+    /// </summary>
     static readonly TimeSpan Steady = TimeSpan.FromSeconds(2);
 
-    /// <summary>After a short cut, TCP tries again within this time. A link that flaps keeps its fence.</summary>
+    /// <summary>
+    /// The delay before a fence is lifted for a broken link. After a short outage, TCP retransmits within this time, so
+    /// a flapping link keeps its fence.
+    /// </summary>
     static readonly TimeSpan Reconnects = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether the spec asks for fences, and is not paused.</summary>
     public bool IsWanted { get; init; } = true;
 
-    /// <summary>Whether spec.config asks for the value of a fence. That value is never lifted.</summary>
+    /// <summary>
+    /// Whether spec.config sets min-replicas-to-write to the fence's value, which is then never lifted.
+    /// </summary>
     public bool IsBarOfUser { get; init; }
 
     /// <summary>Whether a step is about to interrupt replication.</summary>
@@ -32,13 +42,13 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
     /// <summary>A fenced master that this operator has replaced, and that has not answered since.</summary>
     public ServerReference? Replaced { get; init; }
 
-    /// <summary>Those with most of the data first.</summary>
+    /// <summary>The responsive replicas, highest replication offset first.</summary>
     public IEnumerable<Pulse> Replicas => Servers.Where(server => server is { Answers: true, Info.IsReplica: true })
         .OrderByDescending(replica => replica.Info.ReplicaOffset);
 
     /// <summary>
-    /// A fenced master on a node that answers nothing, all of whose replicas answer. A master that was busy before
-    /// does not count its replicas, so its fence may close too late.
+    /// The fenced master, if its node is unreachable and all its replicas answer; otherwise null. A master that was
+    /// busy before is excluded: it does not recount its replicas, so its fence may close too late.
     /// </summary>
     public Pulse? DarkMaster =>
         Servers.Except(Replicas).ToList() is [{ Reach: Reach.Dark, WasBusy: false, Bar: null or Fence.Raised } master]
@@ -47,11 +57,13 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
             ? master
             : null;
 
-    /// <summary>A master has a new replication id after a restart, and any server a new run id.</summary>
+    /// <summary>
+    /// A hash of the replicas' run IDs and replication IDs, which changes if any of the servers restarts.
+    /// </summary>
     string Proof => ContentHash.Of(string.Concat(
         Replicas.Select(replica => replica.Info.RunId + replica.Info.ReplicationId).Order(StringComparer.Ordinal)));
 
-    /// <summary>The next thing to do; null if nothing is.</summary>
+    /// <summary>Returns the next action on the fence; null if none is needed.</summary>
     public FenceAction? Decide()
     {
         if (Servers.Any(server => server.Reach == Reach.NotAsked))
@@ -90,7 +102,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
             return new(FenceChange.Lift, master.Server) { After = isCut ? Reconnects : TimeSpan.Zero };
         }
 
-        // Any other pod or reader could keep the fence open from the master's side of a cut.
+        // Any other pod or replication client could keep the fence open from the master's side of a partition.
         var isProven = master.Bar == Fence.Raised && !IsInDoubt
             && linked.Count == Servers.Count - 1
             && !Fence.HasStrangers(master.Info, linked.Count)
@@ -111,10 +123,10 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
 
 public sealed record FenceAction(FenceChange Change, ServerReference Server)
 {
-    /// <summary>For how long the same action has to be decided before it is taken.</summary>
+    /// <summary>How long the decision must stay the same before the action runs.</summary>
     public TimeSpan After { get; init; }
 
-    /// <summary>What <see cref="FenceChange.Note"/> writes; null removes the note.</summary>
+    /// <summary>The annotation that <see cref="FenceChange.Note"/> writes; null removes it.</summary>
     public FenceNote? Note { get; init; }
 }
 

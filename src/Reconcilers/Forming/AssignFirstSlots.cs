@@ -6,31 +6,27 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Gives the slots of a new cluster to its first masters. The share of each shard follows from the spec, so no master
-/// waits for another. In a cluster that had all its slots once, a slot without an owner is a loss, and this rule does
-/// nothing.
+/// Assigns the slots of a new cluster to its first masters. Each shard's share follows from the spec, so no master
+/// waits for another. The rule does nothing once all slots have been assigned: an unowned slot then means a loss.
 /// </summary>
 /// <remarks>
-/// A server that does not answer may own slots and hold keys. So slots are assigned only if every silent pod is proven
-/// never to have run a process, on a volume that was never written to, and no server knows a node that may hold data
-/// and belongs to none of the pods.
-/// <para>
-/// No shard waits for all pods, because time counts. A master that gets its slots within two seconds of its start
-/// serves two seconds after the start. One that gets them later answers CLUSTERDOWN for another five seconds: without
-/// slots it takes itself for part of a minority, and Redis lets such a node serve only after cluster-node-timeout, at
-/// most 5 s (Redis 7.0). In its first two seconds it does not judge that yet.
-/// </para>
+/// An unresponsive server may own slots and hold keys. So slots are assigned only if every unresponsive pod has
+/// provably never run a process, on a volume that was never written to, and no server lists a peer that may hold data
+/// and belongs to none of the pods. For speed, a shard does not wait for all pods. A master that gets its slots within
+/// 2 s of its start serves at 2 s. One that gets them later answers CLUSTERDOWN for another 5 s: after those 2 s, a
+/// master without slots considers itself in a minority, and then serves only after cluster-node-timeout, at most 5 s
+/// (Redis 7.0).
 /// </remarks>
 public static class AssignFirstSlots
 {
-    /// <summary>How long a shard waits for the pod that should lead it before another of its pods does.</summary>
+    /// <summary>How long a shard waits for its preferred master pod before another pod becomes the master.</summary>
     static readonly TimeSpan FirstMasterPatience = TimeSpan.FromSeconds(20);
 
-    /// <summary>When to look at pods and volumes again if no watch reports a change.</summary>
+    /// <summary>The requeue interval for pods and volumes, in case no watch reports a change.</summary>
     static readonly TimeSpan WatchFallback = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long after a claim its first pod is created at most: the same controller sends both requests.
+    /// The longest gap between the creation of a PVC and of its first pod. One controller creates both.
     /// </summary>
     static readonly TimeSpan ClaimToPod = TimeSpan.FromSeconds(5);
 
@@ -39,7 +35,7 @@ public static class AssignFirstSlots
         : CheckUnknownNodes(view) ?? CheckSilentPods(view) ?? AssignShares(view);
 
     /// <summary>
-    /// Whether this server is about to get its first slots. Until then it must not meet other nodes, or Redis refuses
+    /// Whether this server is about to get its first slots. Until then it must not meet other servers, or Redis refuses
     /// to set its epoch.
     /// </summary>
     public static bool IsAwaitingSlots(ClusterView view, Member member) =>
@@ -51,8 +47,8 @@ public static class AssignFirstSlots
 
     static RuleResult? CheckUnknownNodes(ClusterView view)
     {
-        // A pod that was replaced leaves a node behind that never answers again. Once all pods answer, the unknown node
-        // is none of them. If it owns no slots in any view either, nothing can be lost.
+        // A replaced pod leaves behind an entry that never answers again. Once all pods answer, the unknown server is
+        // none of them. If no server lists slots for it either, nothing can be lost.
         var allPodsAnswer = view.Observation.Pods.All(pod => pod.Server is not null) && !FindMissingPods(view).Any();
         var (witness, node) = view.NodesWithoutMember()
             .FirstOrDefault(known => !allPodsAnswer || !known.Node.Slots.IsEmpty);
@@ -72,7 +68,7 @@ public static class AssignFirstSlots
         return RuleResult.Refuse("UnknownNode", $"{problem}; {remedy}");
     }
 
-    /// <summary>Waits for pods that may hold data and do not answer. Those of surplus shards count as well.</summary>
+    /// <summary>Waits for unresponsive pods that may hold data, including those of surplus shards.</summary>
     static RuleResult? CheckSilentPods(ClusterView view)
     {
         var silent = view.Observation.Pods.FirstOrDefault(pod =>
@@ -92,7 +88,7 @@ public static class AssignFirstSlots
 
         return null;
 
-        // An older cluster without slots is unusual, however new the pod is.
+        // This wait counts as a normal pod start only while the cluster is new, however new the pod is.
         RuleResult Await((int, int) pod, string message, TimeSpan lookAgain)
         {
             var isNew = UsualStart.Covers(view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
@@ -123,7 +119,7 @@ public static class AssignFirstSlots
     }
 
     /// <summary>
-    /// A process that has just started answers at any moment. Everything else is reported by a watch.
+    /// Returns the requeue delay: a short backoff for a newly started process. Watches report the rest.
     /// </summary>
     static TimeSpan RetryAfter(ClusterView view, PodObservation pod) =>
         pod.Container?.State?.Running?.StartedAt is { } started
@@ -163,8 +159,7 @@ public static class AssignFirstSlots
     }
 
     /// <summary>
-    /// The shard's owner of slots if there is one, else the chosen pod or, if that takes too long, the first that
-    /// answers.
+    /// Returns the shard's slot owner, else the preferred pod or, after a timeout, the first that answers.
     /// </summary>
     static Member? FindFirstMaster(ClusterView view, int shard)
     {
@@ -182,17 +177,16 @@ public static class AssignFirstSlots
             ?? (isPatienceOver ? candidates.FirstOrDefault() : null);
     }
 
-    /// <summary>Redis sets the epoch of a node only once, and only while the node knows no other.</summary>
+    /// <summary>
+    /// Whether SET-CONFIG-EPOCH would succeed. Redis accepts it once, and only if the server knows no peer.
+    /// </summary>
     static bool AcceptsEpoch(Member member) =>
         member.Server.KnowsNoOtherNode && member.Server.Cluster.CurrentEpoch == 0;
 }
 
-/// <summary>Assigns slots without an owner to a master.</summary>
-/// <param name="Master">The master.</param>
-/// <param name="Slots">The slots.</param>
+/// <summary>Assigns unowned slots to a master.</summary>
 /// <param name="Epoch">
-/// The epoch to start with. It differs for every master, so that no two have to resolve a conflict. Null for a master
-/// that would refuse it.
+/// The initial config epoch, distinct for every master to avoid collisions. Null if the master would reject it.
 /// </param>
 public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Epoch) : IRepair
 {
@@ -221,7 +215,7 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
             return StepOutcome.Failed($"{Master} did not take slots {Slots}: {replies[0].AsText()}");
         }
 
-        // Without the epoch Redis resolves conflicts itself, only a little later.
+        // Without the epoch, Redis resolves collisions itself, only a little later.
         var doubt = replies.Count > 1 && replies[1].IsError ? $" (without epoch: {replies[1].AsText()})" : "";
         return StepOutcome.Done("SlotsAssigned", $"{Master} was given slots {Slots}{doubt}");
     }

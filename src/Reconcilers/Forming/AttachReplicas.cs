@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Makes servers without slots replicas of the master of their shard. A server that follows a master discards its own
-/// keys, so it must have none, or be a copy of a master that still has them.
+/// Makes servers without slots replicas of their shard's master. A server that becomes a replica discards its own keys,
+/// so it must have none, or be a copy of a master that still has them.
 /// </summary>
 public static class AttachReplicas
 {
@@ -32,7 +32,7 @@ public static class AttachReplicas
             return RuleResult.Nothing;
         }
 
-        // A copy that may never be complete must not keep its own pod or shard from being removed.
+        // A full sync that may never complete must not block the removal of its own pod or shard.
         var isSurplus = replica.Shard >= view.Spec.Shards || replica.Ordinal >= view.Spec.NodesPerShard;
         var message = replica.Server.Info.IsMasterSyncInProgress
             ? $"{replica} is copying the keys of {master}"
@@ -47,9 +47,9 @@ public static class AttachReplicas
     }
 
     /// <summary>
-    /// Whether a replica knows its master's address and still copies, or waits, from an older one. A server that takes
-    /// its master for failed learns the new address from other nodes and, like Valkey since 8.0, does not connect to
-    /// it. The master's own messages then bring no new address. REPLICATE makes it connect.
+    /// Whether a replica lists its master's new address but still replicates from an old one. A server that considers
+    /// its master failed learns the new address by gossip and, like Valkey since 8.0, does not connect to it. The
+    /// master's own messages then show no address change. CLUSTER REPLICATE makes the replica reconnect.
     /// </summary>
     static bool FollowsOldAddress(Member replica, Member master) =>
         replica.Server.Info is { IsReplica: true, MasterHost: { } host }
@@ -94,7 +94,7 @@ public static class AttachReplicas
         return RuleResult.Of([Follow(view, member, master)]);
     }
 
-    /// <summary>Whether a replica of another node holds keys that may be nowhere else.</summary>
+    /// <summary>Whether a replica of another master holds keys that may exist nowhere else.</summary>
     static bool MayHoldLastCopy(ClusterView view, Member replica, Member master)
     {
         if (!replica.Server.HoldsKeys)
@@ -112,16 +112,15 @@ public static class AttachReplicas
             return false;
         }
 
-        // A former master that follows the new one has given up its own keys, so a copy of them counts no more.
+        // A former master that replicates the new one has discarded its keys, so a copy of them is obsolete.
         return view.Find(followed) is { } former
             ? !former.Server.IsMaster && former.Server.Myself.MasterId != master.Id
             : !WasReplaced(view, followed);
     }
 
     /// <summary>
-    /// Whether other nodes serve all slots of a node that is gone, as after an election that its replica missed. A
-    /// node that never owned a slot may have been given keys of open slots, of which its replica then has the last
-    /// copy.
+    /// Whether other masters serve all slots of a lost one, as after an election that its replica missed. A master that
+    /// never owned a slot may have imported keys of open slots, and its replica then has their last copy.
     /// </summary>
     static bool WasReplaced(ClusterView view, NodeId gone) =>
         view.ServedSlots.IsFull
@@ -140,20 +139,16 @@ public static class AttachReplicas
 }
 
 /// <summary>
-/// Makes a server a replica, and has it tell the masters at once: they elect a replica only if they know whom it
-/// follows.
+/// Sends CLUSTER REPLICATE to a server without slots, and then CLUSTER MEET, so that the voting masters learn of it at
+/// once: they elect a replica only if they know its master.
 /// </summary>
-/// <param name="Replica">The server that becomes a replica. It owns no slot.</param>
-/// <param name="Master">The master to follow.</param>
-/// <param name="MasterId">The master's node id.</param>
-/// <param name="Voters">The masters to tell.</param>
 public sealed record FollowMaster(
     ServerReference Replica,
     ServerReference Master,
     NodeId MasterId,
     IReadOnlyList<Peer> Voters) : IRepair
 {
-    /// <summary>Whether the server follows the master already and only has to connect to its new address.</summary>
+    /// <summary>Whether the server already replicates the master, and only has to connect to its new address.</summary>
     public bool IsAnew { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Replica];
@@ -184,7 +179,7 @@ public sealed record FollowMaster(
             return $"{Replica} owns slots now";
         }
 
-        // A second REPLICATE, such as one after another operator's, would break the connection and start a new copy.
+        // A second REPLICATE, as after another operator's, would break the connection and start a new full sync.
         if (nodes.Myself.MasterId == MasterId && !IsAnew)
         {
             return $"{Replica} follows {Master} now";

@@ -5,10 +5,10 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Removes nodes of another cluster that got into the gossip of this one, such as through an address that changed
-/// hands (redis #6174). Every pass that they stay mixes slots, epochs and replicas further. Only a node that answers
-/// and proves another cluster is foreign; one that is unknown or silent is not. Slots that it took from masters have no
-/// owner once it is forgotten, and the rules for slots return them.
+/// Forgets servers of another cluster that have joined this cluster's gossip, as through a reused IP address (redis
+/// #6174). The longer they stay, the more slots, epochs and replicas get mixed. A server is foreign only if it answers
+/// with another cluster's UID, not if it is unknown or unresponsive. Slots that it took are unowned once it is
+/// forgotten, and the slot rules reassign them.
 /// </summary>
 public static class ForgetForeignNodes
 {
@@ -42,9 +42,9 @@ public static class ForgetForeignNodes
         select new ForgetNodes(member.Reference, known, AreForeign: true);
 
     /// <summary>
-    /// The servers of a shard follow a foreign node that took all its slots. They cannot log in there, so they still
-    /// have all keys. One takes the slots back, and the others follow it. All servers of the shard must answer: a
-    /// silent one may still be the master, with newer data.
+    /// Recovers shards whose servers became replicas of a foreign server that took all their slots. They cannot log in
+    /// there, so they still have all keys. One takes the slots back, and the others replicate it. All servers of the
+    /// shard must answer, because an unresponsive one may still be the master, with newer data.
     /// </summary>
     static IEnumerable<IStep> TakeSlotsBack(ClusterView view, List<Member> followers) =>
         from follower in followers
@@ -75,11 +75,10 @@ public static class ForgetForeignNodes
 }
 
 /// <summary>
-/// Makes a server the master of its shard again after a node of another cluster took its slots, and has it forget that
-/// node. No votes are asked for, as the voters may believe the foreign node as well.
+/// Makes a server its shard's master again after a server of another cluster took its slots, and has it forget the
+/// intruder. The step uses CLUSTER FAILOVER TAKEOVER, as the voters may accept the intruder's claim too.
 /// </summary>
-/// <param name="Server">A server that follows the foreign node and has copied nothing from it.</param>
-/// <param name="Intruder">The node, which proved to belong to another cluster.</param>
+/// <param name="Server">A replica of the intruder that has not synced from it.</param>
 public sealed record LeaveForeignMaster(ServerReference Server, NodeId Intruder) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];

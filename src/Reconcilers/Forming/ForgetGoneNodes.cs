@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Has all servers forget nodes that no pod has any more. A forgotten node takes its slots, its replicas and the other
-/// end of open slots with it, so a node of which any of these still matters is kept for the rules that repair them.
+/// Has all servers forget node IDs that no longer belong to any pod. An ID that still owns slots, has replicas or is
+/// the peer of an open slot is kept, because the repair rules need what CLUSTER FORGET would erase.
 /// </summary>
 public static class ForgetGoneNodes
 {

@@ -4,13 +4,11 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Removes nodes from the table of one server, which ignores them for 60 s. All servers are told in one pass, because
-/// one that still knows a node tells the others of it when their 60 s are over.
+/// Sends CLUSTER FORGET to one server, which then ignores these IDs for 60 s. All servers get it in one reconcile,
+/// because one that still knows an ID would gossip it back to the others after their 60 s.
 /// </summary>
-/// <param name="Server">The server that forgets.</param>
-/// <param name="Nodes">The nodes to forget.</param>
 /// <param name="AreForeign">
-/// Whether they proved to belong to another cluster. Then they are forgotten even if they took slots.
+/// Whether the IDs belong to another cluster, and are forgotten even if they own slots.
 /// </param>
 public sealed record ForgetNodes(ServerReference Server, IReadOnlyList<NodeId> Nodes, bool AreForeign) : IRepair
 {

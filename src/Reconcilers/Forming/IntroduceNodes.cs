@@ -5,28 +5,26 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Introduces all nodes to each other at once, as gossip alone would take seconds. Between nodes that already know
-/// each other, CLUSTER MEET only carries the role and slots of its sender. It does so within 100 ms, where the next
-/// ping may be 7 s away. So a node whose news others lack greets them a second time. Six nodes agree after 0.2 s.
+/// Introduces all servers to each other with CLUSTER MEET, as gossip alone would take seconds. Between servers that
+/// know each other, MEET only carries the sender's role and slots, but within 100 ms, while the next ping may be 7 s
+/// away. So a server sends MEET again to peers with an outdated view of it. Six servers agree after 0.2 s.
 /// </summary>
 /// <remarks>
-/// Only servers that answer, are not loading and have proved who they are meet. The step has them prove it again.
-/// Nodes with a new address are introduced, too: when all pods restart at once, no node finds another on its own.
+/// Only servers that answer, are not loading and have proved their identity meet, and the step verifies it again.
+/// Servers with a new address are introduced too: when all pods restart at once, none finds another on its own.
 /// </remarks>
 public static class IntroduceNodes
 {
-    /// <summary>How many others one server greets in a pass. Gossip and later passes do the rest.</summary>
+    /// <summary>The most MEETs that one server sends per reconcile. Gossip and later reconciles do the rest.</summary>
     const int MaxGreetings = 64;
 
     /// <summary>
-    /// Up to this many nodes greet each other in both directions. It saves a tick of gossip, but opens twice the
-    /// connections: 50 nodes would lose a second by it.
+    /// The largest cluster in which servers send MEET in both directions. That saves a gossip tick but opens twice the
+    /// connections, which would cost 50 servers a second.
     /// </summary>
     const int SmallCluster = 20;
 
-    /// <summary>
-    /// How long after the start of a server its news is spread by greetings. Later, pings are soon enough.
-    /// </summary>
+    /// <summary>How long after a server's start MEET is used to spread changes. Later, pings are fast enough.</summary>
     static readonly TimeSpan Youth = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -77,11 +75,11 @@ public static class IntroduceNodes
                 []);
     }
 
-    /// <summary>Whether a table has the member with its current address and all its slots.</summary>
+    /// <summary>Whether a CLUSTER NODES table lists the member with its current address and all its slots.</summary>
     static bool IsUpToDate(ClusterNodesTable table, Member member) =>
         table.Find(member.Id) is { } entry && LeadsTo(entry, member) && member.Server.Slots.IsSubsetOf(entry.Slots);
 
-    /// <summary>Whether a node has the other in its table, at its current address.</summary>
+    /// <summary>Whether a server's CLUSTER NODES lists the other at its current address.</summary>
     static bool Knows(Member node, Member other) =>
         node.Server.Nodes.Find(other.Id) is { } entry && LeadsTo(entry, other);
 
@@ -89,8 +87,8 @@ public static class IntroduceNodes
         entry is { IsInHandshake: false, HasNoAddress: false } && member.IsAt(entry);
 
     /// <summary>
-    /// Which of two nodes that do not know each other greets in a large cluster, as two greetings would open a
-    /// connection too many. The sender learns the other's slots first, so the one without slots goes first.
+    /// Whether this server, and not the receiver, sends MEET in a large cluster, where two would open a needless
+    /// connection. The sender learns the other's slots first, so the server without slots sends.
     /// </summary>
     static bool GoesFirst(Member sender, Member receiver) =>
         sender.Server.Slots.IsEmpty == receiver.Server.Slots.IsEmpty
@@ -100,7 +98,9 @@ public static class IntroduceNodes
     static bool IsGreeting(Member sender, Member receiver) =>
         sender.Server.Nodes.Nodes.Any(node => node.IsInHandshake && node.Ip == receiver.Address);
 
-    /// <summary>Whether a node has not heard yet what the other says of itself, and would believe it.</summary>
+    /// <summary>
+    /// Whether a server has an outdated view of the other's role or slots, which a MEET would correct.
+    /// </summary>
     static bool IsBehind(ClusterView view, Member node, Member other)
     {
         if (node.Server.Nodes.Find(other.Id) is not { IsInHandshake: false } believed)
@@ -111,11 +111,11 @@ public static class IntroduceNodes
         var truth = other.Server.Myself;
         if (believed.IsMaster != truth.IsMaster || believed.MasterId != truth.MasterId)
         {
-            // Voters need to know first whom a replica follows. Telling all nodes at once would flood a large cluster.
+            // Voters must learn a replica's master first. Informing all servers at once would flood a large cluster.
             return node.Server is { IsMaster: true, Slots.IsEmpty: false } || view.IsFormed;
         }
 
-        // A node believes no news of slots that it imports, nor of slots that another node claims with a higher epoch.
+        // A server ignores claims to slots that it imports, or that another server claims with a higher epoch.
         var missing = truth.Slots
             .Except(believed.Slots)
             .Except(SlotSet.Of([.. node.Server.Myself.Importing.Select(open => open.Slot)]));
@@ -123,7 +123,7 @@ public static class IntroduceNodes
     }
 }
 
-/// <summary>Has a server greet others, so that they know each other and hear its newest role and slots.</summary>
+/// <summary>Has a server send CLUSTER MEET to its peers, so that they learn its address, role and slots.</summary>
 public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Sender];
@@ -150,8 +150,8 @@ public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers
 static class Greetings
 {
     /// <summary>
-    /// CLUSTER MEET for each peer that proves now who it is. Redis accepts any node that it meets, also one of another
-    /// cluster that has the address of a former pod (redis #6174).
+    /// Builds CLUSTER MEET for each peer whose identity can be verified now. Redis accepts any server that it meets,
+    /// even one of another cluster that has a former pod's address (redis #6174).
     /// </summary>
     public static async Task<(IReadOnlyList<RedisCommand> Commands, string? Doubt)> BuildAsync(
         IReadOnlyList<Peer> peers,

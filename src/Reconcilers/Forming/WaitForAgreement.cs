@@ -4,22 +4,24 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Forming;
 
 /// <summary>
-/// Waits for what Redis does without the operator: nodes that know each other learn who owns which slots, and then
-/// begin to serve. No Kubernetes object changes meanwhile, so only this wait has the operator look again.
+/// Waits for what Redis does on its own: the servers learn by gossip who owns which slots, and then begin to serve. No
+/// Kubernetes object changes meanwhile, so only this wait requeues the cluster.
 /// </summary>
 public static class WaitForAgreement
 {
-    /// <summary>A master serves at this age at the earliest (CLUSTER_WRITABLE_DELAY in cluster.c).</summary>
+    /// <summary>The minimum uptime at which a master serves (CLUSTER_WRITABLE_DELAY in cluster.c).</summary>
     static readonly TimeSpan WritableDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>How often to ask a master about that age, as it tells its start only to the second.</summary>
+    /// <summary>
+    /// The poll interval around that delay, because a master reports its uptime only in whole seconds.
+    /// </summary>
     static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(100);
 
     public static RuleResult Plan(ClusterView view)
     {
         if (!view.ServedSlots.IsFull)
         {
-            // In a new cluster, AssignFirstSlots says what is missing.
+            // In a new cluster, AssignFirstSlots reports what is missing.
             return view.HadAllSlotsAssigned ? RuleResult.Of(Uncovered(view)) : RuleResult.Nothing;
         }
 
@@ -39,7 +41,8 @@ public static class WaitForAgreement
             return RuleResult.Of(new Wait("Starting", message, UntilServes(view, waiting)));
         }
 
-        // A replica that has not heard of a moved slot sends clients to the former owner, which sends them on.
+        // A replica that does not know of a moved slot redirects clients to the former owner, which redirects them
+        // again.
         return view.IsFormed
             ? RuleResult.Nothing
             : RuleResult.Of(Agreeing(view, "not every replica knows yet who owns which slots") with { IsLocal = true });

@@ -6,9 +6,9 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Since Valkey 9.0 and Redis 8.4 servers migrate slots in jobs of their own. When a job fails, this rule reports it,
-/// stops Redis from retrying it every second, and has the next attempt wait longer and move fewer slots.
-/// After repeated failures, <see cref="MoveMethods"/> does without jobs.
+/// Handles failures of server-side slot migration jobs (Valkey 9.0, Redis 8.4). The rule reports the failure, stops
+/// Redis from retrying every second, and makes the next attempt wait longer and move fewer slots. After repeated
+/// failures, <see cref="MoveMethods"/> falls back to MIGRATE.
 /// </summary>
 public static class BackOffFailedMoves
 {
@@ -33,19 +33,19 @@ public static class BackOffFailedMoves
         return RuleResult.Join([new([.. cancellations], waits, []), BackOff(view, source, jobs, running)]);
     }
 
-    /// <summary>Whether the shard may start no job yet because the last one failed.</summary>
+    /// <summary>Whether the shard is in its retry delay after a failed job, and may start no new one.</summary>
     public static bool IsPaused(ClusterView view, int shard) =>
         RetryOf(view, shard) is { } retry && retry.NextTry > view.Observation.At;
 
     /// <summary>
-    /// The slots to move next: half as many after each failure in a row. A large job may fail because of its size:
-    /// writes pile up while slots are copied, until they exceed <c>client-output-buffer-limit</c>.
+    /// Returns the slots for the next job: half as many after each consecutive failure. A large job may fail because
+    /// writes pile up during the copy until they exceed <c>client-output-buffer-limit</c>.
     /// </summary>
     public static SlotSet Limit(ClusterView view, int shard, SlotSet slots) => RetryOf(view, shard) is { } retry
         ? slots.Take(Math.Max(1, slots.Count >> Math.Min(retry.Attempt, 14)))
         : slots;
 
-    /// <summary>How many jobs have failed in a row, with one that is not recorded yet.</summary>
+    /// <summary>Returns the number of consecutive failed jobs, including one that is not recorded yet.</summary>
     public static int CountFailures(ClusterView view, Member source)
     {
         var last = FindLast(FindOutgoing(view, source).ConvertAll(report => report.Job));
@@ -56,19 +56,21 @@ public static class BackOffFailedMoves
     static SlotMoveJob? FindLast(List<SlotMoveJob> jobs) => jobs.Find(job => job.State == SlotMoveJobState.InProgress)
         ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
 
-    /// <summary>Servers also list the failures of earlier operations, which MIGRATE has finished.</summary>
+    /// <summary>
+    /// Whether the job is an unrecorded failure of this operation. Servers also list earlier operations'.
+    /// </summary>
     static bool IsNewFailure(ClusterView view, SlotMoveJob? job, MoveRetry? recorded) =>
         job is { State: SlotMoveJobState.Failed }
         && job.Id != recorded?.JobId
         && !(job.UpdatedAt < (SlotPlan.Of(view)?.Operation?.Start ?? view.Observation.At));
 
-    /// <summary>Whether no slot that has yet to leave the source waits for a job.</summary>
+    /// <summary>Whether all of the source's remaining slots will move with MIGRATE rather than by a job.</summary>
     static bool NeedsNoJob(ClusterView view, SlotPlan plan, Member source) => plan.Transfers
         .Where(transfer => plan.Holders[transfer.From].Master?.Id == source.Id)
         .All(transfer => plan.Holders[transfer.To].Master is { } target
             && MoveMethods.Choose(view, source, target) == SlotMoveMethod.SetSlot);
 
-    /// <summary>Outgoing migrations. Valkey reports them on the source, Redis on the target.</summary>
+    /// <summary>Returns the source's outgoing jobs. Valkey reports them on the source, Redis on the target.</summary>
     static List<(Member Reporter, SlotMoveJob Job)> FindOutgoing(ClusterView view, Member source) =>
     [
         .. from job in source.Server.Jobs
@@ -85,7 +87,7 @@ public static class BackOffFailedMoves
 
     static RuleResult BackOff(ClusterView view, Member source, List<SlotMoveJob> jobs, SlotMoveJob? running)
     {
-        // While slots are unserved nobody knows whether these still have to move.
+        // While some slots are unserved there is no plan, so it is unknown whether these still have to move.
         if (view.StatefulSet(source.Shard) is not { } set || SlotPlan.Of(view) is not { } plan)
         {
             return RuleResult.Nothing;
@@ -143,12 +145,12 @@ public static class BackOffFailedMoves
 }
 
 /// <summary>
-/// When a shard may move slots again after a failed job. Recorded on its StatefulSet: otherwise every pass, and every
-/// operator that restarts, would start a job that fails at once.
+/// The backoff after a failed migration job, stored in an annotation on the shard's StatefulSet. Without it, every
+/// reconcile and every restarted operator would start a job that fails at once.
 /// </summary>
-/// <param name="Attempt">How many jobs failed in a row, from 1.</param>
-/// <param name="JobId">The last of them.</param>
-/// <param name="NextTry">When the next one may start.</param>
+/// <param name="Attempt">The number of consecutive failed jobs, from 1.</param>
+/// <param name="JobId">The ID of the last failed job.</param>
+/// <param name="NextTry">When the next job may start.</param>
 sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
 {
     public static readonly Annotation<MoveRetry> Annotation =
@@ -157,14 +159,14 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
     static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
     static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
 
-    /// <summary>Reads the annotation; null if it is missing or malformed.</summary>
+    /// <summary>Parses the annotation; returns null if it is missing or malformed.</summary>
     public static MoveRetry? Parse(string? note) => note?.Split(' ') is [var attempt, var job, var at]
         && int.TryParse(attempt, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, out var time)
             ? new MoveRetry(number, job, time)
             : null;
 
-    /// <summary>After one more failure: a pause of 10 s, then twice as long each time, at most 10 min.</summary>
+    /// <summary>Returns the backoff after one more failure: 10 s at first, then doubling, up to 10 min.</summary>
     public static MoveRetry After(MoveRetry? last, string job, DateTimeOffset now)
     {
         var attempt = Math.Min((last?.Attempt ?? 0) + 1, 100);
@@ -172,6 +174,6 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
         return new MoveRetry(attempt, job, now + (pause < LongestPause ? pause : LongestPause));
     }
 
-    /// <summary>The annotation.</summary>
+    /// <summary>Formats the backoff as the annotation's value.</summary>
     public override string ToString() => $"{Attempt} {JobId} {NextTry.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}";
 }

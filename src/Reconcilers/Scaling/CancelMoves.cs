@@ -4,8 +4,8 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Scaling;
 
-/// <summary>Cancels migration jobs of a server. The slots stay where they are.</summary>
-/// <param name="Server">The source of Valkey's jobs, all of which are cancelled; the target of Redis' jobs.</param>
+/// <summary>Cancels a server's slot migration jobs. The slots keep their owner.</summary>
+/// <param name="Server">On Valkey the source, all of whose jobs are cancelled; on Redis the target.</param>
 /// <param name="Jobs">The jobs, as this server reports them.</param>
 public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob> Jobs) : IRepair
 {
@@ -38,7 +38,7 @@ public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob
             HasEnded);
     }
 
-    /// <summary>Whether the job ended before it could be cancelled.</summary>
+    /// <summary>Whether the error means that the job completed before it could be cancelled.</summary>
     static bool HasEnded(RespValue reply) =>
         reply.ErrorText.Contains("No migrations ongoing", StringComparison.OrdinalIgnoreCase);
 }

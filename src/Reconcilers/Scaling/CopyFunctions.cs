@@ -5,14 +5,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Copies functions to a new master. They belong to no slot, so no slot brings them along. A master that has functions
-/// keeps its own.
+/// Copies Redis functions to a new master with FUNCTION DUMP and RESTORE, because they do not move with slots. A master
+/// that already has functions keeps its own.
 /// </summary>
-/// <param name="From">A master that has the functions.</param>
-/// <param name="To">The new master.</param>
 public sealed record CopyFunctions(NodeReference From, NodeReference To) : IStep
 {
-    /// <summary>Both servers and the operator handle the dump in one piece.</summary>
+    /// <summary>
+    /// The largest dump that is copied. Both servers and the operator hold it in memory in one piece.
+    /// </summary>
     const int MaxBytes = 32 << 20;
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);

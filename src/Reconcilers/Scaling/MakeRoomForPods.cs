@@ -5,19 +5,19 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Removes surplus replicas early when a pod that stays has no place. After a host is lost for good, the user asks for
-/// fewer replicas; then the pod waits for the room of the surplus ones, and they wait until it is in sync.
+/// Removes surplus replicas early when a pod that is to stay cannot be scheduled. If the user lowers the replica count
+/// after a node is lost, that pod waits for the surplus pods' capacity, while they wait for it to be in sync.
 /// </summary>
 /// <remarks>
-/// Until that pod runs and has its copy, its shard may consist of the master alone, as while a pod is replaced. So this
-/// happens in one shard at a time, and only if the cluster lacks nothing else.
+/// Until that pod runs and has synced, its shard may consist of the master alone, as while a pod is replaced. So the
+/// rule handles one shard at a time, and only if the cluster is otherwise healthy.
 /// </remarks>
 public static class MakeRoomForPods
 {
-    /// <summary>In this time the host may come back, or another one be added.</summary>
+    /// <summary>How long to wait first, in case the node comes back or another one is added.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    /// <summary>How the scheduler says that other pods are in the way.</summary>
+    /// <summary>Phrases in the scheduler's message that mean that other pods are in the way.</summary>
     static readonly string[] CrowdedOut = ["anti-affinity", "Insufficient"];
 
     public static RuleResult Plan(ClusterView view)
@@ -48,15 +48,15 @@ public static class MakeRoomForPods
             : RemoveReplicas.Remove(view, set, master);
 
     /// <summary>
-    /// A shard without surplus pods has had its turn. Until its missing pod runs, the other shards keep theirs: that
-    /// pod may find no place even now.
+    /// Whether the shard still has surplus pods. If a shard has none left and its missing pod is still not running, the
+    /// other shards keep theirs, because that pod may stay unschedulable.
     /// </summary>
     static bool HasSurplus(ClusterView view, int shard) =>
         view.StatefulSet(shard)?.Spec?.Replicas > view.Spec.NodesPerShard;
 
     /// <summary>
-    /// Whether other pods take the place of this one, which only the scheduler's message tells. If it mentions a
-    /// volume, that may have been lost with its host, and then there never is a place.
+    /// Whether the scheduler's message says that other pods keep this one from being scheduled. A message that mentions
+    /// a volume does not count: the volume may have been lost with its node, and the pod would then never fit.
     /// </summary>
     static bool IsCrowdedOut(ClusterView view, PodObservation pod) =>
         pod.StartProblem is { Reason: "Unschedulable", Message: var why }

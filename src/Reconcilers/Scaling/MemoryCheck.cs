@@ -7,13 +7,12 @@ using static Slotwise.Reconcilers.State.MemoryRoom;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Refuses to move slots to servers that lack the memory for their keys. A full server evicts keys or refuses writes,
-/// so this is checked before the first slot moves and again before every batch. It holds for every
-/// <c>maxmemory-policy</c>: an evicted key is a lost key.
+/// Refuses to move slots to servers that lack the memory for their keys, before the first move and every batch. The
+/// check applies under every <c>maxmemory-policy</c>: a full server rejects writes, or evicts and so loses keys.
 /// </summary>
 public static class MemoryCheck
 {
-    /// <summary>The transfers that must not be made, and why.</summary>
+    /// <summary>Returns the transfers that must not run, and the refusals that explain why.</summary>
     public static (IReadOnlyList<SlotTransfer> Transfers, IReadOnlyList<Refusal> Refusals) Refuse(
         ClusterView view, SlotPlan plan)
     {
@@ -25,7 +24,7 @@ public static class MemoryCheck
         var shortages = FindShortages(view, plan.Holders, plan.Transfers);
         var refused = plan.Transfers.Where(IsShort).ToList();
 
-        // A surplus shard is emptied completely or not at all: half a drain would fill the others up for nothing.
+        // A surplus shard is drained completely or not at all: half a drain would fill the others for nothing.
         if (refused.Exists(IsDrain))
         {
             refused = [.. plan.Transfers.Where(transfer => IsShort(transfer) || IsDrain(transfer))];
@@ -42,8 +41,8 @@ public static class MemoryCheck
         FindShortages(view, holders, moves).Count == 0;
 
     /// <summary>
-    /// Of each master that is about to get slots, the server with the least room, if the keys do not fit there: each of
-    /// its replicas has to store them, too.
+    /// Returns a shortage for each target whose incoming keys do not fit on its shard's server with the least headroom.
+    /// The replicas have to store the keys too.
     /// </summary>
     static List<Shortage> FindShortages(
         ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> transfers) =>
@@ -77,6 +76,8 @@ public static class MemoryCheck
             + $"or accept that keys are evicted or writes refused with {command}");
     }
 
-    /// <summary>A server that lacks room for what a holder of slots, by its index, is to get: so many bytes.</summary>
+    /// <summary>
+    /// A server without headroom for the bytes (Need) that a slot holder, given by index, is to receive.
+    /// </summary>
     sealed record Shortage(int Holder, Member Server, long Need);
 }

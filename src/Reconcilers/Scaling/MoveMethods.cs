@@ -4,10 +4,12 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Scaling;
 
-/// <summary>Whether slots move in a job of the servers, or key by key with MIGRATE.</summary>
+/// <summary>Chooses whether slots move in a server-side migration job, or key by key with MIGRATE.</summary>
 public static class MoveMethods
 {
-    /// <summary>One failure may be bad luck. After two in a row, MIGRATE is quicker than more pauses.</summary>
+    /// <summary>
+    /// The consecutive job failures after which MIGRATE is faster than more retries. One may be bad luck.
+    /// </summary>
     const int MostFailures = 2;
 
     public static SlotMoveMethod Choose(ClusterView view, Member source, Member target)
@@ -25,7 +27,9 @@ public static class MoveMethods
         return isImpossible || (isUnwise && !isNeeded) ? SlotMoveMethod.SetSlot : job;
     }
 
-    /// <summary>A job forks its source, and MIGRATE does not. Redis cancels its job when either side pauses.</summary>
+    /// <summary>
+    /// Whether memory rules out a job, which forks the source. Redis also cancels it if either side pauses.
+    /// </summary>
     static bool LacksRoomForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
     {
         var forks = view.Observation.Memory;
@@ -34,7 +38,7 @@ public static class MoveMethods
             || (job == SlotMoveMethod.RedisTask && (forks.Of(source.Shard) ?? forks.Of(target.Shard)) is not null);
     }
 
-    /// <summary>Such a source mixes its clients' writes into the copy of the slots (valkey #4104).</summary>
+    /// <summary>Whether the source has the bug that mixes client writes into a job's snapshot (valkey #4104).</summary>
     static bool BreaksJobs(ServerObservation source) =>
         source.HasIoThreads && source.Info.ValkeyVersion is "9.0.5" or "9.1.0" or "9.1.1";
 }

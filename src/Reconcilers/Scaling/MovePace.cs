@@ -2,9 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Scaling;
 
-/// <summary>
-/// How long the last moves of slots took. It is noted for <c>slotwise plan</c>, and no decision depends on it.
-/// </summary>
+/// <summary>The size and duration of the last slot moves, recorded only for <c>slotwise plan</c>'s estimates.</summary>
 public sealed record MovePace(MoveSize Size, TimeSpan Took)
 {
     public static readonly Annotation<MovePace> Annotation = new(
@@ -13,24 +11,28 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
         Lasts.WithObject,
         new(ParsePace, pace => Write(pace.Size, (long)pace.Took.TotalMilliseconds)));
 
-    /// <summary>Beside the <see cref="Operation"/>: how much is to move, and for how many shards.</summary>
+    /// <summary>
+    /// The size of the current <see cref="Operation"/>'s moves, and the shard count that they are for.
+    /// </summary>
     public static readonly Annotation<(MoveSize Size, long Shards)?> Moving = new(
         "slotwise.dev/moving",
         Carrier.FirstStatefulSet,
         Lasts.WhileNeeded,
         new(Parse, begun => begun is var (size, shards) ? Write(size, shards) : null));
 
-    /// <summary>Null if no moves were timed.</summary>
+    /// <summary>Returns the recorded pace; null if no moves have been timed.</summary>
     public static MovePace? Of(ClusterView view) => Annotation.Read(view.StatefulSet(0));
 
-    /// <summary>The note of what is about to move.</summary>
+    /// <summary>Returns the annotation change that records how much is about to move.</summary>
     public static NoteChange Begin(ClusterView view, SlotPlan plan) => plan.Transfers.Count == 0
         ? Moving.Removal
         : Moving.To((
             MoveSize.Sum(plan.Transfers.Select(move => MoveSize.Of(view, plan.Holders[move.From].Master, move.Slots))),
             view.Spec.Shards));
 
-    /// <summary>The notes to write once the last slot has arrived; empty before and afterwards.</summary>
+    /// <summary>
+    /// Returns the annotation changes to write once the last slot has moved; empty at any other time.
+    /// </summary>
     public static List<NoteChange> End(ClusterView view, SlotPlan plan)
     {
         var first = view.StatefulSet(0);
@@ -39,7 +41,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
             return [];
         }
 
-        // With another number of shards, other slots moved than were noted.
+        // If the shard count has changed, the slots that moved are not those that were recorded.
         List<NoteChange> notes = [Moving.Removal];
         if (plan.Operation is { } operation && Moving.Read(first) is var (size, shards) && shards == view.Spec.Shards)
         {
@@ -52,12 +54,12 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
         return notes;
     }
 
-    /// <summary>How long other moves would take.</summary>
+    /// <summary>Estimates how long moves of this size would take.</summary>
     public TimeSpan For(MoveSize size) =>
         TimeSpan.FromSeconds(Math.Min(Took.TotalSeconds * Work(size) / Work(Size), int.MaxValue));
 
     /// <summary>
-    /// An empty slot costs about as much as four small keys (docs/benchmarks.md). A kibibyte counts as one more key.
+    /// Returns a move's cost in small keys: a slot costs about four (docs/benchmarks.md), and a KiB one.
     /// </summary>
     static double Work(MoveSize size) => (4.0 * size.Slots) + size.Keys + (size.Bytes / 1024.0);
 

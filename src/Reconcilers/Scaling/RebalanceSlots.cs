@@ -9,9 +9,9 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Moves slots to fill new shards, to empty surplus ones and to spread slots evenly. Every pass offers all moves that
-/// are possible now, and the planner takes those whose servers are free. Slots that are open already are left to
-/// <see cref="OpenSlots"/>: one that cannot be finished must not block the others.
+/// Moves slots to fill new shards, to drain surplus ones and to spread slots evenly. Every reconcile offers all moves
+/// that are possible now, and the planner takes those whose servers are free. Slots that are already open are left to
+/// <see cref="OpenSlots"/>, so that one that cannot be finished does not block the others.
 /// </summary>
 public static class RebalanceSlots
 {
@@ -31,7 +31,7 @@ public static class RebalanceSlots
         {
             var moving = plan.Jobs.Sum(job => job.Slots.Count);
 
-            // For passes that do not watch the jobs.
+            // The requeue interval for reconciles that run no WatchMoves step.
             var soon = view.IntervalAfter(TimeSpan.FromSeconds(2));
             waits.Add(new Wait(kind.ToString(), $"the servers are moving {Plural.Of(moving, "slot")}", soon));
         }
@@ -53,7 +53,9 @@ public static class RebalanceSlots
         };
     }
 
-    /// <summary>Large clusters are asked less often, as each answer has a line for each server.</summary>
+    /// <summary>
+    /// Builds the step that polls the jobs, less often in large clusters, whose CLUSTER NODES is longer.
+    /// </summary>
     static WatchMoves Watch(ClusterView view, SlotPlan plan) => new(
         [
             .. from job in plan.Jobs
@@ -66,7 +68,7 @@ public static class RebalanceSlots
         view.Lasting.GetOrDerive($"job size {source.Shard}", source.Server.Info.RunId, () => new JobSize());
 
     /// <summary>
-    /// Valkey's jobs are cancelled on the source, Redis' on the target, which would only ask the source again.
+    /// Cancels unwanted jobs: Valkey's on the source, Redis' on the target, which would otherwise retry.
     /// </summary>
     static IEnumerable<CancelMoves> CancelUnwantedJobs(SlotPlan plan) =>
         from running in plan.UnwantedJobs
@@ -124,7 +126,7 @@ public static class RebalanceSlots
 
     static Wait? FindUnstable(ClusterView view, Member source, Member target)
     {
-        // Its replica takes over in a moment and would not know that slots are half-way.
+        // A terminating master's replica takes over in a moment, and would not know of half-moved slots.
         if (new[] { source, target }.FirstOrDefault(member => member.Pod.IsTerminating) is { } ending)
         {
             var message = $"{ending} is being deleted: no slot moves from or to it until its shard has another master";
@@ -154,7 +156,7 @@ public static class RebalanceSlots
     }
 
     /// <summary>
-    /// Functions belong to no slot. A client that calls one would not find it on a new master, so they go there first.
+    /// Returns a step that copies functions to a new master that lacks them, before clients call them there.
     /// </summary>
     static CopyFunctions? FindMissingFunctions(ClusterView view, Member target) =>
         target.Server is { Slots.IsEmpty: true, Info.FunctionLibraries: 0 }
@@ -199,8 +201,8 @@ public static class RebalanceSlots
     });
 
     /// <summary>
-    /// A target is idle for much of each MIGRATE, so several sources fill it faster. Its first slot comes alone, as
-    /// that lets its replica be elected.
+    /// Returns how many sources may send to the target at once. A target is idle for much of each MIGRATE, so several
+    /// fill it faster. Its first slot comes from one source, because owning a slot makes its replica electable.
     /// </summary>
     static int CountSenders(ClusterView view, Member target) =>
         target.Server is { Slots.IsEmpty: false, MarkedSlots.IsEmpty: true } && SlotPlan.Of(view) is { } plan
@@ -210,8 +212,8 @@ public static class RebalanceSlots
             : 1;
 
     /// <summary>
-    /// Slots that <see cref="OpenSlots"/> is moving between the same two servers. They are tried first, and no more are
-    /// opened if the servers cannot reach each other or lack memory: otherwise every pass would leave more slots open.
+    /// Returns the slots that <see cref="OpenSlots"/> is moving between the same two servers. They are tried first, so
+    /// that no more slots are left open by every reconcile if the servers cannot reach each other or lack memory.
     /// </summary>
     static SlotSet FindHalfMoved(ClusterView view, Member source, Member target) => OpenSlots.FindMoves(view)
         .FirstOrDefault(move => move.Key.Source.Id == source.Id && move.Key.Target.Id == target.Id)

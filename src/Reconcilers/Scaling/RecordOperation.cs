@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Records why slots are about to move, and which shards are to be removed, before the first slot moves. After a crash
-/// the next operator finishes the work, and users see from the start what is going on.
+/// Annotates the StatefulSets with why slots are about to move, and which shards are to be removed, before the first
+/// move. After a crash the next operator finishes the work, and users see from the start what is going on.
 /// </summary>
 public static class RecordOperation
 {

@@ -7,12 +7,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Removes replicas above <c>replicasPerShard</c>, the highest ordinals. A master among them first hands over to a
-/// replica that stays. Only some shards at a time do so, as each handover holds up clients for a moment.
+/// Removes the replicas above <c>replicasPerShard</c>, the highest ordinals. A master among them first hands over to a
+/// replica that stays. Only some shards do so at a time, as each handover briefly pauses clients.
 /// </summary>
 public static class RemoveReplicas
 {
-    /// <summary>Pods end on their own, and the API server reports it.</summary>
+    /// <summary>The requeue interval while pods terminate. It can be long, as a watch reports their deletion.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
     public static RuleResult Plan(ClusterView view)
@@ -46,7 +46,7 @@ public static class RemoveReplicas
         disturbed += oversized.Count(set => IsHandingOver(view, set));
         foreach (var set in oversized)
         {
-            // A shard that waits for a replica of its own does not hold up the others.
+            // A shard that waits for one of its replicas does not block the others.
             var result = Shrink(view, set);
             waits.AddRange(result.Waits);
             if (result.Steps.Count > 0
@@ -61,8 +61,8 @@ public static class RemoveReplicas
     }
 
     /// <summary>
-    /// Ends the surplus pods of a shard, after a handover if one of them is the master. The pods that stay must be in
-    /// sync if they run.
+    /// Removes the surplus pods of a shard, after a handover if one of them is the master. The caller must ensure that
+    /// the remaining pods are in sync, if they are running.
     /// </summary>
     public static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master)
     {
@@ -131,7 +131,7 @@ public static class RemoveReplicas
             return RuleResult.Nothing;
         }
 
-        // Ordinals alone decide which copies stay, so all of those must be good before any other goes.
+        // Ordinals alone decide which pods stay, so all of those must be in sync before any other is removed.
         var lagging = Enumerable.Range(0, view.Spec.NodesPerShard)
             .Where(ordinal => !HasCopy(view, master, ordinal))
             .Select(ordinal => ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal))

@@ -5,18 +5,17 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Removes surplus shards after <see cref="RebalanceSlots"/> has emptied them. First all nodes have to agree that the
-/// shard owns no slots, and it must hold no keys. It redirects clients for a moment longer. Then one write records its
-/// node ids and ends its pods. Its objects are deleted when all other nodes have forgotten these ids.
+/// Removes surplus shards after <see cref="RebalanceSlots"/> has drained them. Once all servers agree that a shard owns
+/// no slots, and it holds no keys, it redirects clients for a few more seconds. Then one write records its node IDs and
+/// scales it to zero. Its objects are deleted when all other servers have forgotten these IDs.
 /// </summary>
 public static class RemoveShards
 {
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long an emptied shard keeps answering MOVED. A command that arrives while the process ends gets no answer,
-    /// and its client cannot know that it was not executed. After this time clients have learnt where the slots went.
-    /// Lettuce asks for that at most every 5 s.
+    /// How long a drained shard keeps answering MOVED, so that clients learn the new owners; Lettuce refreshes at most
+    /// every 5 s. A command that arrives during shutdown gets no reply, so its client cannot know whether it ran.
     /// </summary>
     static readonly TimeSpan RedirectTime = TimeSpan.FromSeconds(7);
 
@@ -70,10 +69,12 @@ public static class RemoveShards
     static bool IsReceiving(ClusterView view, Member member) =>
         SlotPlan.Of(view) is { } plan && plan.Jobs.Any(job => plan.Holders[job.To].Master?.Id == member.Id);
 
-    /// <summary>What a shard without slots may still hold; null if it is certain to be empty.</summary>
+    /// <summary>
+    /// Returns a wait or refusal while a shard without slots may still hold keys; null if it is empty.
+    /// </summary>
     static RuleResult? FindRemains(ClusterView view, int shard, List<Member> members)
     {
-        // A replica of Valkey keeps for ever the marks of moves that ended while it restarted.
+        // A Valkey replica keeps forever the marks of moves that completed while it restarted.
         if (members.Find(member => member.Server is { IsMaster: true, MarkedSlots.IsEmpty: false }) is { } open)
         {
             return RuleResult.Of(new Wait("ScalingIn", $"{open} has open slots", view.GossipInterval));
@@ -105,8 +106,8 @@ public static class RemoveShards
     }
 
     /// <summary>
-    /// Whether a server that does not answer may run in the pod. One that ended or never started owns nothing: others
-    /// serve all slots, and all of them agree on that.
+    /// Whether an unresponsive server may be running in the pod. One that has exited or never started owns nothing,
+    /// because all servers agree that others serve all slots.
     /// </summary>
     static bool MayRunUnseen(PodObservation pod) =>
         pod is { Server: null, NeverStarted: false }
@@ -134,7 +135,7 @@ public static class RemoveShards
             return RuleResult.Of(deletions);
         }
 
-        // The StatefulSet goes last, as its annotations record the rest.
+        // The StatefulSet is deleted last, because its annotations track the cleanup.
         var (space, name) = (view.Observation.Key.Namespace, set.Metadata.Name!);
         return RuleResult.Of(
         [

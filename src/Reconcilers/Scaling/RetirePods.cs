@@ -6,12 +6,11 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Has a StatefulSet run fewer pods, after their servers confirmed once more that no data is lost with them: roles may
-/// change without any change in Kubernetes.
+/// Scales a StatefulSet down, after rechecking on the servers that no data is lost with them. Roles can change without
+/// any change in Kubernetes.
 /// </summary>
-/// <param name="Change">The change of the StatefulSet.</param>
-/// <param name="Leaving">The servers to be removed that answered when the plan was made.</param>
-/// <param name="MustBeEmpty">Whether they must hold no keys, because their whole shard is removed.</param>
+/// <param name="Leaving">The servers to be removed that were responsive at planning time.</param>
+/// <param name="MustBeEmpty">Whether the servers must hold no keys, because their entire shard is removed.</param>
 public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeReference> Leaving, bool MustBeEmpty)
     : IStep
 {
@@ -67,10 +66,10 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
     };
 }
 
-/// <summary>The volume claims of pods that were removed for good.</summary>
+/// <summary>Cleans up the PVCs of pods that were permanently removed.</summary>
 static class RetiredClaims
 {
-    /// <summary>Deletes the claims of a shard from this ordinal on, if the spec asks for that.</summary>
+    /// <summary>Returns the steps that delete a shard's PVCs from this ordinal on, if the spec asks for that.</summary>
     public static IReadOnlyList<IStep> Delete(ClusterView view, int shard, int firstOrdinal)
     {
         var (cluster, prefix) = (view.Observation.Key, ClusterNames.ClaimPrefix(view.Observation.Key.Name, shard));

@@ -5,21 +5,23 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// What must hold before the first slot moves, and before every further batch. A move that starts too early does harm:
-/// a target that does not serve yet leaves a slot open that no client can use.
+/// The preconditions for the first slot move and every further batch. A move that starts too early does harm: a target
+/// that is not serving yet leaves a slot open that no client can use.
 /// </summary>
 public static class ScalingGates
 {
     static readonly Func<ClusterView, string?>[] Gates =
         [FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard, FindStrayKeys, FindNoFigures];
 
-    /// <summary>The first gate that is closed; null when slots may move.</summary>
+    /// <summary>Returns a wait for the first unmet precondition; null if slots may move.</summary>
     public static Wait? FirstClosed(ClusterView view, SlotPlan plan) =>
         Gates.Select(gate => gate(view)).FirstOrDefault(reason => reason is not null) is { } reason
             ? Explain(view, plan, reason, view.GossipInterval)
             : null;
 
-    /// <summary>Reports slots that cannot move because of what holds all changes of the cluster.</summary>
+    /// <summary>
+    /// Reports that pending slot moves are blocked by a wait that holds back all changes to the cluster.
+    /// </summary>
     public static RuleResult Explain(ClusterView view, Wait hold) =>
         SlotPlan.Of(view) is { Remaining: > 0, Kind: not null } plan
             ? RuleResult.Of(Explain(view, plan, hold.Message, hold.LookAgain) with { Cause = hold })
@@ -34,20 +36,26 @@ public static class ScalingGates
         return new Wait($"{plan.Kind}", $"{slots} waiting to move: {reason}{wayOut}", lookAgain);
     }
 
-    /// <summary>A master without its replica would receive slots that then have a single copy.</summary>
+    /// <summary>
+    /// Reports a missing pod. Slots that moved to a master without its replica would have a single copy.
+    /// </summary>
     static string? FindMissingPod(ClusterView view) => (
         from shard in Enumerable.Range(0, view.Spec.Shards)
         from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
         where view.Observation.Pod(shard, ordinal) is not { Server: not null, IsTerminating: false }
         select $"{ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal)} is not a member yet").FirstOrDefault();
 
-    /// <summary>What a master says of itself is newer than what the others say of it.</summary>
+    /// <summary>
+    /// Reports a master that is not serving, by its own state, which is newer than the others' view of it.
+    /// </summary>
     static string? FindUnavailableMaster(ClusterView view) => (
         from master in view.Masters
         where !master.Server.Cluster.IsOk || master.Server.Info.IsLoading
         select $"{master} does not serve yet").FirstOrDefault();
 
-    /// <summary>A second master of a shard may own slots: it can become a replica only after they moved away.</summary>
+    /// <summary>
+    /// Reports a replica out of sync. A shard's second master is exempt until its slots have moved away.
+    /// </summary>
     static string? FindLaggingReplica(ClusterView view) => (
         from member in view.Members
         where member.Shard < view.Spec.Shards
@@ -56,21 +64,23 @@ public static class ScalingGates
             && !NodeHealth.IsInSyncWithItsShard(view, member)
         select $"{member} is not a replica in sync").FirstOrDefault();
 
-    /// <summary>A slot that moved to their master would bring stale keys back.</summary>
+    /// <summary>Reports a master with stray keys, which would reappear if their slot moved to that master.</summary>
     static string? FindStrayKeys(ClusterView view) =>
         view.Observation.StrayKeys.Keys.Select(id => $"{view.Find(id)} holds keys of others' slots")
             .Concat(view.Observation.UnsearchedMasters.Select(id =>
                 $"{view.Find(id)} has not answered the search for stray keys yet, and may be overloaded"))
             .FirstOrDefault();
 
-    /// <summary>Moves by number would undo a balance by weight.</summary>
+    /// <summary>Reports missing slot sizes. Moving slots by count instead would undo a balance by weight.</summary>
     static string? FindNoFigures(ClusterView view) =>
         view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
         && view.Observation.Usage is { Figures: null, SurveyFailure: { } why }
             ? $"the sizes of the slots are not known yet: {why}"
             : null;
 
-    /// <summary>After a crash the next operator must know that the shard was being emptied.</summary>
+    /// <summary>
+    /// Reports a surplus shard not yet annotated as draining, which an operator must know after a crash.
+    /// </summary>
     static string? FindUnmarkedShard(ClusterView view) => (
         from shard in view.SurplusShards
         where !ShardNotes.Draining.Read(view.StatefulSet(shard))

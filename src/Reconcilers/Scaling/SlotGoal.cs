@@ -4,10 +4,10 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Where slots that were chosen by their weight are to go. Weights change with every survey, so the choice is noted
-/// beside the <see cref="Operation"/>, and no slot moves twice.
+/// The target shards of slots that were chosen by weight (memory or load). Weights change with every usage survey, so
+/// the choice is stored in an annotation beside the <see cref="Operation"/>, and no slot moves twice.
 /// </summary>
-/// <param name="Measure">With <paramref name="Shards"/>, the spec that it was made for.</param>
+/// <param name="Measure">The spec.rebalance.by that the goal, like <paramref name="Shards"/>, was planned for.</param>
 public sealed record SlotGoal(RebalanceMeasure Measure, int Shards, IReadOnlyList<(int To, SlotSet Slots)> Targets)
 {
     public static readonly Annotation<SlotGoal> Annotation =
@@ -16,7 +16,9 @@ public sealed record SlotGoal(RebalanceMeasure Measure, int Shards, IReadOnlyLis
     public static SlotGoal For(ClusterView view, IEnumerable<SlotTransfer> transfers) =>
         new(view.Spec.Rebalance.Measure, view.Spec.Shards, [.. transfers.Select(move => (move.To, move.Slots))]);
 
-    /// <summary>The moves that are left; null unless it fits the spec and empties the shards that go.</summary>
+    /// <summary>
+    /// Returns the remaining moves; null if the spec has changed or a surplus shard would keep slots.
+    /// </summary>
     public IReadOnlyList<SlotTransfer>? FindMoves(ClusterView view, IReadOnlyList<ShardShare> shares)
     {
         if (Measure != view.Spec.Rebalance.Measure || Shards != view.Spec.Shards)
@@ -34,7 +36,7 @@ public sealed record SlotGoal(RebalanceMeasure Measure, int Shards, IReadOnlyLis
         return SlotBalancer.After(shares, left).All(share => share.Stays || share.Slots.IsEmpty) ? left : null;
     }
 
-    /// <summary>Such as <c>Memory/4 3:0-99,512 1:7000</c>.</summary>
+    /// <summary>Formats the annotation's value, such as <c>Memory/4 3:0-99,512 1:7000</c>.</summary>
     public override string ToString() =>
         string.Join(' ', Targets.Select(target => $"{target.To}:{target.Slots}").Prepend($"{Measure}/{Shards}"));
 

@@ -7,8 +7,8 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Who owns slots, who should, and which moves are left. It is computed anew from every observation; only the
-/// <see cref="Operation"/> and the <see cref="Goal"/> are recorded.
+/// The current and desired slot owners, and the remaining moves. The plan is recomputed from every observation; only
+/// the <see cref="Operation"/> and the <see cref="Goal"/> are stored.
 /// </summary>
 public sealed class SlotPlan
 {
@@ -23,7 +23,7 @@ public sealed class SlotPlan
             Holders.Select((holder, index) => new ShardShare(index, holder.Slots, holder.Stays)),
             Jobs.Select(job => new SlotTransfer(job.From, job.To, job.Slots)));
 
-        // Under a balance by weight, the numbers of slots matter only while shards come or go.
+        // When balancing by weight, slot counts matter only while shards are added or removed.
         var goesByNumber = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots
             || !SlotBalancer.AreInUse(shares)
             || Operation?.Kind is OperationKind.ScalingOut or OperationKind.ScalingIn;
@@ -44,22 +44,22 @@ public sealed class SlotPlan
         Kind = FindKind(view, rebalances);
     }
 
-    /// <summary>The <see cref="SlotGoal"/> that has to be noted; null where slots are taken by number.</summary>
+    /// <summary>The <see cref="SlotGoal"/> to record; null if slots are balanced by count.</summary>
     public SlotGoal? Goal { get; }
 
-    /// <summary>The operation as recorded; null when none is.</summary>
+    /// <summary>The operation recorded in the annotation; null if there is none.</summary>
     public Operation? Operation { get; }
 
-    /// <summary>Why slots have to move, whether that is recorded yet or not; null when none has to.</summary>
+    /// <summary>Why slots have to move, whether that is recorded yet or not; null if none have to.</summary>
     public OperationKind? Kind { get; }
 
-    /// <summary>All masters that own slots or should, beginning with those of the wanted shards, by index.</summary>
+    /// <summary>All masters that own slots or should. Those of the desired shards come first, in shard order.</summary>
     public IReadOnlyList<SlotHolder> Holders { get; }
 
-    /// <summary>The moves that are left besides the <see cref="Jobs"/>, by index of <see cref="Holders"/>.</summary>
+    /// <summary>The remaining moves besides the <see cref="Jobs"/>, between indexes of <see cref="Holders"/>.</summary>
     public IReadOnlyList<SlotTransfer> Transfers { get; }
 
-    /// <summary>The servers' own migration jobs that are running.</summary>
+    /// <summary>The running server-side migration jobs.</summary>
     public IReadOnlyList<RunningJob> Jobs { get; }
 
     /// <summary>How many slots have not arrived yet, including those of jobs.</summary>
@@ -68,14 +68,13 @@ public sealed class SlotPlan
     /// <summary>Moves that wait for the user's approval; null when none do.</summary>
     public RebalanceProposal? Proposal { get; private set; }
 
-    /// <summary>Jobs whose target should not get slots any more.</summary>
+    /// <summary>The running jobs whose target should no longer receive these slots.</summary>
     public IEnumerable<RunningJob> UnwantedJobs =>
         Jobs.Where(job => !Holders[job.To].Stays || Transfers.Any(transfer =>
             transfer.From == job.To && (Goal is null || transfer.Slots.Overlaps(job.Slots))));
 
     /// <summary>
-    /// The plan; null before the cluster was formed, and while a slot has no owner or two, which other rules settle
-    /// first.
+    /// Returns the plan; null before the cluster is formed, or until other rules give each slot one owner.
     /// </summary>
     public static SlotPlan? Of(ClusterView view) => view.GetOrDerive(nameof(SlotPlan), Compute);
 
@@ -95,7 +94,7 @@ public sealed class SlotPlan
             let slots = master?.Server.Slots ?? SlotSet.Empty
             select new SlotHolder(shard, master, slots, Stays: shard < view.Spec.Shards)).ToList();
 
-        // A user can move slots to a former replica. They go back to the masters of the shards.
+        // A user can move slots to a former replica. Such slots move back to the shards' masters.
         var strays =
             from master in view.Masters
             where !master.Server.Slots.IsEmpty && holders.TrueForAll(holder => holder.Master?.Id != master.Id)
@@ -103,7 +102,7 @@ public sealed class SlotPlan
         return [.. holders, .. strays];
     }
 
-    /// <summary>Both ends of a migration may report it; it counts once.</summary>
+    /// <summary>Returns the running jobs, each once, although both ends of a migration may report it.</summary>
     List<RunningJob> FindJobs() =>
     [
         .. from master in Holders.Select(holder => holder.Master).OfType<Member>()
@@ -121,7 +120,7 @@ public sealed class SlotPlan
     int IndexOf(NodeId? master) =>
         Holders.ToList().FindIndex(holder => master is not null && holder.Master?.Id == master);
 
-    /// <summary>Whether any shard may give slots, and not only those that go.</summary>
+    /// <summary>Whether slots may leave any shard, and not only those that are being removed.</summary>
     bool MayEvenOut(ClusterView view, IReadOnlyList<ShardShare> shares)
     {
         var isBalanced = SlotBalancer.IsBalanced(shares, view.Spec.Rebalance.TolerancePercent);
@@ -137,7 +136,9 @@ public sealed class SlotPlan
     }
 
     /// <summary>
-    /// These moves change with every survey, so the user approves one balancing of the present layout.
+    /// Returns the moves that correct a memory or load skew; null if there are none, or they do not fit or lack
+    /// approval. They change with every usage survey, so the user approves the current layout's rebalancing, not exact
+    /// moves.
     /// </summary>
     IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shares) =>
         Weighing.PlanAgainstSkew(view, shares) is { } moves
@@ -147,7 +148,9 @@ public sealed class SlotPlan
             ? moves
             : null;
 
-    /// <summary>A goal stands for as long as it fits. Null where the numbers of slots decide.</summary>
+    /// <summary>
+    /// Returns scaling moves by weight, keeping the recorded goal while it fits; null if slot counts decide.
+    /// </summary>
     IReadOnlyList<SlotTransfer>? WeighScaling(
         ClusterView view,
         IReadOnlyList<ShardShare> shares,
@@ -166,14 +169,16 @@ public sealed class SlotPlan
         bool Fit(IReadOnlyList<SlotTransfer> moves) => view.AllowsEviction || MemoryCheck.Fit(view, Holders, moves);
     }
 
-    /// <summary>Nobody has asked for moves against a skew, so they end where they would evict or stall.</summary>
+    /// <summary>
+    /// Whether the moves cause no eviction or stall. Nobody requested a skew correction, so it stops then.
+    /// </summary>
     bool IsStillHarmless(ClusterView view, IReadOnlyList<SlotTransfer> moves)
     {
         var stalling = view.Observation.Usage.Figures?.WithKeysAbove(SlotMove.StallingKey) ?? SlotSet.Empty;
         return MemoryCheck.Fit(view, Holders, moves) && !moves.Any(move => move.Slots.Overlaps(stalling));
     }
 
-    /// <summary>Moves that the user has not approved become the <see cref="Proposal"/>.</summary>
+    /// <summary>Whether the user has approved these moves. If not, they become the <see cref="Proposal"/>.</summary>
     bool TryGetApproval(ClusterView view, RebalanceProposal proposal)
     {
         var approved = RedisClusterAnnotations.ApproveRebalance.Read(view.Observation.Cluster);
@@ -181,7 +186,7 @@ public sealed class SlotPlan
         return Proposal is null;
     }
 
-    /// <summary>Other moves have another id, so that users approve exactly the moves that they saw.</summary>
+    /// <summary>Returns a hash of the moves, so that users approve exactly the moves that they saw.</summary>
     static string Identify(IReadOnlyList<SlotTransfer> transfers)
     {
         var text = string.Join(';', transfers.Select(transfer => $"{transfer.From}>{transfer.To}:{transfer.Slots}"));
@@ -206,20 +211,17 @@ public sealed class SlotPlan
     }
 }
 
-/// <summary>A running migration job of the servers, between indexes of <see cref="SlotPlan.Holders"/>.</summary>
+/// <summary>A running server-side migration job, between indexes of <see cref="SlotPlan.Holders"/>.</summary>
 public sealed record RunningJob(int From, int To, SlotSet Slots, SlotMoveJob Job)
 {
     public bool Involves(int holder) => From == holder || To == holder;
 }
 
-/// <summary>Moves that wait for the user's approval.</summary>
-/// <param name="Id">Identifies exactly these moves.</param>
-/// <param name="Transfers">The moves.</param>
+/// <summary>Slot moves that wait for the user's approval.</summary>
+/// <param name="Id">The hash that the user's approval annotation must match.</param>
 public sealed record RebalanceProposal(string Id, IReadOnlyList<SlotTransfer> Transfers);
 
 /// <summary>A master that owns slots or should.</summary>
-/// <param name="Shard">The index of its shard.</param>
 /// <param name="Master">The master; null while the shard has none.</param>
-/// <param name="Slots">The slots that it owns.</param>
-/// <param name="Stays">False for a shard to be emptied and for a second master of a shard.</param>
+/// <param name="Stays">False for a shard to be drained, and for a second master of a shard.</param>
 public sealed record SlotHolder(int Shard, Member? Master, SlotSet Slots, bool Stays);

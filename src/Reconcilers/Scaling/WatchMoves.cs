@@ -5,13 +5,15 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
-/// Servers announce neither the end of a job nor its pause. So this step asks the sources again and again until one has
-/// given its slots away, and times their answers. It changes nothing.
+/// Polls the sources of running migration jobs until one has handed over its slots, and measures their response times.
+/// Servers announce neither a job's completion nor its pause. The step changes nothing.
 /// </summary>
-/// <param name="Interval">Between two questions to a source.</param>
+/// <param name="Interval">The time between two polls of a source.</param>
 public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interval) : IQuietRepair
 {
-    /// <summary>A failover may be waiting for the end of the pass.</summary>
+    /// <summary>
+    /// How long the step polls at most, because a failover may be waiting for this reconcile to finish.
+    /// </summary>
     static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(250);
 
     public IReadOnlyList<ServerReference> Servers => [.. Jobs.Select(job => job.Source)];
@@ -47,7 +49,7 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
         var askedAt = context.Time.GetTimestamp();
         try
         {
-            // This question may come in the middle of the pause, or after it, so its time says nothing.
+            // The first poll may arrive during or after the pause, so its duration means nothing.
             if (await IsOverAsync())
             {
                 return;
@@ -76,5 +78,5 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
     }
 }
 
-/// <param name="Size">Of the source's jobs.</param>
+/// <param name="Size">The source's job size, which is adjusted by the measured pause.</param>
 public sealed record WatchedJob(ServerReference Source, SlotSet Slots, JobSize Size);

@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Removes the marks of an abandoned move. The slots keep their owner. No other server may hold keys of them, because
-/// clients would not find these any more.
+/// Clears the MIGRATING or IMPORTING marks of an abandoned move (CLUSTER SETSLOT STABLE). The slots keep their owner.
+/// No other server may hold keys in them, because clients would no longer find those keys.
 /// </summary>
 public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IRepair
 {
@@ -41,7 +41,9 @@ public sealed record CloseSlots(ServerReference Server, SlotSet Slots) : IRepair
 
 static class SlotCounts
 {
-    /// <summary>The slots with keys, by replies to COUNTKEYSINSLOT. One that is no number counts as keys.</summary>
+    /// <summary>
+    /// Returns the slots with keys, given COUNTKEYSINSLOT replies. A non-integer reply counts as keys.
+    /// </summary>
     public static SlotSet WithKeys(SlotSet slots, IReadOnlyList<RespValue> counts) =>
         SlotSet.Of([.. slots.Where((_, index) => !counts[index].TryGetInteger(out var keys) || keys > 0)]);
 }

@@ -4,12 +4,14 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Slots;
 
-/// <summary>Compares the names of search indexes before keys move. A pass sees only how many a server has.</summary>
+/// <summary>Compares search index names before keys move. The observation has only each server's index count.</summary>
 static class IndexComparison
 {
     static readonly TimeSpan CompareAgainAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>Why the keys must stay; null if they may move.</summary>
+    /// <summary>
+    /// Returns an outcome that blocks the move if the target may lack a source's index; otherwise null.
+    /// </summary>
     public static async Task<StepOutcome?> RefuseAsync(MoveSlots move, StepContext context, CancellationToken token)
     {
         if (move is not { WithoutIndexes: { } refusal, Method: not SlotMoveMethod.RedisTask })

@@ -4,8 +4,8 @@ using Polly.Retry;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Retries the marking of open slots on a promoted replica for a few seconds. The server refuses a mark until it has
-/// learned of the target's promotion. <see cref="OpenSlots"/> repairs what is left after the last attempt.
+/// Retries CLUSTER SETSLOT MIGRATING on a promoted replica for a few seconds. The server rejects the command until it
+/// has learned of the target's promotion. <see cref="OpenSlots"/> repairs what is left after the last attempt.
 /// </summary>
 public static class MarkRetry
 {

@@ -4,10 +4,12 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Slots;
 
-/// <summary>Looks for <see cref="FragileKeys"/> before slots leave a master.</summary>
-/// <param name="Leaving">The slots that the master is to give away, to whichever target.</param>
-/// <param name="Series">Null for a server without that module.</param>
-/// <param name="Streams">Null where keys move one by one anyway.</param>
+/// <summary>
+/// Scans a master for <see cref="FragileKeys"/>, which a migration would damage, before its slots move.
+/// </summary>
+/// <param name="Leaving">The slots that will leave the master, for any target.</param>
+/// <param name="Series">The search for time series with compaction rules; null without that module.</param>
+/// <param name="Streams">The search for streams with deleted pending entries; null if keys move one by one.</param>
 public sealed record MoveSearch(SlotSet Owned, SlotSet Leaving, FragileKeys? Series, FragileKeys? Streams)
 {
     public const string AvoidKeyByKey =
@@ -18,7 +20,7 @@ public sealed record MoveSearch(SlotSet Owned, SlotSet Leaving, FragileKeys? Ser
 
     public bool HasTimeSeries => Series is not null;
 
-    /// <summary>Null where no key can be harmed.</summary>
+    /// <summary>Returns the search that this source needs; null if no key can be damaged.</summary>
     public static MoveSearch? For(ClusterView view, Member source, SlotMoveMethod method, SlotSet leaving)
     {
         var (server, process) = (source.Server, source.Server.Info.RunId);
@@ -30,7 +32,7 @@ public sealed record MoveSearch(SlotSet Owned, SlotSet Leaving, FragileKeys? Ser
         return server.HoldsKeys && (series ?? streams) is not null ? new(server.Slots, leaving, series, streams) : null;
     }
 
-    /// <returns>The move that harms no key, or else the outcome of the step.</returns>
+    /// <returns>The move, narrowed so that it damages no key; or the step's outcome if nothing can move now.</returns>
     public async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowAsync(
         MoveSlots move, StepContext context, CancellationToken token)
     {
@@ -54,7 +56,7 @@ public sealed record MoveSearch(SlotSet Owned, SlotSet Leaving, FragileKeys? Ser
         var calls = Calls.Read(replies[1]);
         var newRules = calls["cmdstat_ts.createrule"] ?? calls["cmdstat_TS.CREATERULE"] ?? "";
 
-        // Time series come last, so that their result is the fresher one.
+        // Time series are searched last, so that their result is the more recent one.
         var streams = await FindAsync(Streams, Leaving, version: "");
         var series = await FindAsync(Series, Owned, newRules);
         await source.ExecuteAsync([BorrowedRights.GiveBack], StepContext.AnswerTimeout, token);

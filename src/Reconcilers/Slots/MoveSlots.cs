@@ -7,18 +7,13 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Moves slots from one master to another for about a second, or has the servers start to move them. It resumes slots
-/// that are open between the two, even if one side has lost its mark, and skips those that have moved. The servers' own
-/// state says where to resume, so the step can be repeated or abandoned.
+/// Migrates slots from one master to another for about a second, or starts a server-side migration. The step resumes
+/// slots that are open between the two, even if one side has lost its mark, and skips those that have moved. Progress
+/// is read from the servers, so the step can be repeated or abandoned.
 /// </summary>
-/// <param name="Source">The master that the slots leave.</param>
-/// <param name="Target">The master that gets them.</param>
-/// <param name="Slots">The slots.</param>
-/// <param name="Method">How they move; both servers must support it.</param>
-/// <param name="Others">All other members, on which cluster-node-timeout is raised too while a large key moves.</param>
-/// <param name="SourceSet">
-/// The source's StatefulSet, on which the old timeout is noted in case the operator dies meanwhile.
-/// </param>
+/// <param name="Method">The migration method, which both servers must support.</param>
+/// <param name="Others">All other members. Their cluster-node-timeout is raised too while a large key moves.</param>
+/// <param name="SourceSet">The source's StatefulSet, which records the old timeout in case the operator dies.</param>
 public sealed record MoveSlots(
     NodeReference Source,
     NodeReference Target,
@@ -29,12 +24,12 @@ public sealed record MoveSlots(
 {
     static readonly RedisCommand<RedisInfo> Product = ServerCommands.Info("server");
 
-    /// <summary>Whether the target may evict keys to make room, which loses them.</summary>
+    /// <summary>Whether the target may evict keys, and so lose them, to free memory for the move.</summary>
     public bool AllowEviction { get; init; }
 
     /// <summary>
-    /// The configured cluster-node-timeout. A server may still have a higher one, raised for an earlier large key; the
-    /// new value is never computed from that.
+    /// The configured cluster-node-timeout. Timeouts are never computed from a server's own higher value, which may be
+    /// left over from an earlier large key.
     /// </summary>
     public required TimeSpan NodeTimeout { get; init; }
 
@@ -45,19 +40,23 @@ public sealed record MoveSlots(
 
     public ServerReference? Shared => Senders > 1 ? Target.Server : null;
 
-    /// <summary>Whether new moves start, to reshape the cluster; false if only interrupted ones are finished.</summary>
+    /// <summary>
+    /// Whether the step starts new moves to reshape the cluster; false if it finishes interrupted ones.
+    /// </summary>
     public bool Reshapes { get; init; }
 
-    /// <summary>What to say if keys move one by one to a target that lacks a search index of the source.</summary>
+    /// <summary>The refusal to report if keys move one by one and the target lacks a source's search index.</summary>
     public Refusal? WithoutIndexes { get; init; }
 
-    /// <summary>Null for an interrupted move, which has to end whatever its keys are.</summary>
+    /// <summary>
+    /// The search for keys that a move would damage; null for an interrupted move, which must finish.
+    /// </summary>
     public MoveSearch? Search { get; init; }
 
-    /// <summary>What the source's earlier jobs have taught; null for an interrupted move.</summary>
+    /// <summary>The job size learned from the source's earlier migration jobs; null for an interrupted move.</summary>
     public JobSize? JobSize { get; init; }
 
-    /// <summary>Whether the memory guard has lately throttled the writes of either shard.</summary>
+    /// <summary>Whether the memory guard has recently throttled the writes of either shard.</summary>
     public bool IsThrottled { get; init; }
 
     public BrokenTransfers Broken { get; init; } = new();
@@ -130,8 +129,8 @@ public sealed record MoveSlots(
     }
 
     /// <summary>
-    /// Opens one connection, or several to a Valkey server: its replicas confirm each SETSLOT, and until they have, the
-    /// connection waits.
+    /// Opens one connection, or several to a Valkey server, where each SETSLOT blocks its connection until the replicas
+    /// have acknowledged it.
     /// </summary>
     async Task<(IRedisSession? Session, string Reason)> OpenAsync(
         ServerReference server,
@@ -223,12 +222,12 @@ public sealed record MoveSlots(
             : await ReloadUsersAsync(move.Source.Session, move.Target.Session, denied.Message, cancellationToken);
     }
 
-    /// <summary>The slot whose large key blocks the servers for the shortest time, if that is acceptable.</summary>
+    /// <summary>Returns the large-key obstacle with the shortest acceptable stall; null if there is none.</summary>
     static SlotMoveObstacle? FindBearable(SlotMoveResult result) => result.Obstacles
         .Where(obstacle => obstacle.Kind == SlotMoveObstacleKind.LargeKey && obstacle.Stall <= SlotMove.LongestStall)
         .MinBy(obstacle => obstacle.Stall);
 
-    /// <summary>Moves one slot with a large key while cluster-node-timeout is raised on all nodes.</summary>
+    /// <summary>Moves one slot with a large key while cluster-node-timeout is raised on all servers.</summary>
     async Task<StepOutcome> MoveLargeAsync(
         SlotMove move,
         SlotMoveObstacle large,
@@ -259,15 +258,15 @@ public sealed record MoveSlots(
         }
         finally
         {
-            // If this fails, the note is left and the next pass restores the timeout.
+            // If this fails, the annotation stays and the next reconcile restores the timeout.
             await timeouts.RestoreAsync(all, nodeTimeout, cancellationToken);
         }
     }
 
     /// <summary>
-    /// Has both servers read their users again. They may have started with the users of an earlier release; the kubelet
-    /// renews the file within a minute. Refused, not failed: reading it cuts all connections of redis 7.0, also to its
-    /// replicas, so once a minute is often enough.
+    /// Runs ACL LOAD on both servers, which may have started with the users of an earlier release; the kubelet updates
+    /// the file within a minute. The outcome is a refusal rather than a failure, so that it is retried only once a
+    /// minute: on Redis 7.0, ACL LOAD closes all connections, including those to replicas.
     /// </summary>
     async Task<StepOutcome> ReloadUsersAsync(
         IRedisSession source,
@@ -317,15 +316,15 @@ public sealed record MoveSlots(
     }
 }
 
-/// <summary>Orders moves that may need the same server: one that fails every time must not starve the others.</summary>
+/// <summary>
+/// Rotates moves that may need the same server, so that one that always fails does not starve the rest.
+/// </summary>
 static class RoundRobin
 {
-    /// <summary>The same items in the same order, but starting with another one each time.</summary>
-    /// <param name="at">
-    /// The time. The first item changes every 100 ms, scattered so that passes at regular intervals do not meet the
-    /// same one.
-    /// </param>
-    /// <param name="all">The items.</param>
+    /// <summary>
+    /// Returns the items, rotated by an offset that changes every 100 ms. The offset is a hash of the time, so that
+    /// reconciles at regular intervals do not start with the same item.
+    /// </summary>
     public static IEnumerable<T> Order<T>(DateTimeOffset at, IReadOnlyList<T> all)
     {
         var scattered = unchecked((ulong)(at.ToUnixTimeMilliseconds() / 100) * 0x9E37_79B9_7F4A_7C15) >> 32;

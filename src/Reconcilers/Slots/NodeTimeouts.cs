@@ -4,22 +4,22 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Raises cluster-node-timeout on all nodes while a large key moves. The key blocks both its servers, and the others
-/// would otherwise take them for failed. The old value is noted on the StatefulSet of the source first, so that it can
-/// be restored if the operator dies.
+/// Raises cluster-node-timeout on all servers while a large key moves. The key blocks its source and target, which the
+/// others would otherwise mark as failed. The old value is first saved in an annotation on the source's StatefulSet, so
+/// that it can be restored if the operator dies.
 /// </summary>
 sealed class NodeTimeouts(StepContext context, ObjectReference set)
 {
     public const string Directive = "cluster-node-timeout";
 
-    /// <summary>For a small question.</summary>
+    /// <summary>The timeout for a quick command.</summary>
     public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Get = ServerCommands.ConfigGet(Directive);
 
     bool _isRaisedByOther;
 
-    /// <summary>Reads the value that a server has.</summary>
+    /// <summary>Reads the server's current cluster-node-timeout.</summary>
     public static async Task<TimeSpan> ReadAsync(IRedisSession session, CancellationToken cancellationToken)
     {
         var replies = await session.ExecuteAsync([Get], AnswerWithin, cancellationToken);
@@ -28,8 +28,8 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
             : throw new FormatException($"{session.Endpoint} does not say its {Directive}");
     }
 
-    /// <summary>Notes the old value, then raises the timeout on all servers.</summary>
-    /// <returns>Null when it is done, else why not.</returns>
+    /// <summary>Saves the old value in the annotation, then raises the timeout on all servers.</summary>
+    /// <returns>Null on success, otherwise the reason for the failure.</returns>
     public async Task<string?> RaiseAsync(
         IReadOnlyList<ServerReference> servers,
         TimeSpan from,
@@ -47,10 +47,10 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
     }
 
     /// <summary>
-    /// Restores the timeout on all servers, then removes the note. If a server does not take the value, the note stays
-    /// and the next pass tries again.
+    /// Restores the timeout on all servers, then removes the annotation. If a server rejects the value, the annotation
+    /// stays and the next reconcile retries.
     /// </summary>
-    /// <returns>Null when it is done or another move's task, else why not.</returns>
+    /// <returns>Null on success or if another move raised the timeout, otherwise the reason for the failure.</returns>
     public async Task<string?> RestoreAsync(
         IReadOnlyList<ServerReference> servers,
         TimeSpan value,
@@ -70,8 +70,9 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
         return refusal;
     }
 
-    /// <summary>Sets the value on some servers, without a note.</summary>
-    /// <returns>Null when all took it, else why one did not.</returns>
+    /// <summary>
+    /// Sets the timeout without touching the annotation. Returns null on success, or the first error.
+    /// </summary>
     public async Task<string?> SetAsync(
         IReadOnlyList<ServerReference> servers,
         TimeSpan value,

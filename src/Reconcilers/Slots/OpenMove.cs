@@ -5,14 +5,14 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Slots that may be open between two masters. Only these two know of the slots, and one node or zone can take both. So
-/// each pass hands its moves to the next.
+/// A slot migration that may be in progress between two masters. Only these two know of it, and one node or zone
+/// failure can take down both, so each reconcile passes its moves on to the next in memory.
 /// </summary>
 /// <param name="Open">The slots that the target was last seen to import.</param>
 /// <param name="Planned">The slots that a step may have opened since.</param>
 sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, SlotSet Open, SlotSet Planned)
 {
-    /// <summary>Whether the master with the marks is lost. Its successor becomes the target.</summary>
+    /// <summary>Whether the importing master is lost. Its successor then becomes the target.</summary>
     public bool IsTargetLost { get; init; }
 
     public static List<OpenMove> Find(ClusterView view, IEnumerable<IStep> steps, IEnumerable<OpenMove> earlier)
@@ -37,7 +37,7 @@ sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, Slo
         return view.Spec.Paused ? [] : [.. present.Concat(remembered).DistinctBy(one => (one.Source, one.Target.Id))];
     }
 
-    /// <summary>The slots of which keys have left. Without the target's answer, all that may be open.</summary>
+    /// <summary>Returns the slots with keys on the target, or all possibly open ones if it does not answer.</summary>
     public async Task<SlotSet> FindBegunAsync(BrokenTransfers transfers, StepContext context) =>
         (IsTargetLost ? null : await AskTargetAsync(context)) ?? Open.Union(Planned.Intersect(transfers.Opened));
 

@@ -6,21 +6,19 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Slots that an interrupted move left open. The operator needs no memory of a move: what both sides say and where
-/// the keys are decides. If one master besides the owner holds keys, the slot moves there, because clients were sent
-/// there for new keys. If none does, the marks are removed, unless both sides agree that the slot moves.
+/// Repairs slots that an interrupted move left open, that is, marked MIGRATING or IMPORTING. The marks and the location
+/// of the keys decide, so no stored state is needed. If one master besides the owner holds keys, the slot moves there,
+/// because clients created new keys there. If none does, the marks are cleared, unless both sides agree on the move.
 /// </summary>
 /// <remarks>
-/// Marks on replicas are ignored, as a replica refuses to change them. It is asked again as a master (valkey #998).
-/// <para>
-/// Replicas of Redis do not know of open slots (those of Valkey 8 do), and only marked slots are searched for keys. So
-/// a slot keeps marks on two masters while keys of it are away from its owner, and keeps its last mark until every
-/// shard has a master that can be asked. Otherwise one failover would hide these keys.
-/// </para>
+/// Marks on a replica are ignored until it is a master, because a replica refuses to change them (valkey #998). Redis
+/// replicas do not know of open slots (those of Valkey 8 do), and only marked slots are searched for keys. So a slot
+/// stays marked on two masters while some of its keys are away from its owner, and keeps its last mark until every
+/// shard has a responsive master. Otherwise one failover would hide these keys.
 /// </remarks>
 public static class OpenSlots
 {
-    /// <summary>Removes marks that lead nowhere, and sets those that are missing or name the wrong node.</summary>
+    /// <summary>Clears obsolete marks, and sets those that are missing or name the wrong peer.</summary>
     public static RuleResult Close(ClusterView view)
     {
         var closed = new SlotGroups<Member>();
@@ -61,8 +59,8 @@ public static class OpenSlots
     }
 
     /// <summary>
-    /// Finishes moves. Last of all healing: a move takes long and may be refused again and again, and only one step
-    /// of a pass may claim a server.
+    /// Finishes interrupted moves. This is the last repair rule, because a move is slow and may be refused repeatedly,
+    /// and only one step per reconcile may use a server.
     /// </summary>
     public static RuleResult Finish(ClusterView view)
     {
@@ -91,7 +89,7 @@ public static class OpenSlots
         return new RuleResult(steps, [.. waits.Distinct()], []);
     }
 
-    /// <summary>The moves to finish: between which masters, and which slots.</summary>
+    /// <summary>Returns the interrupted moves to finish, with their slots grouped by source and target.</summary>
     public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view) =>
         view.GetOrDerive(nameof(OpenSlots), GroupMoves);
 
@@ -112,7 +110,7 @@ public static class OpenSlots
         return moves.Build();
     }
 
-    /// <summary>Decides about every open slot with a single owner. Other rules find one for the others first.</summary>
+    /// <summary>Decides about every open slot with a single owner. Other rules first settle the other slots.</summary>
     static IEnumerable<(int Slot, Decision Decision)> Decide(ClusterView view) =>
         from mark in view.Masters.SelectMany(MarksOf)
         group mark by mark.Slot into marks
@@ -148,8 +146,8 @@ public static class OpenSlots
         var migrating = marks.Find(mark => mark.IsMigrating && mark.Master == owner);
         var target = others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindHiding(view, migrating);
 
-        // Only the owner's mark leads clients to keys that a silent node may hold. Without it they would take these
-        // keys for missing and write new ones.
+        // Only the owner's mark redirects clients to keys that an unresponsive server may hold. Without it, clients
+        // would consider these keys missing and write new ones.
         if (migrating is not null && MayHoldKeys(view, migrating.Peer, target))
         {
             return new Decision(owner) { Silent = $"server {migrating.Peer}" };
@@ -164,13 +162,13 @@ public static class OpenSlots
             return new Decision(owner) { Closed = closed, Silent = closed.Count < masters.Count ? absent : null };
         }
 
-        // A master with contested slots may be about to follow another one. What moves to or from it then is lost.
+        // A master with contested slots may soon become a replica, which loses whatever moves to or from it.
         if (owner.Server.Slots.Overlaps(view.Owners.Contested) || target.Server.Slots.Overlaps(view.Owners.Contested))
         {
             return new Decision(owner);
         }
 
-        // The target first: it refuses the clients that the owner sends until it has a mark, whomever that names.
+        // Mark the target first: it rejects redirected clients until it has an IMPORTING mark, for any peer.
         var isImporting = marks.Exists(mark => mark.Master == target && !mark.IsMigrating);
         var mended = Mend(marks, target, owner, isOwner: false).Concat(Mend(marks, owner, target, isOwner: true));
         List<NeededMark> redirected = [.. isImporting ? mended.TakeLast(1) : mended.Take(1)];
@@ -183,15 +181,15 @@ public static class OpenSlots
         };
     }
 
-    /// <summary>The mark that one side of a move needs; nothing where it has that mark.</summary>
+    /// <summary>Returns the mark that one side of a move needs; nothing if it already has that mark.</summary>
     static IEnumerable<NeededMark> Mend(List<Mark> marks, Member master, Member peer, bool isOwner) =>
         marks.Exists(mark => mark.Master == master && mark.IsMigrating == isOwner && mark.Peer == peer.Id)
             ? []
             : [new NeededMark(master, peer, isOwner)];
 
     /// <summary>
-    /// A master that does not answer and was not replaced yet, in words; null if there is none. It may import any slot,
-    /// as only its own table would tell.
+    /// Describes a master that is unresponsive and not yet replaced; null if there is none. It may be importing any
+    /// slot, because only its own CLUSTER NODES would show that.
     /// </summary>
     static string? FindAbsentMaster(ClusterView view) => (
         from shard in Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards)
@@ -202,11 +200,11 @@ public static class OpenSlots
                 && view.Find(followed) is not { Server.IsMaster: true })
         select $"the master of shard {shard}").FirstOrDefault();
 
-    /// <summary>The node to which the owner migrates the slot, if that node imports it.</summary>
+    /// <summary>Returns the master to which the owner migrates the slot, if that master also imports it.</summary>
     static Member? FindAgreedTarget(Mark? migrating, List<Mark> marks) =>
         marks.Find(mark => !mark.IsMigrating && mark.Master.Id == migrating?.Peer)?.Master;
 
-    /// <summary>The owner's target or its successor, if it counts no keys of the slot until it has a mark.</summary>
+    /// <summary>Returns the move's target or its successor, if it has keys but hides those of unmarked slots.</summary>
     static Member? FindHiding(ClusterView view, Mark? migrating) =>
         migrating is { Peer: var peer } && (view.Find(peer)?.Pod.Name ?? GoneNodes.PodOf(view, peer)) is { } pod
             ? view.Masters.FirstOrDefault(master => master.Server is { HidesForeignKeys: true, HoldsKeys: true }
@@ -215,14 +213,16 @@ public static class OpenSlots
             : null;
 
     /// <summary>
-    /// Whether a node that does not answer as a master may hold keys. Not if another server of its shard was elected in
-    /// its place: then it returns as a replica.
+    /// Whether a server that does not answer as a master may hold keys. It does not if another server of its shard has
+    /// replaced it, because it then returns as a replica.
     /// </summary>
     static bool MayHoldKeys(ClusterView view, NodeId id, Member? holder) => view.Find(id) is { } member
         ? member.Server.Myself.MasterId is { } master && view.Find(master) is not { Server.IsMaster: true }
         : (GoneNodes.MayReturn(view, id) || GoneNodes.IsFollowed(view, id)) && !IsReplaced(view, id, holder);
 
-    /// <summary>A master without slots counts as the successor only if it holds the open slot's keys.</summary>
+    /// <summary>
+    /// Whether a master of the same shard has replaced the server. One without slots must hold the keys.
+    /// </summary>
     static bool IsReplaced(ClusterView view, NodeId id, Member? holder)
     {
         var beliefs = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();
@@ -240,7 +240,7 @@ public static class OpenSlots
         HidesKeys = true,
     };
 
-    /// <summary>A master says of an open slot that it migrates it to the peer, or imports it from there.</summary>
+    /// <summary>An open slot in a master's CLUSTER NODES: migrating to the peer, or importing from it.</summary>
     sealed record Mark(int Slot, Member Master, NodeId Peer, bool IsMigrating);
 
     /// <summary>A master whose mark is missing, or has to name another peer.</summary>
@@ -248,19 +248,21 @@ public static class OpenSlots
 
     sealed record Decision(Member Owner)
     {
-        /// <summary>Where the slot goes; null if it stays.</summary>
+        /// <summary>The master to which the slot moves; null if it stays.</summary>
         public Member? Target { get; init; }
 
-        /// <summary>The masters whose marks lead nowhere.</summary>
+        /// <summary>The masters whose marks are obsolete and must be cleared.</summary>
         public List<Member> Closed { get; init; } = [];
 
         /// <summary>The marks that must be set before the slot moves.</summary>
         public List<NeededMark> Redirected { get; init; } = [];
 
-        /// <summary>Who may hold keys of the slot and did not say.</summary>
+        /// <summary>The name of an unresponsive server that may hold keys of the slot.</summary>
         public string? Silent { get; init; }
 
-        /// <summary>The masters that all hold keys of the slot.</summary>
+        /// <summary>
+        /// The names of the masters that hold keys of the slot, if more than one besides the owner does.
+        /// </summary>
         public string? Conflict { get; init; }
     }
 }

@@ -4,19 +4,19 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Raises a node's epoch above all others, so that all nodes believe what it says about its slots. The command is not
-/// idempotent, so it is sent only while the node has the epoch that the plan was made for.
+/// Sends CLUSTER BUMPEPOCH, so that all servers accept a server's slot claims. The command is not idempotent, so it is
+/// sent only while the server still has the epoch that it had at planning time.
 /// </summary>
 /// <param name="Master">A master, or a replica that must exceed the highest epoch first.</param>
-/// <param name="Id">Its node id.</param>
-/// <param name="Epoch">Its epoch when the plan was made.</param>
-/// <param name="Slots">Its slots at that time. Another claimant of any of them would delete its keys.</param>
+/// <param name="Slots">The server's slots at planning time. Any other claimant of them would delete its keys.</param>
 public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, SlotSet Slots) : IRepair
 {
-    /// <summary>A replica of Redis waits at least so long between its master's failure and its election.</summary>
+    /// <summary>
+    /// How long the rivals' answers are valid: the least delay from a master's failure to an election.
+    /// </summary>
     static readonly TimeSpan AnswersLast = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The servers that may have taken any of the slots since the plan. Each is asked again first.</summary>
+    /// <summary>The servers that may have taken any of the slots since planning. Each is rechecked first.</summary>
     public IReadOnlyList<ServerReference> Rivals { get; init; } = [];
 
     public IReadOnlyList<ServerReference> Servers => [Master];
@@ -25,7 +25,9 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
 
     public string Description => $"raise the epoch of {Master}";
 
-    /// <summary>Whether a server follows the master and takes it for failed, and so may be elected soon.</summary>
+    /// <summary>
+    /// Whether the table is that of a replica that considers this master failed, and may be elected soon.
+    /// </summary>
     public static bool SeeksElection(ClusterNodesTable nodes, NodeId master) =>
         nodes.Myself?.MasterId == master && nodes.Find(master) is { HasFailed: true };
 
@@ -58,7 +60,7 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
         };
     }
 
-    /// <summary>Why the rival would lose keys by the master's new epoch; null if it would not.</summary>
+    /// <summary>Returns why the rival would lose keys if the epoch were raised; null if it would not.</summary>
     string? FindObjection(ServerReference rival, ClusterNodesTable nodes) =>
         nodes.Myself?.Slots.Overlaps(Slots) != false ? $"{rival} claims slots of {Master} by now"
         : SeeksElection(nodes, Id) ? $"{rival} takes {Master} for failed, and may be elected"

@@ -3,18 +3,16 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Slots;
 
-/// <summary>Gives slots that no master claims to a master.</summary>
-/// <param name="Master">The master.</param>
-/// <param name="Slots">The slots.</param>
-/// <param name="Mistaken">Those of them that this master wrongly takes for another node's.</param>
+/// <summary>Assigns slots that no master claims to a master.</summary>
+/// <param name="Mistaken">Those of the slots that this master wrongly attributes to another server.</param>
 public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet Mistaken) : IRepair
 {
     /// <summary>Whether the keys of these slots are lost, so that the master serves them empty.</summary>
     public bool IsLoss { get; init; }
 
     /// <summary>
-    /// Whether the master needs a new epoch first. Of one without slots the others believe the last owner, whose epoch
-    /// is higher, and have the master follow that node.
+    /// Whether to bump the master's epoch first. Without that, the other servers believe the last owner, whose epoch is
+    /// higher, over a master without slots, and make the master a replica of that owner.
     /// </summary>
     public bool RaisesEpoch { get; init; }
 

@@ -5,14 +5,14 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Finds a master for slots that were assigned once and that no master claims now: a nodes.conf lost them, they were
-/// deleted by hand, or their owner was forgotten. They go where their keys are. If their owner is gone with all its
-/// replicas, the keys are lost: without volumes, or if the user allows it, another master serves the slots empty.
+/// Finds a master for slots that were once assigned but that no master claims now: they were lost from nodes.conf or
+/// deleted by hand, or their owner was forgotten. The slots go to the master that has their keys. If the owner and all
+/// its replicas are gone, another master serves them empty, if there are no volumes or the user allows it.
 /// </summary>
 /// <remarks>
 /// Gossip does not repair this. A master that lost its own slots, as by DELSLOTSRANGE, never gets them back, although
-/// all other nodes go on listing them as its own. ADDSLOTSRANGE on that master is enough. Slots that no node lists
-/// belong to whoever claims them: all nodes believe it within 2 s, without a higher epoch (Redis 7.0).
+/// all other servers still list them as its own. ADDSLOTSRANGE on that master is enough. Slots that no server lists go
+/// to whoever claims them: all servers accept the claim within 2 s, without a higher epoch (Redis 7.0).
 /// </remarks>
 public static class RecoverUnclaimedSlots
 {
@@ -42,7 +42,7 @@ public static class RecoverUnclaimedSlots
             }
         }
 
-        // If a shard has no master any more, its last one may have owned what no server remembers.
+        // If a shard has no master left, its last one may have owned slots that no server remembers.
         var isLoss = SurvivingCopies.NotesOfLostNodes(view).Any();
         var alive = SurvivingCopies.FindInShardsWithoutMaster(view);
         foreach (var (master, slots) in Share(view, free))
@@ -56,7 +56,9 @@ public static class RecoverUnclaimedSlots
         return ToResult(view, decisions.Build());
     }
 
-    /// <summary>Nodes that any server takes for the owner of unclaimed slots, and all slots they seem to own.</summary>
+    /// <summary>
+    /// Returns the servers that anyone lists as owners of unclaimed slots, with all their listed slots.
+    /// </summary>
     static List<(NodeId Id, SlotSet Slots)> FindSupposedOwners(ClusterView view, SlotSet unclaimed) =>
     [
         .. from node in view.Members.SelectMany(witness => witness.Server.Nodes.Nodes)
@@ -66,7 +68,7 @@ public static class RecoverUnclaimedSlots
            select (owned.Key, owned.Aggregate((all, slots) => all.Union(slots))),
     ];
 
-    /// <summary>Splits slots into parts that each of the sets contains as a whole or not at all.</summary>
+    /// <summary>Splits the slots into parts that each of the sets contains completely or not at all.</summary>
     static IEnumerable<SlotSet> Split(SlotSet slots, IEnumerable<SlotSet> sets)
     {
         IEnumerable<SlotSet> parts = [slots];
@@ -79,7 +81,9 @@ public static class RecoverUnclaimedSlots
         return parts.OrderBy(part => part.First());
     }
 
-    /// <summary>Decides about such a part; null if neither a server nor a key tells whose slots these are.</summary>
+    /// <summary>
+    /// Decides about one part of the slots; null if neither CLUSTER NODES nor keys identify an owner.
+    /// </summary>
     static Decision? Decide(ClusterView view, SlotSet slots, List<NodeId> owners)
     {
         var gone = owners.Where(id => view.Find(id) is null).Cast<NodeId?>().FirstOrDefault();
@@ -103,7 +107,7 @@ public static class RecoverUnclaimedSlots
         };
     }
 
-    /// <summary>Why the slots of a gone node may not be served empty yet; null if nothing forbids it.</summary>
+    /// <summary>Returns why the slots of a lost owner may not be served empty yet; null if they may.</summary>
     static Decision? FindObstacle(ClusterView view, NodeId owner)
     {
         if (view.Members.FirstOrDefault(member => member.Server.Myself.MasterId == owner) is { } replica)
@@ -128,7 +132,7 @@ public static class RecoverUnclaimedSlots
             : null;
     }
 
-    /// <summary>The master of the same shard, which took the place of the node that is gone.</summary>
+    /// <summary>Returns the master that has replaced the lost owner in its shard, if any.</summary>
     static Member? FindHeir(ClusterView view, NodeId owner)
     {
         var pod = NodeTrace.Of(view, owner)?.Pod ?? "";
@@ -138,7 +142,9 @@ public static class RecoverUnclaimedSlots
             .MaxBy(master => master.Server.Slots.Count);
     }
 
-    /// <summary>Of some nodes, or their masters, the one with the highest epoch; null if none can serve.</summary>
+    /// <summary>
+    /// Of these servers or their masters, returns the one with the highest epoch; null if none can serve.
+    /// </summary>
     static Member? FindMaster(ClusterView view, List<NodeId> nodes)
     {
         return nodes.Select(MasterOf).OfType<Member>().MaxBy(master => master.Server.Myself.ConfigEpoch);
@@ -177,7 +183,8 @@ public static class RecoverUnclaimedSlots
     }
 
     /// <summary>
-    /// The others go on believing the last owner unless the master gets an epoch above all that they have heard of.
+    /// Decides to serve the slots empty once the master knows the highest epoch, which it needs to outrank the last
+    /// owner.
     /// </summary>
     static Decision ServeEmpty(ClusterView view, Member master) =>
         view.Members.All(member => member.Server.Cluster.CurrentEpoch <= master.Server.Cluster.CurrentEpoch)
@@ -186,8 +193,8 @@ public static class RecoverUnclaimedSlots
 
     static RuleResult ToResult(ClusterView view, IReadOnlyList<(Decision Decision, SlotSet Slots)> decided) => new(
         [
-            // An emptied master gets none: its replica has the keys and is about to be promoted. Slots with keys come
-            // first, because a server gets only one step in a pass.
+            // A master that restarted empty gets no slots: its replica has the keys and is about to be promoted. Slots
+            // with keys come first, because a server gets only one step per reconcile.
             .. from item in decided
                let master = item.Decision.Master
                let isLoss = item.Decision.IsLoss
@@ -207,7 +214,7 @@ public static class RecoverUnclaimedSlots
                select new Wait("Uncovered", message, view.GossipInterval),
         ],
         [
-            // Lost keys first: the first refusal gives the conditions their reason.
+            // Lost keys come first, because the first refusal sets the reason of the status conditions.
             .. from item in decided
                let refusal = item.Decision.Refusal
                where refusal is not null
@@ -221,7 +228,7 @@ public static class RecoverUnclaimedSlots
         : $". To refill them from a backup{(view.Spec.Backup is null ? ", set spec.backup.store and" : ",")} then run "
             + RestoreCommands.AfterLoss(view.Observation.Key, slots);
 
-    /// <summary>What to do about some slots: give them to a master, wait, or ask the user.</summary>
+    /// <summary>The decision for some slots: assign them to a master, wait, or leave them to the user.</summary>
     sealed record Decision
     {
         public Member? Master { get; init; }
@@ -231,7 +238,7 @@ public static class RecoverUnclaimedSlots
 
         public string? WaitsFor { get; init; }
 
-        /// <summary>Its message follows the slots: "slots 0-5460 MESSAGE".</summary>
+        /// <summary>The refusal to report. Its message gets a prefix: "slots 0-5460 MESSAGE".</summary>
         public Refusal? Refusal { get; init; }
 
         public static Decision Wait(string reason) => new() { WaitsFor = reason };

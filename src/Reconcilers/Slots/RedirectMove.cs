@@ -5,22 +5,23 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Has one side of an abandoned move name the other side: one of them failed over, or the keys are elsewhere. The slots
-/// stay open meanwhile, because without a mark clients do not find the keys that have moved. For that, SETSLOT
-/// MIGRATING and IMPORTING simply replace an earlier mark.
+/// Points one side of an abandoned move at the right peer, after a failover or because the keys are elsewhere. CLUSTER
+/// SETSLOT MIGRATING or IMPORTING overwrites the earlier mark, so the slots stay open: without a mark, clients would
+/// not find the keys that have moved.
 /// </summary>
 /// <param name="Server">The owner of the slots, or the master that imports them.</param>
-/// <param name="Slots">The slots.</param>
-/// <param name="Peer">The node that it must name.</param>
-/// <param name="IsOwner">Whether the server owns the slots, so that they move away from it.</param>
+/// <param name="Peer">The server that the mark must name.</param>
+/// <param name="IsOwner">Whether the server owns the slots (MIGRATING) or imports them (IMPORTING).</param>
 public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeReference Peer, bool IsOwner) : IRepair
 {
-    /// <summary>A SELECT and the shortest write in the replication stream. Fewer bytes are pings.</summary>
+    /// <summary>
+    /// The size of a SELECT plus the shortest write in the replication stream. Fewer bytes are only pings.
+    /// </summary>
     const int FirstWriteBytes = 43;
 
     static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
 
-    /// <summary>Those of the server's shard.</summary>
+    /// <summary>The interrupted key transfers of the server's shard.</summary>
     public required BrokenTransfers Broken { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Server];
@@ -55,7 +56,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeRef
     async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> MarkOwnerAsync(
         RedisCommand[] commands, StepContext context, CancellationToken cancellationToken)
     {
-        // The slots in which clients may have created keys anew that had moved.
+        // The slots that were unmarked, so that clients may have recreated keys that had already moved.
         var exposed = SlotSet.Empty;
         try
         {

@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Reports keys that a master holds in slots of other masters, without a mark that leads clients there. These keys may
-/// be the only copies, or stale ones of keys that clients have deleted. Only the user can tell (law 10).
+/// Reports keys that a master holds in other masters' slots, with no migration that redirects clients to them. They may
+/// be the only copies, or stale copies of deleted keys. Only the user can decide (law 10).
 /// </summary>
 public static class ReportStrayKeys
 {

@@ -4,27 +4,24 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Slots;
 
-/// <summary>Restores cluster-node-timeout on all nodes after the move of a large key was interrupted.</summary>
-/// <param name="Set">The StatefulSet that has the note.</param>
-/// <param name="Nodes">The servers that answer.</param>
+/// <summary>Restores cluster-node-timeout on all servers after the move of a large key was interrupted.</summary>
+/// <param name="Set">The StatefulSet whose annotation has the original value.</param>
+/// <param name="Nodes">The responsive servers.</param>
 /// <param name="AreAll">
-/// Whether these are all there are. Until then the note stays, because a node that is out of reach still has the raised
-/// value.
+/// Whether all servers are responsive. Until then the annotation stays, as the others still have the raised value.
 /// </param>
 public sealed record RestoreNodeTimeout(
     ObjectReference Set,
     IReadOnlyList<ServerReference> Nodes,
     bool AreAll) : IRepair
 {
-    /// <summary>
-    /// Keys that would block servers for longer than LongestStall do not move; others get four times that.
-    /// </summary>
+    /// <summary>The time allowed for moving a large key: four times the longest stall that a key may cause.</summary>
     static readonly TimeSpan MovesWithin = SlotMove.LongestStall * 4;
 
-    /// <summary>None, so that no other step for a server keeps this one from being done.</summary>
+    /// <summary>Empty, so that no other step on a server can block this one.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
-    /// <summary>Before the steps on Redis nodes, one of which may raise the timeout again.</summary>
+    /// <summary>Runs before the steps on Redis servers, one of which may raise the timeout again.</summary>
     public int Stage => Stages.Objects;
 
     public StepLabel Label => new("restore-node-timeout", Set.Name);
@@ -33,7 +30,7 @@ public sealed record RestoreNodeTimeout(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // The cache may be behind: the note may be gone, or the whole StatefulSet.
+        // The cache may be stale: the annotation or the StatefulSet may be gone.
         var metadata = new V1ObjectMeta { Name = Set.Name, NamespaceProperty = Set.Namespace };
         var live = await LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, metadata, cancellationToken);
         return live?.Metadata.Uid == Set.Uid && RaisedTimeout.Annotation.Read(live) is var (value, raisedAt)
@@ -57,8 +54,8 @@ public sealed record RestoreNodeTimeout(
                 : StepOutcome.Failed($"could not {Description}: {refusal}");
         }
 
-        // Servers that do not answer may still be moving the key, even if the operator that asked them is gone. With
-        // the old timeout the others would take them for failed.
+        // Unresponsive servers may still be moving the key, even if the operator that started the move is gone. With
+        // the old timeout, the others would mark them as failed.
         if (context.Time.GetUtcNow() - raisedAt < MovesWithin)
         {
             return StepOutcome.Skipped("the large key may still be moving");

@@ -6,12 +6,11 @@ namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
 /// Decides who keeps slots that several masters claim. Redis lets the higher epoch win, within 1.5 s, and deletes the
-/// keys of the other claimants. So claimants without keys give up first: then nothing is left to delete, whichever
-/// epoch is higher.
+/// other claimants' keys. So claimants without keys release the slots first, which leaves nothing to delete.
 /// </summary>
 public static class SettleContestedSlots
 {
-    /// <summary>A restarted server hears within this time who owns which slots now.</summary>
+    /// <summary>The time within which a restarted server learns the current slot owners.</summary>
     static readonly TimeSpan JustStarted = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -62,7 +61,7 @@ public static class SettleContestedSlots
             [.. conflicts.Build().Select(group => Refuse(group.Slots, group.Key))]);
     }
 
-    /// <summary>Slots with the same claimants belong together: keys of one slot show who owned the others.</summary>
+    /// <summary>Groups the contested slots by claimants, because keys in one slot show who owned the others.</summary>
     static IEnumerable<Dispute> FindDisputes(ClusterView view) =>
         from slot in view.Owners.Contested
         let claimants = view.Owners.ClaimantsOf(slot).ToList()
@@ -71,8 +70,8 @@ public static class SettleContestedSlots
         select new Dispute(slots.First().claimants, [.. slots.Select(item => (item.slot, item.holders))]);
 
     /// <summary>
-    /// Whether the master has just started with an old claim, as from an old volume, and has not heard of later
-    /// decisions. Its keys prove nothing: clients may have deleted them since.
+    /// Whether the master has just started with an outdated claim, as from an old volume, and has not learned of the
+    /// newer one yet. Its keys prove nothing: clients may have deleted them since.
     /// </summary>
     static bool IsOutdated(Member winner, IReadOnlyList<Member> claimants) =>
         winner.Server.Info.Uptime < JustStarted && claimants.Any(claimant =>
@@ -95,14 +94,16 @@ public static class SettleContestedSlots
     {
         readonly List<Member> _allHolders = [.. Slots.SelectMany(slot => slot.Holders.Members).Distinct()];
 
-        /// <summary>Whether two masters of one shard both hold keys: Redis settles that itself.</summary>
+        /// <summary>
+        /// Whether two masters of one shard both hold keys, as during a failover. Redis resolves that itself.
+        /// </summary>
         public bool IsFailover =>
             _allHolders.Count > 1 && Claimants.All(claimant => claimant.Shard == Claimants[0].Shard);
 
         /// <summary>
-        /// The claimant that holds keys of the slot. Without keys, the only one that holds keys of any of these slots:
-        /// an empty server that replaced a master must not take part of its shard. Else the one that Redis would make
-        /// the owner.
+        /// Returns the claimant that keeps the slot: the one with keys in it. For an empty slot, it is the only
+        /// claimant with keys in any disputed slot, so that an empty replacement server takes no part of its
+        /// predecessor's shard. Otherwise it is the one that Redis would choose.
         /// </summary>
         public Member WinnerOf(KeyHolders slot) =>
             slot.Members is [var holder] ? holder
@@ -111,7 +112,7 @@ public static class SettleContestedSlots
     }
 }
 
-/// <summary>Has a master give up slots that another master claims as well. It must hold no key of them.</summary>
+/// <summary>Makes a master release slots that another master claims too. It must hold no keys in them.</summary>
 public sealed record GiveUpSlots(ServerReference Server, SlotSet Slots) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];

@@ -5,13 +5,15 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Raises the epoch of a master that other nodes do not believe, or that shares its epoch with another master. Only a
-/// master without contested slots, because every other claimant of its slots then deletes their keys. One at a time,
-/// because two that are raised at once get the same epoch again.
+/// Raises the epoch of a master whose slot claims other servers reject, or that shares its epoch with another master.
+/// Masters with contested slots are skipped, because the other claimants would delete their keys. Only one epoch is
+/// raised at a time, because two raised at once would be equal again.
 /// </summary>
 public static class SettleEpochs
 {
-    /// <summary>Redis settles equal epochs with the first ping between the masters, long before this time.</summary>
+    /// <summary>
+    /// The time by which Redis should have resolved equal epochs, which takes one ping between masters.
+    /// </summary>
     static readonly TimeSpan SettledWithin = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -35,10 +37,10 @@ public static class SettleEpochs
     }
 
     /// <summary>
-    /// Why no slot may leave a master yet; null when it may. Redis raises one of two equal epochs. If that is the epoch
-    /// of a master that gives a slot away and has not heard that the target took it, it claims the slot with a higher
-    /// epoch than the target's, which then deletes the keys it just got. A master that has not heard of an epoch may
-    /// take the same one.
+    /// Returns a wait while the source's epoch is shared with, or unknown to, another master, which may then take the
+    /// same one; otherwise null. Redis raises one of two equal epochs. If it raises that of a source that has not
+    /// learned yet that the target took a slot, the source's claim wins, and the target deletes the keys that it just
+    /// received.
     /// </summary>
     public static Wait? FindUnsettled(ClusterView view, Member source) =>
         view.GetOrDerive($"{nameof(FindUnsettled)} {source}", view => WaitForRival(view, source));
@@ -58,8 +60,9 @@ public static class SettleEpochs
     }
 
     /// <summary>
-    /// BUMPEPOCH does not raise the highest epoch of all, so another node must exceed it first. A node that has lost
-    /// its address can have that epoch too: Redis notes the epoch of whoever answers in its place.
+    /// Plans the next bump that puts the master's epoch above all others. BUMPEPOCH does not raise the highest epoch,
+    /// so another server must exceed it first. A noaddr entry can share it: Redis records the epoch of whoever answers
+    /// for it.
     /// </summary>
     static RuleResult RaiseAboveAll(ClusterView view, List<ClusterNode> absent, Member master)
     {
@@ -76,8 +79,8 @@ public static class SettleEpochs
     ]);
 
     /// <summary>
-    /// Whether a server may have taken slots of the master since it answered. Servers do not answer in one moment, so
-    /// a witness that seems mistaken may only have answered later.
+    /// Whether another server may have taken the master's slots since the master answered. Servers answer at different
+    /// times, so one that seems mistaken may only have answered later.
     /// </summary>
     static bool IsRival(ClusterView view, Member other, Member master) =>
         other.Id != master.Id
@@ -86,9 +89,9 @@ public static class SettleEpochs
                 witness.Server.Nodes.Find(other.Id)?.Slots.Overlaps(master.Server.Slots) == true));
 
     /// <summary>
-    /// A node whose epoch can be raised without losing data: a replica of another shard if there is one. A replica
-    /// shows its master's epoch, and hides its own, which may be the highest too. A former master's often is. So the
-    /// nodes take turns.
+    /// Returns another server whose epoch can be raised without data loss, preferably a replica of another shard. The
+    /// choice rotates, because a replica reports its master's epoch, not its own, which may also be the highest. A
+    /// former master's often is.
     /// </summary>
     static Member? FindOther(ClusterView view, List<ClusterNode> absent, Member successor) => view.Members
         .Where(other => other.Id != successor.Id)
@@ -99,9 +102,9 @@ public static class SettleEpochs
         .FirstOrDefault();
 
     /// <summary>
-    /// Whether no other node would delete keys because of the master's new epoch: neither another claimant of its
-    /// slots, nor a node that does not answer and may own some of them. The node that the master replaced does not
-    /// count: it returns as a replica and copies the master. Nor may a replica be about to replace the master.
+    /// Whether raising the master's epoch makes no other server delete keys: neither another claimant of its slots, nor
+    /// an unresponsive server that may own some. The master's predecessor does not count, as it returns as a replica
+    /// and resyncs. Also, no replica may be about to replace the master.
     /// </summary>
     static bool CanBeRaised(ClusterView view, List<ClusterNode> absent, Member master) =>
         master.Server is { Slots.IsEmpty: false, Info.IsLoading: false }
@@ -111,7 +114,7 @@ public static class SettleEpochs
             && NodeTrace.Of(view, node.Id)?.Pod is { } pod
             && !ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod));
 
-    /// <summary>Nodes that any server takes for the owner of slots, and that may be a silent pod.</summary>
+    /// <summary>Returns the CLUSTER NODES entries of slot owners that may be in an unresponsive pod.</summary>
     static List<ClusterNode> FindAbsentOwners(ClusterView view) => view.Unreachable.Count == 0 ? [] :
     [
         .. from witness in view.Members
@@ -121,8 +124,7 @@ public static class SettleEpochs
     ];
 
     /// <summary>
-    /// Whether another server takes a node for the owner of the master's slots and will go on doing so, because that
-    /// node's epoch is not lower.
+    /// Whether some server attributes this master's slots to another, whose epoch is too high for gossip to fix that.
     /// </summary>
     static bool IsDisbelieved(List<ClusterNode> mistakes, Member master) => mistakes.Exists(node =>
         node.Id != master.Id
@@ -130,9 +132,9 @@ public static class SettleEpochs
         && node.Slots.Overlaps(master.Server.Slots));
 
     /// <summary>
-    /// Whether the master took over from a silent node and has that node's epoch, so that others still believe the old
-    /// master. TAKEOVER does not raise the highest epoch of all, and a replica may have had that since the cluster was
-    /// formed. The takeover had its proof (law 4), which may be a fence or a lost half.
+    /// Whether the master took over from an unresponsive one and has the same epoch, so that others still believe the
+    /// old master. TAKEOVER does not raise the highest epoch, which a replica may have had since the cluster was
+    /// formed. The takeover required proof (law 4), such as a fence or the loss of half of the masters.
     /// </summary>
     static bool HasEpochOfPredecessor(ClusterView view, Member master) =>
         FailoverHistory.Of(view.StatefulSet(master.Shard)).Last is { } last
@@ -143,19 +145,19 @@ public static class SettleEpochs
             && old.Slots.Overlaps(master.Server.Slots));
 
     /// <summary>
-    /// What servers believe of nodes that own fewer slots by their own word. Collected once for all masters, because
-    /// comparing every master with every table would take cubic time.
+    /// Returns the CLUSTER NODES entries that list slots which the server itself does not claim. They are collected
+    /// once, because comparing every master with every table would take cubic time.
     /// </summary>
     static List<ClusterNode> FindMistakes(ClusterView view)
     {
         var mistakes = new List<ClusterNode>();
         foreach (var witness in view.Members)
         {
-            // While a server imports a slot it ignores what others say about it.
+            // While a server imports a slot, it ignores gossip about that slot.
             var open = SlotSet.Of([.. witness.Server.Myself.Importing.Select(slot => slot.Slot)]);
             foreach (var node in witness.Server.Nodes.Nodes)
             {
-                // A node that does not answer may own what it is taken to own.
+                // An unresponsive server may really own the slots that are attributed to it.
                 var isMistake = view.Find(node.Id) is { } member
                     ? !node.Slots.IsSubsetOf(member.Server.Slots)
                     : !node.Slots.IsEmpty && view.Unreachable.Count == 0;
@@ -170,8 +172,8 @@ public static class SettleEpochs
     }
 
     /// <summary>
-    /// Whether a server still takes the master's replica for the empty master that the replica once was. Valkey then
-    /// drops the replica's messages as stale while they carry a lower epoch (valkey #2811), and denies it a vote.
+    /// Whether a server still lists the master's replica as the empty master that it once was. Valkey then drops the
+    /// replica's messages as stale while they carry a lower epoch (valkey #2811), and denies it a vote.
     /// </summary>
     static bool HasIgnoredReplica(ClusterView view, Member master) =>
         view is { IsFormed: true, AllAgreeOnRoles: false }
@@ -183,8 +185,8 @@ public static class SettleEpochs
                 && believed.ConfigEpoch > master.Server.Myself.ConfigEpoch));
 
     /// <summary>
-    /// Whether a voter knows the master by a higher epoch than it has, and so denies its replicas every vote. A master
-    /// takes an old epoch from its predecessor, if that returns as its replica and has not heard of the new one.
+    /// Whether a voter lists the master with a higher epoch than it has, and so denies its replicas every vote. A
+    /// master adopts an old epoch from its predecessor, if that returns as its replica before learning the new one.
     /// </summary>
     static bool HasFallenBack(ClusterView view, Member master)
     {
@@ -195,7 +197,7 @@ public static class SettleEpochs
             && !view.Masters.Any(other => other.Server.IsMovingSlots);
     }
 
-    /// <summary>Whether another master has the same epoch, and Redis should have raised this one's.</summary>
+    /// <summary>Whether another master has the same epoch, and Redis should have raised this master's by now.</summary>
     static bool MustGiveWay(ILookup<long, Member> mastersByEpoch, Member master) =>
         mastersByEpoch[master.Server.Myself.ConfigEpoch].Any(other => master.Id < other.Id
             && other.Server is { Slots.IsEmpty: false }

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Slots;
 
-/// <summary>Collects slots by what is decided about them, in the order in which each decision first came up.</summary>
+/// <summary>Groups slots by a key, such as a decision, in the order in which the keys were first added.</summary>
 sealed class SlotGroups<TKey>
     where TKey : notnull
 {

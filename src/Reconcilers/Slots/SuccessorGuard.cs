@@ -5,25 +5,29 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Replicas of Redis know of no open slots. A promoted one would create the keys anew that have moved, and so hide
-/// their contents. So its writes are held from the loss of its master until it is promoted and has the marks.
+/// Pauses a replica's writes from the loss of its master until it is promoted and has that master's MIGRATING marks.
+/// Redis replicas do not know of open slots, so a promoted one would recreate moved keys and hide their values.
 /// </summary>
 sealed class SuccessorGuard
 {
-    /// <summary>Nothing can hold reads, which miss the moved keys until the promotion is noticed.</summary>
+    /// <summary>
+    /// How often to poll for the promotion. Reads cannot be paused, and miss the moved keys until then.
+    /// </summary>
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A pause also holds back what the master sends, so the replica must hear nothing from it.</summary>
+    /// <summary>How long the master must be unresponsive before the pause, which also blocks replication.</summary>
     static readonly TimeSpan LeastSilence = TimeSpan.FromSeconds(2);
 
-    /// <summary>Renewed by every look. It ends by itself, as UNPAUSE would end the pauses of others too.</summary>
+    /// <summary>
+    /// The write pause, renewed by every check. It is left to expire, as UNPAUSE would lift others' too.
+    /// </summary>
     static readonly RedisCommand Pause = new("CLIENT", "PAUSE", 1500, "WRITE");
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
 
-    /// <summary>What the server needs as a master; empty while it is not held.</summary>
+    /// <summary>The marks that the server needs once it is promoted; empty while it is not paused.</summary>
     volatile RedirectMove[] _marks = [];
     volatile bool _isStopped;
     Task _refresh = Task.CompletedTask;
@@ -34,7 +38,7 @@ sealed class SuccessorGuard
         Loop = RunAsync();
     }
 
-    /// <summary>As the last pass has seen it.</summary>
+    /// <summary>The replica and its master's moves, as of the last reconcile.</summary>
     public Successor Successor { get; set; }
 
     public Task Loop { get; }
@@ -43,7 +47,9 @@ sealed class SuccessorGuard
 
     public void Stop() => _isStopped = true;
 
-    /// <summary>Holds the replica's writes if it has lost its master, and keys of open slots have left.</summary>
+    /// <summary>
+    /// Pauses the replica's writes if it has lost its master, and keys of open slots have already moved.
+    /// </summary>
     public async Task LookAsync()
     {
         try
@@ -54,7 +60,8 @@ sealed class SuccessorGuard
             }
             else if (_marks is not [] && _refresh.IsCompleted)
             {
-                // A master that has only lost its replica opens other slots. A silent target must not delay the pause.
+                // A master that only lost its replica opens more slots. An unresponsive target must not delay the
+                // pause.
                 _refresh = FindMarksAsync();
             }
 
@@ -66,7 +73,7 @@ sealed class SuccessorGuard
         }
         catch (RedisException)
         {
-            // The passes report a replica that does not answer.
+            // The reconciles report an unresponsive replica.
             _marks = [];
         }
     }
@@ -100,11 +107,11 @@ sealed class SuccessorGuard
         }
         catch (RedisException)
         {
-            // The next tick asks again.
+            // The next tick retries.
         }
     }
 
-    /// <returns>False if the mark has failed. The server's writes then stay paused for the next attempt.</returns>
+    /// <returns>False if setting the mark failed. The server's writes then stay paused for the next attempt.</returns>
     async Task<bool> TryMarkAsync(RedirectMove mark)
     {
         try
@@ -163,7 +170,7 @@ sealed class SuccessorGuard
     }
 }
 
-/// <summary>A replica of the master <paramref name="Source"/>, whose slots are leaving.</summary>
+/// <summary>A replica of the master <paramref name="Source"/>, which is migrating slots away.</summary>
 sealed record Successor(
     ServerReference Server,
     NodeId Source,

@@ -4,21 +4,23 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Gives each replica a <see cref="SuccessorGuard"/> while slots leave its master. The guards run beside the passes, as
-/// a pass that waits for a silent master can end after the failover.
+/// Runs a <see cref="SuccessorGuard"/> for each replica of a master that is migrating slots away. The guards run beside
+/// the reconciles, because a reconcile that waits for an unresponsive master can outlast the failover.
 /// </summary>
 public sealed class SuccessorWatch : IClusterWatcher
 {
     readonly Lock _lock = new();
     readonly SortedDictionary<NamespacedName, Watched> _clusters = [];
 
-    /// <summary>Ends once the replicas of lost masters are held, so that the pass may promote them.</summary>
+    /// <summary>
+    /// Updates the guards. Completes once lost masters' replicas are paused, so steps may promote them.
+    /// </summary>
     public async Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context)
     {
         var (earlier, running) = Replace(view.Observation.Key, Watched.Nothing);
         var moves = OpenMove.Find(view, steps, earlier);
 
-        // A replica that has missed one question may still be elected.
+        // Keep the guard of a replica that missed one poll, because it may still be elected.
         var guards = running.FindAll(guard => !guard.Loop.IsCompleted
             && view.Unreachable.Contains(guard.Successor.Server.Pod)
             && moves.Exists(move => move.Source == guard.Successor.Source));
@@ -35,7 +37,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         Replace(view.Observation.Key, new(moves, guards));
         running.Except(guards).ToList().ForEach(guard => guard.Stop());
 
-        // A loop that has failed fails this pass.
+        // A faulted guard loop fails this reconcile.
         await Task.WhenAll(looks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
     }
 
@@ -47,7 +49,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         where replica.Server.Myself.MasterId == leaving.Key
         select new Successor(replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenOf(view, replica), context);
 
-    /// <returns>What the cluster had.</returns>
+    /// <returns>The cluster's previous moves and guards.</returns>
     Watched Replace(NamespacedName key, Watched watched)
     {
         lock (_lock)
