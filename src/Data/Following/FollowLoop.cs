@@ -5,7 +5,7 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following;
 
-/// <summary>Looks at the source and at the operator's orders four times a second, and starts what is due.</summary>
+/// <summary>Polls the source and the operator's orders every 250 ms, and starts feeds or a switchover.</summary>
 sealed class FollowLoop(
     FollowContext context, SourceFinder source, SourceGuard guard, ReportKey key, Func<FollowOrders> orders)
 {
@@ -50,7 +50,7 @@ sealed class FollowLoop(
 
     void Step(Switchover switchover, FeedSet feeds, Reporter reporter)
     {
-        // A source that was left closed is opened, whatever else fails.
+        // Runs first, so that a source that was left read-only is made writable even if the rest fails.
         switchover.Advance(_board.Orders, mayBegin: false);
         if (_board.Report is { Phase: FollowPhase.Promoted } done)
         {
@@ -58,7 +58,7 @@ sealed class FollowLoop(
             return;
         }
 
-        // The server that is asked may be the one that is cut off from the others.
+        // Reconnect for discovery: the server being queried may be the one that is cut off from the others.
         if (_board.Feeds.Any(feed => feed.Problem?.Reason == Failure.SourceUnreachable))
         {
             source.Dispose();
@@ -75,7 +75,7 @@ sealed class FollowLoop(
         }
         else if (_board.Choice.IsMade && _board.Report.LeftBehind is null)
         {
-            // Database 0 was named later, which moves the same keys.
+            // spec.follow.database was set to 0 later. That selects the same keys, so only the count is missing.
             var census = Count(shards);
             _board.Change(report => report with { LeftBehind = census.LeftBehind });
         }
@@ -83,7 +83,7 @@ sealed class FollowLoop(
         context.ReviewMoves();
         feeds.Keep(shards);
 
-        // A master that does not answer is reported by its feed.
+        // An unresponsive master is reported by its feed, so errors are ignored here.
         TransferException.Catch(() => Survey(shards[0]));
         context.CopyFunctions();
         if (_board.Orders.Promotes)
@@ -92,7 +92,7 @@ sealed class FollowLoop(
         }
     }
 
-    /// <summary>While the follower waits for its user, it scans the source for a fifth of the time at most.</summary>
+    /// <summary>Counts the source's keys. The result is cached so that scans take at most 20% of the time.</summary>
     KeyCensus Count(IReadOnlyList<SourceShard> shards)
     {
         var began = context.Now;

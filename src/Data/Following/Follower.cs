@@ -7,8 +7,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following;
 
 /// <summary>
-/// Keeps a cluster equal to a source, until it is promoted. All that it has to remember lies in that cluster, so it can
-/// be killed at any moment.
+/// Replicates an external source into a standby cluster until that cluster is promoted. All state is stored in the
+/// cluster, so the process can be killed at any moment.
 /// </summary>
 /// <param name="run">See <see cref="FollowReport.Run"/>.</param>
 public sealed class Follower(
@@ -22,13 +22,13 @@ public sealed class Follower(
 
     public required IPorts Ports { get; init; }
 
-    /// <summary>Holds for as long as the process, unlike the source's passwords.</summary>
+    /// <summary>The database and key patterns to copy. Unlike passwords, they are never reloaded.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
-    /// <summary>Gets each change of the phase, and each new problem.</summary>
+    /// <summary>The logger, which receives each phase change and each new problem.</summary>
     public required Action<string> Log { get; init; }
 
-    /// <summary>Ends only by the token.</summary>
+    /// <summary>Runs the follower until the token is cancelled.</summary>
     public Task RunAsync(CancellationToken token) => Workers.Start(() =>
     {
         using var finder = new SourceFinder(ReadSource, Ports, token);
@@ -100,7 +100,7 @@ public sealed class Follower(
         }
     }
 
-    /// <summary>The report goes last: the operator keeps the follower until then.</summary>
+    /// <summary>Deletes the follower's keys, the report last: the operator then removes the follower.</summary>
     void Clean(ReportKey key)
     {
         if (!_isClean)

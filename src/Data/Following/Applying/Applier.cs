@@ -2,28 +2,28 @@ using Slotwise.Data.Following.Translating;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>Applies the changes of one history to the slots that follow it, each change exactly once.</summary>
-/// <param name="slots">The slots whose marks prove a place in that history.</param>
+/// <summary>Applies the changes from one source replication stream to the cluster, each exactly once.</summary>
+/// <param name="slots">The slots whose marks hold a valid offset in that stream.</param>
 sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotSet slots, CancellationToken token)
 {
     public SlotSet Slots { get; private set; } = slots;
 
-    /// <summary>The slots that owe no key.</summary>
+    /// <summary>The slots that have no keys waiting to be re-read from the source.</summary>
     public SlotSet CompleteSlots => Slots.Except(SlotSet.Of([.. marks.Owing]));
 
-    /// <summary>All slots have the changes up to here. Their marks may be behind or ahead.</summary>
+    /// <summary>The stream position that all slots have reached. Their own marks may be behind or ahead.</summary>
     public Mark Place { get; private set; } =
         slots.Select(slot => marks[slot]).MinBy(mark => (mark.Offset, mark.Database == Mark.UnknownDatabase))!;
 
-    /// <summary>After a failover of the source, the same offsets go on under another history.</summary>
+    /// <summary>Rewrites the marks to the new replication ID after a source failover, keeping the offsets.</summary>
     public void AdoptHistory() => marks.Move(
         from slot in marks.Where(Slots, mark => mark.History != history)
         select new SlotUpdate(slot, marks.At(history, marks[slot].Offset, marks[slot].Database), []));
 
     public void KeepOnly(SlotSet kept) => Slots = Slots.Intersect(kept);
 
-    /// <summary>Begins to follow more slots, by owing every key that either side has in them.</summary>
-    /// <param name="keys">The source's keys of each slot at the offset.</param>
+    /// <summary>Adds slots, and queues every key that either side has in them for re-reading.</summary>
+    /// <param name="keys">The source's keys at the offset, by slot.</param>
     public void TakeUp(long offset, int database, IReadOnlyDictionary<int, byte[][]> keys)
     {
         marks.Move(
@@ -33,7 +33,7 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
         Slots = Slots.Union(SlotSet.Of([.. keys.Keys]));
     }
 
-    /// <summary>Applies the changes, and not the sweep.</summary>
+    /// <summary>Applies the batch's changes. The caller applies its <see cref="Batch.Sweep"/> separately.</summary>
     public void Apply(Batch batch)
     {
         var next = marks.At(history, batch.End, batch.Database);
@@ -57,7 +57,7 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
     public SlotSet SlotsHitBy(Sweep sweep) =>
         marks.Where(Slots.Intersect(sweep.Slots), mark => mark.Offset < sweep.Offset);
 
-    /// <summary>Slots that need a new copy lose their proof, and are followed no more.</summary>
+    /// <summary>Applies a flush. Any other sweep invalidates and drops its slots, which need a new copy.</summary>
     public void Apply(Sweep sweep)
     {
         var next = marks.At(history, sweep.Offset, Place.Database);
@@ -75,7 +75,7 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
         Place = next;
     }
 
-    /// <summary>Notes the place of slots without writes, which would else fall out of the source's backlog.</summary>
+    /// <summary>Saves the offset of idle slots, which would otherwise fall out of the source's backlog.</summary>
     public void Checkpoint()
     {
         var lineup = target.Router.Lineup;
@@ -87,11 +87,11 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
         }
         catch (TransferException error) when (error.Reason == Failure.DoesNotFit)
         {
-            // A full master has no room for a note, but runs the script that moves a mark.
+            // A master at maxmemory refuses the checkpoint's SET, but still runs the script that moves a mark.
             marks.Move(marks.Where(Slots, mark => mark.Offset < place.Offset), place);
         }
     }
 
-    /// <summary>Fails if a failover of the cluster has lost some of the changes.</summary>
+    /// <summary>Throws if a failover in the target cluster has lost some of the applied changes.</summary>
     public void Verify() => marks.Verify(Slots, target.Lineup);
 }

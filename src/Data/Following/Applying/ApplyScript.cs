@@ -5,10 +5,10 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>Writes updates as apply.lua reads them.</summary>
+/// <summary>Encodes slot updates as calls of the Lua script apply.lua.</summary>
 static class ApplyScript
 {
-    /// <summary>Added to the <see cref="Effects"/> of what was read from the source.</summary>
+    /// <summary>The flag that is added to <see cref="Effects"/> for a value that was read from the source.</summary>
     const int Copy = 8;
     const string OwedScore = "9000000000000000";
 
@@ -17,10 +17,10 @@ static class ApplyScript
 
     public static IEnumerable<LuaScript> Variants => [Adding, Freeing];
 
-    /// <summary>The reply of a slot that lacks the expected mark, and was left as it is.</summary>
+    /// <summary>The script's reply if the slot does not have the expected mark. Nothing was changed.</summary>
     public static RespValue OtherMark => RespValue.Integer(-1);
 
-    /// <summary>Positive, as the negative number stands for the key's fields.</summary>
+    /// <summary>Returns a positive hash of the key's name. Its negation stands for the key's hash fields.</summary>
     public static long Fingerprint(ReadOnlySpan<byte> key) => Math.Max(1, (long)(XxHash3.HashToUInt64(key) >> 1));
 
     public static (int Slot, RedisCommand Command) ListOwed(int slot, int most) =>

@@ -2,13 +2,13 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>The cluster that a follower fills. All threads of the follower share it.</summary>
+/// <summary>The standby cluster that a follower writes to. All threads of the follower share it.</summary>
 sealed class FollowTarget : IDisposable
 {
     readonly Lock _copying = new();
     (string Lineup, Libraries[] Sources) _functions = ("", []);
 
-    /// <param name="script">Loaded on every master, beside the script that applies changes.</param>
+    /// <param name="script">An extra script to load on every master, in addition to apply.lua.</param>
     public FollowTarget(ServerList servers, LuaScript script, IPorts ports, CancellationToken token)
     {
         Moves = new MovedSlots(ports);
@@ -19,10 +19,10 @@ sealed class FollowTarget : IDisposable
 
     public MovedSlots Moves { get; }
 
-    /// <summary>Changes whenever the cluster may have other marks than the feeds know.</summary>
+    /// <summary>A value that changes whenever the cluster's marks may differ from those the feeds cached.</summary>
     public string Lineup => $"{Moves.Doubts} {Router.Lineup}";
 
-    /// <summary>An error of the question itself is a reply like any other here.</summary>
+    /// <summary>Sends a query to any master. An <c>ERR</c> reply is returned, and other errors are thrown.</summary>
     public RespValue AskAnyMaster(RedisCommand question)
     {
         if (Router.Masters is not [var master, ..])
@@ -30,13 +30,13 @@ sealed class FollowTarget : IDisposable
             throw new TransferException(Failure.Interrupted, "no master of the cluster answers");
         }
 
-        // A cancellation would close the connection that others share.
+        // Not cancellable, because cancelling would close a connection that other threads share.
         var reply = master.Send([question], CancellationToken.None)[0];
         return reply.ErrorCode == "ERR" ? reply : master.Check(question.Name, reply);
     }
 
-    /// <summary>Gives the masters the source's function libraries, unless they have those already.</summary>
-    /// <param name="sources">Of each master of the source; null for one whose libraries were not read yet.</param>
+    /// <summary>Loads the source's function libraries on the masters, unless they already have them.</summary>
+    /// <param name="sources">The libraries of each source master, or null where they were not read yet.</param>
     public void CopyFunctions(IEnumerable<Libraries?> sources, CancellationToken token)
     {
         lock (_copying)

@@ -1,13 +1,13 @@
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>
-/// Says that the source's log has no change for some slots between their marks and a later place. So slots without
-/// writes stay within the source's backlog, and their marks need not move. That is a fact about the log: it stays true
-/// whatever the cluster loses, and counts only for a slot that has the very mark that is named here.
+/// Encodes a checkpoint which states that the source's stream has no change for some slots between their marks and a
+/// later offset. This keeps idle slots within the source's backlog without rewriting their marks. A checkpoint stays
+/// true whatever the cluster loses, because it only applies to a slot that has exactly the mark that it names.
 /// </summary>
 static class IdleSlots
 {
-    /// <param name="slots">In ascending order. They have all changes up to the place.</param>
+    /// <param name="slots">The slots, in ascending order. They have all changes up to <paramref name="place"/>.</param>
     public static byte[] Write(Mark place, IReadOnlyList<int> slots, IReadOnlyDictionary<int, Mark> marks)
     {
         using var bytes = new MemoryStream();
@@ -29,7 +29,7 @@ static class IdleSlots
         return bytes.ToArray();
     }
 
-    /// <summary>Advances the marks for which the note counts.</summary>
+    /// <summary>Advances the marks that match the encoded checkpoint to the checkpoint's offset.</summary>
     public static void Apply(byte[] note, Dictionary<int, Mark> marks)
     {
         using var reader = new BinaryReader(new MemoryStream(note));

@@ -3,12 +3,12 @@ using Slotwise.Data.Following.Translating;
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>
-/// Applies a batch in which elements move between lists of different slots. A slot that gets elements waits for the
-/// slots that give them. Where a pop gives no element, as after a crash between the two, the other list is owed.
+/// Applies a batch in which elements move between lists in different slots. Each push waits for its pop. If the pop
+/// returns no element, as after a crash between the two, the destination list is re-read from the source.
 /// </summary>
 sealed class ListMoves
 {
-    /// <summary>Of all elements of one batch.</summary>
+    /// <summary>The memory limit for all popped elements of one batch.</summary>
     const int MostHeldBytes = 16 << 20;
 
     readonly SlotMarks _marks;
@@ -33,7 +33,7 @@ sealed class ListMoves
     {
         while (_slots.Count > 0)
         {
-            // Slots that wait for each other go on in parts. Nothing before the earliest awaited pop has to wait.
+            // Slots that wait for each other advance in parts. Nothing before the earliest pending pop has to wait.
             var whole = _slots.FindAll(changes => changes.All(IsReady));
             var ready = whole.Count > 0 ? whole : _slots.FindAll(changes => IsReady(changes.Peek()));
             var updates = ready.ConvertAll(TakeReady);

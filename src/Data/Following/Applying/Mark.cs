@@ -1,15 +1,15 @@
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>Says that a slot has exactly the source's writes up to an offset of a history.</summary>
-/// <param name="Text">As the target has it. A question mark at its end takes the proof back.</param>
+/// <summary>A slot's replication position: it has exactly the source's writes up to this offset.</summary>
+/// <param name="Text">The value stored in the target. A trailing question mark makes the mark invalid.</param>
 /// <param name="Database">The database that the stream has selected at the offset.</param>
-/// <param name="Choice">The <see cref="KeyChoice.Id"/> of the keys that the slot has.</param>
+/// <param name="Choice">The <see cref="KeyChoice.Id"/> of the key selection that the slot holds.</param>
 sealed record Mark(string Text, string History, long Offset, int Database, string? Choice = null)
 {
-    /// <summary>Of an offset that was not read from the stream. No stream can begin there.</summary>
+    /// <summary>The database of an offset that was not read from the stream. Streaming cannot resume there.</summary>
     public const int UnknownDatabase = -1;
 
-    /// <summary>The offset in the text. <see cref="IdleSlots"/> may prove a later one.</summary>
+    /// <summary>The offset stored in <see cref="Text"/>. A checkpoint may advance <see cref="Offset"/> only.</summary>
     public long WrittenOffset { get; } = Offset;
 
     public bool IsProof => Text is [.., not '?'];
@@ -17,7 +17,7 @@ sealed record Mark(string Text, string History, long Offset, int Database, strin
     public static Mark At(string history, long offset, int database, string? choice) =>
         new($"{history} {offset} {database} {choice}".TrimEnd(), history, offset, database, choice);
 
-    /// <summary>For a slot that is being copied. No two are equal, so a copy can only end where it began.</summary>
+    /// <summary>Returns a unique invalid mark for a slot being copied, so only that copy can replace it.</summary>
     public static Mark Copying(string history) => Parse($"{history} {Random.Shared.Next()} 0?");
 
     public static Mark Parse(string text) =>

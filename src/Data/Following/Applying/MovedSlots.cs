@@ -3,12 +3,12 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>
-/// A slot moves key by key. If a master of the target dies then, some keys may be lost while the slot's mark is not.
-/// So such slots lose their proof.
+/// Invalidates the marks of target slots that were migrating around the time when a target master failed. A slot
+/// migrates key by key, so some of its keys may be lost while its mark survives.
 /// </summary>
 sealed class MovedSlots(IPorts ports)
 {
-    /// <summary>Longer than a replica can be behind without losing its link.</summary>
+    /// <summary>How long a moved slot is at risk: longer than a replica can lag without losing its link.</summary>
     static readonly TimeSpan ReplicatedWithin = TimeSpan.FromSeconds(60);
 
     readonly Lock _gate = new();
@@ -17,11 +17,14 @@ sealed class MovedSlots(IPorts ports)
     SlotSet _doubted = SlotSet.Empty;
     bool _hasInherited;
 
-    /// <summary>How often marks were taken back.</summary>
+    /// <summary>The number of times that marks were invalidated.</summary>
     public int Doubts { get; private set; }
 
-    /// <summary>Also doubts shards whose slots changed while no follower ran, if a master has gone.</summary>
-    /// <returns>What the report has to keep for the next follower; null while slots lack a master.</returns>
+    /// <summary>
+    /// Invalidates the marks of slots at risk. If a master was lost while no follower ran, that includes all shards
+    /// whose slots have changed since the last report.
+    /// </summary>
+    /// <returns>The masters and their slots, for the next follower; null while some slots have no master.</returns>
     public (string Lineup, string[] Layout)? Review(SlotRouter target, FollowReport report, CancellationToken token)
     {
         target.Refresh(unlessWithin: TimeSpan.FromSeconds(_hasInherited ? 1 : 0));

@@ -5,10 +5,10 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>Gives owed keys the values that were read from the source. The slots' marks stay where they are.</summary>
+/// <summary>Writes values that were re-read from the source to the target, without advancing any mark.</summary>
 sealed class OwedValues(SlotRouter router, SlotMarks marks, Target target, CancellationToken token) : IDisposable
 {
-    /// <summary>The draft of a follower that is killed expires.</summary>
+    /// <summary>The TTL of a large value's temporary key, so that a killed follower does not leak it.</summary>
     static readonly TimeSpan DraftLasts = TimeSpan.FromMinutes(30);
 
     readonly Payload _payload = new(target);
@@ -16,12 +16,12 @@ sealed class OwedValues(SlotRouter router, SlotMarks marks, Target target, Cance
     readonly List<string> _drafts = [];
     long _heldBytes;
 
-    /// <summary>How many of the changes have an offset that was confirmed.</summary>
+    /// <summary>The number of buffered changes whose offset has been confirmed.</summary>
     int _settled;
 
     public bool IsFull => _heldBytes > Survey.LongestHeld;
 
-    /// <param name="offset">Of the source at the reading, which tells what commands the value has already.</param>
+    /// <param name="offset">The source's offset at the read. The value includes all commands up to it.</param>
     public void Add(DumpedKey key, long offset)
     {
         _heldBytes += key.Length;
@@ -49,7 +49,7 @@ sealed class OwedValues(SlotRouter router, SlotMarks marks, Target target, Cance
         void Keep(RedisArgument[] command) => _changes.Add(new Change.Copied(offset, key.Name, command, effects));
     }
 
-    /// <summary>Keeps the keys that were added since the last call, or leaves them owed.</summary>
+    /// <summary>Accepts the keys added since the last call if their offset is exact, else leaves them queued.</summary>
     public void Settle(bool hasExactOffset)
     {
         if (!hasExactOffset)

@@ -4,7 +4,7 @@ using Slotwise.Data.Restores.Writing;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>One value at a time, in the target's format. A large one waits on disk, as RESP needs its length.</summary>
+/// <summary>Buffers one value in the target's RDB format. Large ones go to disk, as RESP needs the length.</summary>
 sealed class Payload(Target target) : OneWayStream(FileAccess.Write)
 {
     readonly MemoryStream _held = new();
@@ -22,7 +22,7 @@ sealed class Payload(Target target) : OneWayStream(FileAccess.Write)
         _sizes = value.Input.Sizes;
     }
 
-    /// <summary>A value that is not large, as RESTORE takes it.</summary>
+    /// <summary>Returns the value as a RESTORE payload. Only valid if <see cref="IsLarge"/> is false.</summary>
     public byte[] ToArgument()
     {
         byte[] body = [.. _held.Written(), (byte)target.Version.Number, (byte)(target.Version.Number >> 8)];
@@ -33,7 +33,7 @@ sealed class Payload(Target target) : OneWayStream(FileAccess.Write)
 
     public void WriteTo(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times)
     {
-        // A short string that is not packed, and has no figures for eviction.
+        // Fast path: use SET for a short, uncompressed string without LRU or LFU data.
         if (_file is null && _held.Written() is [(byte)RdbType.String, < 0x80 and var length, .. var rest]
             && times is { Frequency: null, IdleSeconds: null, Expiry: null or > 0 })
         {

@@ -5,12 +5,12 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>
-/// Gives slots of the target exactly the keys that are added. Old keys are overwritten, and the rest is deleted last:
-/// a copy that breaks off leaves a standby with older keys, and not with none.
+/// Replaces the contents of target slots with the keys passed to <see cref="Add"/>. Existing keys are overwritten, and
+/// leftover keys are deleted last, so an interrupted copy leaves the standby with older keys rather than none.
 /// </summary>
 sealed class SlotCopy : IDisposable
 {
-    /// <summary>Fingerprints of eight bytes. More keys take several scans of the target.</summary>
+    /// <summary>The limit on 8-byte key fingerprints in memory. More keys need several scans of the target.</summary>
     const int MostHeld = 4 << 20;
 
     static readonly Lock OneSweep = new();
@@ -35,8 +35,8 @@ sealed class SlotCopy : IDisposable
         _payload = new Payload(target);
     }
 
-    /// <param name="fill">Adds the keys, and returns the mark that they stand for; null for none.</param>
-    /// <param name="stale">The slots whose marks and notes have to be taken back first.</param>
+    /// <param name="fill">Adds the keys, and returns the mark to store for them, or null for none.</param>
+    /// <param name="stale">The slots whose marks and bookkeeping keys must be reset first.</param>
     public static void Run(
         SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string history, Func<SlotCopy, Mark?> fill,
         CancellationToken token)
@@ -63,7 +63,7 @@ sealed class SlotCopy : IDisposable
                 copy.DeleteOthers();
             }
 
-            // The marks follow the keys on the same masters, so no replica has a mark without its keys.
+            // Marks are written after the keys and to the same masters, so no replica has a mark without its keys.
             cluster.AssertUnchangedAsync(token).Await();
             if (mark is not null)
             {
@@ -76,7 +76,7 @@ sealed class SlotCopy : IDisposable
         }
     }
 
-    /// <summary>The target's keys in these slots, without the notes of the follower.</summary>
+    /// <summary>Counts the target's keys in these slots, excluding the follower's bookkeeping keys.</summary>
     public static long CountKeys(ConnectedCluster cluster, SlotSet slots, CancellationToken token) =>
         cluster.Shards.Where(HasKeys).Sum(shard =>
         {
@@ -87,7 +87,7 @@ sealed class SlotCopy : IDisposable
             return all - shard.Master.Send([.. notes], token).Sum(reply => reply.TryGetInteger(out var has) ? has : 0);
         });
 
-    /// <param name="notesTtls">Whether a stream will follow, which has to know the keys with TTLs.</param>
+    /// <param name="notesTtls">Whether to record the keys with TTLs, which is needed if streaming follows.</param>
     public void Add(ReadOnlySpan<byte> key, KeyTimes times, RdbValue value, bool notesTtls)
     {
         var slot = SlotHash.Of(key);
@@ -117,7 +117,7 @@ sealed class SlotCopy : IDisposable
         }
     }
 
-    /// <param name="choose">Gets the target's keys of these slots in portions, and returns those to delete.</param>
+    /// <param name="choose">Receives the target's keys of these slots in batches, and returns those to delete.</param>
     public void Delete(Func<byte[][], IEnumerable<byte[]>> choose)
     {
         foreach (var (master, node, _) in _cluster.Shards.Where(shard => shard.Node.Slots.Overlaps(_slots)))

@@ -2,27 +2,33 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>The marks of the slots that one feed holds. Keys change only together with their slot's mark.</summary>
-/// <param name="verified">The target's masters from before the first mark is read.</param>
+/// <summary>
+/// Caches and updates the marks (replication positions) of one feed's slots. A slot's keys only change atomically with
+/// its mark.
+/// </summary>
+/// <param name="verified">The target's set of masters, captured before the first mark is read.</param>
 sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, CancellationToken token)
 {
     readonly Dictionary<int, Mark> _marks = [];
     readonly HashSet<int> _owing = [];
 
-    /// <summary>The slots that have owed keys since the last checkpoint.</summary>
+    /// <summary>The slots that have had keys queued for re-reading since the last checkpoint.</summary>
     readonly HashSet<int> _haveOwed = [];
 
-    /// <summary>The slots in which notes of <see cref="IdleSlots"/> lie.</summary>
+    /// <summary>The slots that store an <see cref="IdleSlots"/> checkpoint key.</summary>
     readonly HashSet<int> _withIdleNotes = [];
 
-    /// <summary>The slots that may have keys to be read again.</summary>
+    /// <summary>The slots that may have keys waiting to be re-read from the source.</summary>
     public IReadOnlyCollection<int> Owing => _owing;
 
     public Mark this[int slot] => _marks[slot];
 
     public Mark At(string history, long offset, int database) => Mark.At(history, offset, database, choice.Id);
 
-    /// <summary>Those of the slots that a stream from the earliest of their marks can serve.</summary>
+    /// <summary>
+    /// Returns the slots whose marks are not before the earliest mark with a known database, which is where a stream
+    /// can resume.
+    /// </summary>
     public SlotSet FromKnownDatabase(SlotSet slots)
     {
         var known = slots.Select(slot => _marks[slot]).Where(mark => mark.Database != Mark.UnknownDatabase);
@@ -32,7 +38,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
 
     public SlotSet Where(SlotSet slots, Func<Mark, bool> test) => SlotSet.Of([.. slots.Where(at => test(_marks[at]))]);
 
-    /// <returns>Whether the target has the marks that were known.</returns>
+    /// <returns>Whether the marks in the target equal the cached ones.</returns>
     public bool Load(SlotSet slots)
     {
         var areSame = true;
@@ -74,18 +80,18 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     }
 
     /// <summary>
-    /// Notes that the slots have all changes up to the place, by one command for each master. Each note lies on the
-    /// master of its slots, so a failover takes it back together with their marks.
+    /// Records that the slots have all changes up to the given position, with one command per master. Each checkpoint
+    /// key is stored on the master of its slots, so a failover rolls it back together with their marks.
     /// </summary>
     /// <param name="lineup">The masters on which the marks were verified.</param>
     public void Checkpoint(SlotSet slots, Mark place, string lineup)
     {
-        // A moving mark drops the offsets at which keys were read again.
+        // Advancing a mark makes apply.lua drop the offsets that it recorded for re-read keys.
         var settled = Where(SlotSet.Of([.. _haveOwed]).Intersect(slots), mark => mark.Offset < place.Offset);
         _haveOwed.ExceptWith(settled);
         Move(settled, place);
 
-        // Slots at the ends of a range are the first to move away.
+        // Store each checkpoint in the middle slot, because slots at the ends of a range are migrated first.
         var notes = slots.GroupBy(target.OwnerOf).Select(owned => owned.ToList()).ToDictionary(
             owned => owned[owned.Count / 2],
             owned => IdleSlots.Write(place, owned.FindAll(slot => _marks[slot].WrittenOffset < place.Offset), _marks));
@@ -97,7 +103,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         _withIdleNotes.UnionWith(notes.Keys);
     }
 
-    /// <summary>After a failover, a slot without new writes would not show that it has lost some.</summary>
+    /// <summary>Throws if a failover has rolled marks back. An idle slot would not reveal that by itself.</summary>
     public void Verify(SlotSet slots, string lineup)
     {
         AssertKept(lineup == verified || Load(slots));
@@ -130,7 +136,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     public void Move(SlotSet slots, Mark next, string? lineup = null) =>
         Move(slots.Select(slot => new SlotUpdate(slot, next, [])), lineup);
 
-    /// <summary>Some of the keys of these slots that have to be read again.</summary>
+    /// <summary>Returns a batch of the keys in these slots that must be re-read from the source.</summary>
     public List<byte[]> ListOwed(SlotSet slots)
     {
         var owing = _owing.Where(slots.Contains).Take(1000).ToList();
@@ -140,7 +146,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         return [.. lists.SelectMany(list => list.Items.ToArray()).Select(key => key.Bytes.ToArray())];
     }
 
-    /// <summary>Gives slots their first mark without a script, which is quicker. A full server refuses that.</summary>
+    /// <summary>Creates the first marks by plain SET, which is faster than the script but fails at maxmemory.</summary>
     public void Create(SlotSet slots, Mark first, string lineup)
     {
         var sets = slots.Select(at => (at, new RedisCommand("SET", FollowKeys.Mark(at), first.Text, "NX", "GET")));
@@ -159,7 +165,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         }
     }
 
-    /// <summary>The mark of another choice stands for other keys, so it is of no known history.</summary>
+    /// <summary>Parses a mark. One written for another key selection gets an empty replication ID.</summary>
     Mark Parse(RespValue text)
     {
         var mark = Mark.Parse(text.AsText() ?? "");

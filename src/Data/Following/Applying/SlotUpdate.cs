@@ -2,17 +2,17 @@ using Slotwise.Data.Following.Translating;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>What happens to one slot in one atomic step, together with the move of its mark.</summary>
+/// <summary>The changes to one slot, and its next mark, which are applied in one atomic step.</summary>
 readonly record struct SlotUpdate(int Slot, Mark Next, IEnumerable<Change> Changes, SlotReset Reset = SlotReset.None);
 
-/// <summary>What comes before the changes of a <see cref="SlotUpdate"/>.</summary>
+/// <summary>The cleanup that runs before the changes of a <see cref="SlotUpdate"/>.</summary>
 enum SlotReset
 {
     None,
 
-    /// <summary>Drops the notes of owed keys and of TTLs.</summary>
+    /// <summary>Deletes the slot's re-read queue and its record of keys with TTLs.</summary>
     ForgetNotes,
 
-    /// <summary>Drops the notes too, and then owes every key that the cluster has in the slot.</summary>
+    /// <summary>Like <see cref="ForgetNotes"/>, then queues all the target's keys in the slot for re-reading.</summary>
     DoubtKeys,
 }

@@ -4,7 +4,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Finds out whether time series have lost their compaction rules by being read with DUMP.</summary>
+/// <summary>Detects time series that may have lost their compaction rules by being copied with DUMP.</summary>
 sealed class DumpedSeries(FollowBoard board, Server source, CancellationToken token)
 {
     readonly List<byte[]> _ofModules = [];
@@ -17,7 +17,7 @@ sealed class DumpedSeries(FollowBoard board, Server source, CancellationToken to
         }
     }
 
-    /// <summary>Comes before the keys count as copied.</summary>
+    /// <summary>Checks the added keys and reports a hazard. Call this before the keys count as copied.</summary>
     public void Check()
     {
         if (CompactionRules.MayBeAmong(_ofModules, source, token))

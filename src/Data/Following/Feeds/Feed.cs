@@ -5,8 +5,8 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Follows one master of the source on a thread of its own: it resumes, or copies, or scans.</summary>
-/// <param name="copies">Bounds the memory of all feeds' copies, and the forks of the source.</param>
+/// <summary>Replicates one source master on its own thread, by resumed stream, full copy or SCAN.</summary>
+/// <param name="copies">Limits concurrent full copies, and so their memory and the forks on the source.</param>
 sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, long spoolBytes)
 {
     static readonly TimeSpan LongestRest = TimeSpan.FromMinutes(5);
@@ -94,7 +94,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         state.NoteProgress(master, master.Info.MasterOffset);
         _board.NoteSynced(master, slots, began);
 
-        // The source is busy with the scan for half of the time at most.
+        // Pause for as long as the round took, so that the source spends at most half of its time on the scan.
         var next = context.Now.AddSeconds(Math.Max(2, round.TotalSeconds));
         while (context.Now < next && _board.WantedSync < began && !state.IsRetired)
         {
@@ -102,7 +102,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         }
     }
 
-    /// <returns>The slots whose stream goes on; null if a copy is needed.</returns>
+    /// <returns>The slots whose stream can be resumed, or null if a full copy is needed.</returns>
     SlotSet? Resume(SourceMaster master, SlotMarks marks, SlotSet slots)
     {
         master.Look();
@@ -113,7 +113,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             return null;
         }
 
-        // A link that has ended is read until its end has been met.
+        // Reuse the link. Even a closed link is reused, until its buffer is drained and its error has been seen.
         if (state.Link is { } link && link.History == master.History && (link.End is null || link.End != state.Problem)
             && link.TrySeek(proven.Min(slot => marks[slot].Offset)))
         {
@@ -140,13 +140,13 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             : SlotSet.Empty;
     }
 
-    /// <summary>Leaves the feed with a link, unless the source gives no stream.</summary>
+    /// <summary>Runs a full copy, which leaves a replication link open unless the source refuses PSYNC.</summary>
     void Copy(SourceMaster master, SlotMarks marks, SlotSet slots, DateTimeOffset began)
     {
         state.ReplaceLink(null);
         Safeguards.AssertSourceHasKeys(context, master, marks, slots);
 
-        // Each copy costs the source a fork.
+        // Back off exponentially, because each copy makes the source fork.
         var rest = Math.Min(Math.Pow(2, state.UnfinishedCopies) - 1, LongestRest.TotalSeconds);
         if (context.Now < _copiedAt.AddSeconds(rest))
         {
@@ -187,14 +187,14 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
     void CopyKeys(SourceMaster master, SlotMarks marks, SlotSet slots, bool needsRoom)
     {
-        // A managed service may count replicas that nobody else can reach.
+        // A managed service may require replicas (min-replicas-to-write) that nobody else can reach.
         var mayStream =
             (state.Round is null && !master.CountsReplicas()) || SourceCheck.AllowsStream(master.Server, _token);
         using var replica = master.FindReplica(mayStream ? state.Shard.Replicas : []);
         var hasStream = mayStream && TryLink(master, replica, after: null);
         state.NoteCopyBegun();
 
-        // The copy may have waited for its turn during a whole restore.
+        // Check again: an entire restore of the source may have run while this copy waited for its turn.
         _restore.AssertIsCleared(master);
         _needsCopy = false;
         var reading = new WholeCopy(_board, state, master, slots, _token);
@@ -230,7 +230,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             return false;
         }
 
-        // A master gives itself a new history when its first replica comes.
+        // Refresh, because a master generates a new replication ID when its first replica connects.
         master.Look();
         if (state.Link is { } link && link.History != master.History)
         {

@@ -3,10 +3,10 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Keeps one <see cref="Feed"/> at work for each master of the source.</summary>
+/// <summary>Keeps one <see cref="Feed"/> running for each master of the source.</summary>
 sealed class FeedSet(FollowContext context) : IDisposable
 {
-    /// <summary>Of disk, for all feeds together.</summary>
+    /// <summary>The disk space for buffering replication streams, shared by all feeds.</summary>
     const long SpoolBytes = 1L << 30;
 
     static readonly TimeSpan RetiresWithin = TimeSpan.FromSeconds(2);
@@ -44,7 +44,7 @@ sealed class FeedSet(FollowContext context) : IDisposable
         }
     }
 
-    /// <summary>Waits for the feeds, which end by the context's token.</summary>
+    /// <summary>Waits for the feeds to exit. The caller must cancel the context's token first.</summary>
     public void Dispose()
     {
         _running.Keys.ToList().ForEach(End);

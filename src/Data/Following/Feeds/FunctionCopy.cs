@@ -4,7 +4,7 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Copies a master's functions before its feed confirms a write, as the source may end then.</summary>
+/// <summary>Copies a master's functions before its feed confirms writes, after which the source may go away.</summary>
 static class FunctionCopy
 {
     public static void Run(FollowContext context, FeedState feed, SourceMaster master)
@@ -16,7 +16,7 @@ static class FunctionCopy
         }
         catch (TransferException)
         {
-            // The keys go on. FollowLoop repeats the copy, and reports why it fails.
+            // Keys continue to replicate. FollowLoop retries the copy and reports the error.
         }
     }
 }

@@ -6,13 +6,13 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Reads keys from the source whose commands could not be replayed, and gives them to the cluster.</summary>
+/// <summary>Copies the current values of source keys whose commands could not be replayed.</summary>
 sealed class OwedKeys(FollowContext context, SlotMarks marks, SourceMaster master) : IDisposable
 {
-    /// <summary>DUMP blocks the source, so large values are read seldom.</summary>
+    /// <summary>The rate limit for re-reading values, because DUMP blocks the source.</summary>
     const double BytesPerSecond = 32 << 20;
 
-    /// <summary>A server with the directive timeout would close an idle connection.</summary>
+    /// <summary>The idle time after which the reader disconnects, before the server's <c>timeout</c> can.</summary>
     static readonly TimeSpan IdleFor = TimeSpan.FromSeconds(1);
 
     readonly SlotRouter _router = context.Target.Router;
@@ -21,7 +21,7 @@ sealed class OwedKeys(FollowContext context, SlotMarks marks, SourceMaster maste
     Target? _target;
     DateTimeOffset _restsUntil;
 
-    /// <summary>Lists the keys of some of the slots, as when the source has moved them to this master.</summary>
+    /// <summary>Lists the source's keys in some of the slots, such as slots that have moved to this master.</summary>
     /// <returns>Null if a slot has too many keys on either side.</returns>
     public SlotListing? List(SlotSet slots)
     {
@@ -36,8 +36,8 @@ sealed class OwedKeys(FollowContext context, SlotMarks marks, SourceMaster maste
         return isTooLarge ? null : listing;
     }
 
-    /// <summary>Copies some of the owed keys of these slots.</summary>
-    /// <returns>Whether there were any.</returns>
+    /// <summary>Copies a batch of the keys in these slots that are queued for re-reading.</summary>
+    /// <returns>Whether a batch was processed.</returns>
     public bool CopySome(SlotSet slots)
     {
         if (context.Now >= _restsUntil && marks.Owing.Any(slots.Contains))

@@ -6,9 +6,7 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>
-/// Reads a master's log, has it translated and has the changes applied, for as long as the link and both sides hold.
-/// </summary>
+/// <summary>Reads, translates and applies a master's replication stream until the link or a side fails.</summary>
 sealed class Replay : IDisposable
 {
     const int BusyCommands = 1000;
@@ -31,7 +29,7 @@ sealed class Replay : IDisposable
     Task<bool>? _seeking;
     bool _lacksFunctions = true;
 
-    /// <param name="slots">The slots whose marks lie at or after the place of the feed's link.</param>
+    /// <param name="slots">The slots whose marks are at or after the position of the feed's link.</param>
     public Replay(FollowContext context, FeedState feed, SourceMaster master, SlotMarks marks, SlotSet slots)
     {
         _context = context;
@@ -45,12 +43,12 @@ sealed class Replay : IDisposable
         _checkpoint = (default, _log.Offset, slots);
     }
 
-    /// <summary>Whether the replay has ended because only a whole copy can bring some slots.</summary>
+    /// <summary>Whether the replay stopped because some slots can only be synced by a full copy.</summary>
     public bool NeedsCopy { get; private set; }
 
     FollowBoard Board => _context.Board;
 
-    /// <summary>Returns when the link should be made anew.</summary>
+    /// <summary>Replays the stream, and returns when the replication link should be reopened.</summary>
     public void Run()
     {
         TransferException? lost = null;
@@ -67,7 +65,7 @@ sealed class Replay : IDisposable
             lost = error;
         }
 
-        // The next server may have begun its backlog a moment ago.
+        // Checkpoint now: the next server's backlog may have started only a moment ago.
         _applier.Checkpoint();
         if ((lost ?? _log.End) is { } end)
         {
@@ -77,7 +75,7 @@ sealed class Replay : IDisposable
 
     public void Dispose() => _owed.Dispose();
 
-    /// <returns>Whether the replay goes on.</returns>
+    /// <returns>Whether the replay should continue.</returns>
     bool Step()
     {
         var hasLateTtls = _context.Now - _syncedAt > Second && KeyReader.IsRedis6(_master.Info);
@@ -113,8 +111,8 @@ sealed class Replay : IDisposable
         return !_feed.Link!.IsAtMaster || !HasFoundReplica();
     }
 
-    /// <summary>Lets go of slots that have left the master, so that their keys are not deleted here.</summary>
-    /// <returns>False if a slot may have left, and the master cannot be asked.</returns>
+    /// <summary>Drops slots that migrated off the master, so that the migration's DELs are not replayed.</summary>
+    /// <returns>False if a slot may have migrated and the master is unreachable.</returns>
     bool TryRuleOutMove(Translation translation)
     {
         var mayBeMove = _master.IsInCluster && _log.Offset > _master.Info.MasterOffset && translation.MayShowMove;
@@ -136,7 +134,7 @@ sealed class Replay : IDisposable
             restore.NoteMarkInStream(_master);
             restore.AwaitClearance(_master);
 
-            // A checkpoint is due, so that a later follower does not meet this mark.
+            // Force a checkpoint, so that a later follower does not read this restore marker again.
             _checkpoint = (default, _log.Offset, SlotSet.Empty);
         }
 
@@ -181,7 +179,7 @@ sealed class Replay : IDisposable
         }
     }
 
-    /// <summary>Slots that came to this master, or have lost their proof. False if they need a whole copy.</summary>
+    /// <summary>Adopts slots that moved to this master or lost their mark. False if they need a full copy.</summary>
     bool TryTakeUp()
     {
         var others = Board.Hold(_feed, _master.Slots).Except(_applier.Slots);
@@ -197,7 +195,7 @@ sealed class Replay : IDisposable
             return false;
         }
 
-        // The part of the stream that is not read yet may select another database, except in a cluster of Redis.
+        // The unread part of the stream may select another database, except in a Redis (not Valkey) cluster.
         var hasOnlyZero = _master.IsInCluster && _master.Info["valkey_version"] is null;
         var place = _applier.Place;
         var database = hasOnlyZero ? 0 : listing.Offset == place.Offset ? place.Database : Mark.UnknownDatabase;
@@ -206,7 +204,7 @@ sealed class Replay : IDisposable
         return true;
     }
 
-    /// <summary>Tells the board how far the cluster is. All that was read has been applied by now.</summary>
+    /// <summary>Publishes the sync progress to the shared state. All commands read so far have been applied.</summary>
     void Confirm()
     {
         _applier.Verify();
@@ -236,7 +234,7 @@ sealed class Replay : IDisposable
         }
     }
 
-    /// <summary>Seeks beside the stream, as a replica that cannot be reached costs seconds.</summary>
+    /// <summary>Polls a background search for a usable replica, as an unreachable one blocks for seconds.</summary>
     bool HasFoundReplica()
     {
         _seeking ??= SeekReplicaAsync();

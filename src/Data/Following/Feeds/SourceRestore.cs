@@ -5,12 +5,12 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Feeds;
 
 /// <summary>
-/// An exact restore of the source. The cluster keeps the keys from before until that restore has ended, and catches up
-/// only while its own clients cannot read.
+/// Handles an exact (in-place) restore of the source. The standby keeps its old keys until that restore is complete,
+/// and then catches up only while its own clients are blocked from reading.
 /// </summary>
 sealed class SourceRestore(FollowContext context, FeedState feed)
 {
-    /// <summary>A master that came back from an old file has the trace of an earlier restore.</summary>
+    /// <summary>How many restore IDs to remember. A master that loads an old file shows an earlier one.</summary>
     const int MostKnown = 8;
 
     const string WaitsForFeeds = "the source was restored, and not all of its masters can be followed yet";
@@ -20,7 +20,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
 
     static readonly TimeSpan HiddenWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>Every follower may run one of these, except while a restore keeps clients out.</summary>
+    /// <summary>Probe commands. Every follower may run at least one, except while a restore blocks clients.</summary>
     static readonly RedisCommand[] Reads = [new("PEXPIRETIME", FollowKeys.Report), new("SCAN", 0, "COUNT", 1)];
 
     readonly FollowBoard _board = context.Board;
@@ -38,7 +38,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
         }
     }
 
-    /// <summary>For a feed that must not wait, as it holds the copies of other feeds up.</summary>
+    /// <summary>Like <see cref="AwaitClearance"/>, but throws, since waiting would block other feeds' copies.</summary>
     public void AssertIsCleared(SourceMaster master)
     {
         AssertIsOver(master);
@@ -48,7 +48,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
         }
     }
 
-    /// <summary>A known restore counts again here, as a shard may have come back from an older file.</summary>
+    /// <summary>Records a restore seen in the stream, even a known one: a shard may have loaded an old file.</summary>
     public void NoteMarkInStream(SourceMaster master)
     {
         Note();
@@ -56,8 +56,8 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     }
 
     /// <summary>
-    /// Returns when no reader would see half a restore. Readers stay until every feed has come this far, so a follower
-    /// that waits for its user or its source keeps nobody out.
+    /// Waits until no client of the standby could see a partial restore. Reads are only blocked once every feed has
+    /// reached this point, so a follower that waits for the user or the source does not lock clients out.
     /// </summary>
     public void AwaitClearance(SourceMaster master)
     {
@@ -126,7 +126,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
             {
                 KnownRestores = [.. (report.KnownRestores ?? []).TakeLast(MostKnown - 1), id],
 
-                // A first copy is partial anyway, and the cluster is not ready until its end.
+                // Ignored during the first copy, which is partial anyway: the cluster is not ready until it completes.
                 SawRestoreAt = report.SyncedAt is null ? report.SawRestoreAt : context.Now,
             });
         }

@@ -6,10 +6,10 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Reads all chosen keys of a master into a <see cref="SlotCopy"/>.</summary>
+/// <summary>Performs a full copy: reads all selected keys of a master into a <see cref="SlotCopy"/>.</summary>
 sealed class WholeCopy(FollowBoard board, FeedState feed, SourceMaster master, SlotSet slots, CancellationToken token)
 {
-    /// <summary>For a target that has no room for its old keys beside the new ones.</summary>
+    /// <summary>Deletes obsolete target keys up front, for a target that cannot hold both old and new keys.</summary>
     public void MakeRoom(SlotCopy copy) => copy.Delete(keys =>
         from key in keys.Zip(master.Server.Send([.. keys.Select(key => new RedisCommand("EXISTS", key))], token))
         where key.Second == RespValue.Integer(0) || !master.Choice.Matches(key.First)
@@ -42,7 +42,7 @@ sealed class WholeCopy(FollowBoard board, FeedState feed, SourceMaster master, S
         return Mark.At(link.History, link.Start, reader.StreamDatabase, master.Choice.Id);
     }
 
-    /// <summary>Each key is of another moment, so no mark can stand for the keys.</summary>
+    /// <summary>Copies by SCAN and DUMP. Returns null, as the keys are read at different offsets.</summary>
     public Mark? ByScan(SlotCopy copy)
     {
         using var reader = new KeyReader(master.Server, token);
@@ -71,7 +71,7 @@ sealed class WholeCopy(FollowBoard board, FeedState feed, SourceMaster master, S
         return null;
     }
 
-    /// <summary>The keys that have left the master would be taken for deleted.</summary>
+    /// <summary>Throws if slots have left the master, as their keys would be mistaken for deleted ones.</summary>
     void AssertNoMove()
     {
         if (!slots.IsSubsetOf(master.Slots))

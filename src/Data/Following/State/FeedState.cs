@@ -4,8 +4,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.State;
 
 /// <summary>
-/// One feed's entry on the board: which master it is to follow, and how far it is. Other threads know only this entry,
-/// and never call the feed.
+/// The shared state of one feed: which source master it replicates, and its progress. Other threads only use this
+/// object, and never call the feed itself.
 /// </summary>
 sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token) : IDisposable
 {
@@ -22,40 +22,40 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
 
     public bool IsRetired { get; private set; }
 
-    /// <summary>The master's process; null before the first connection.</summary>
+    /// <summary>The <c>run_id</c> of the master's process, or null before the first connection.</summary>
     public string? RunId { get; private set; }
 
     public ReplicationLink? Link { get; private set; }
 
-    /// <summary>The history that the feed follows now; null while it does not.</summary>
+    /// <summary>The replication ID that the feed is streaming, or null while it is not streaming.</summary>
     public string? History => Problem is null or { MayPass: true } && !IsRetired ? Link?.History : null;
 
     public TransferException? Problem { get; private set; }
 
-    /// <summary>Whether it streams, or only waits until the cluster's readers are kept out.</summary>
+    /// <summary>Whether the feed is streaming, or only waits for the operator to block client reads.</summary>
     public bool CanCatchUp => _isWaiting || (Problem is null && Link is not null);
 
-    /// <summary>Since the last progress.</summary>
+    /// <summary>The number of failures since the feed last made progress.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>Since the feed last had all of the master's writes.</summary>
+    /// <summary>The number of full copies started since the feed last caught up with the master.</summary>
     public int UnfinishedCopies { get; private set; }
 
-    /// <summary>Of the copy that is under way.</summary>
+    /// <summary>The progress of the current full copy.</summary>
     public TransferProgress Progress { get; } = new();
 
-    /// <summary>How long the last round of SCAN and DUMP took; null for a source that gives its stream.</summary>
+    /// <summary>The duration of the last SCAN and DUMP round, or null if the source allows PSYNC.</summary>
     public TimeSpan? Round { get; private set; }
 
     public long LagBytes => _offsets.Known == 0 ? 0 : Math.Max(_offsets.Known, Link?.Received ?? 0) - _offsets.Applied;
 
-    /// <summary>The master's function libraries; null until its keys are trusted.</summary>
+    /// <summary>The master's function libraries, or null until its keys have passed the safety checks.</summary>
     public Libraries? Functions { get; private set; }
 
-    /// <summary>The same master may have another address, or other replicas.</summary>
+    /// <summary>Updates the master's address and replicas, which can change while its ID stays the same.</summary>
     public void Redirect(SourceShard same) => Shard = same;
 
-    /// <summary>Ends the feed, with a moment to note its place.</summary>
+    /// <summary>Stops the feed after a grace period in which it can checkpoint its offset.</summary>
     public void Retire(TimeSpan within)
     {
         if (!IsRetired)
@@ -74,7 +74,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
         }
     }
 
-    /// <summary>Ends the former link.</summary>
+    /// <summary>Sets the replication link, and closes the previous one.</summary>
     public void ReplaceLink(ReplicationLink? link)
     {
         var former = Link;
@@ -123,7 +123,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
 
     public void NoteFailure(TransferException problem)
     {
-        // A wait that has only reached its bound begins again.
+        // A wait that has merely timed out is restarted, so the feed still counts as waiting.
         _isWaiting &= problem == Problem;
         Problem = problem;
         Failures++;

@@ -3,10 +3,10 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.State;
 
-/// <summary>What the threads of one follower tell each other, and the report that follows from it.</summary>
+/// <summary>The state that a follower's threads share, and the status report derived from it.</summary>
 sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports)
 {
-    /// <summary>A failover of either side passes without the user.</summary>
+    /// <summary>How long transient errors go unreported, as a failover on either side needs no user action.</summary>
     static readonly TimeSpan PassesWithin = TimeSpan.FromSeconds(5);
 
     readonly Lock _gate = new();
@@ -24,26 +24,26 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
 
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
-    /// <summary>Whether the checks before the first key have passed, for this very choice.</summary>
+    /// <summary>Whether the checks before the first copy have passed for the current key selection.</summary>
     public bool HasBegun => _report.Source is not null && _report.Choice == Choice.Id;
 
-    /// <summary>The orders in force. An attempt to switch over ends under the orders with which it began.</summary>
+    /// <summary>The operator's orders in effect. They do not change during a switchover attempt.</summary>
     public FollowOrders Orders { get; private set; } = new();
 
     public IReadOnlyList<FeedState> Feeds { get; private set; } = [];
 
     public bool CanCatchUp => Feeds is not [] && Feeds.All(feed => feed.IsRetired || feed.CanCatchUp);
 
-    /// <summary>Feeds hurry to confirm the writes from before this time.</summary>
+    /// <summary>The time of the last sync request. Feeds confirm earlier writes as soon as they can.</summary>
     public DateTimeOffset WantedSync { get; private set; }
 
-    /// <summary>When a write other than a deletion last arrived. Expiry deletes without any writer.</summary>
+    /// <summary>When the last write arrived. Deletions do not count, as expiry causes them without a client.</summary>
     public DateTimeOffset WrittenAt { get; private set; }
 
-    /// <summary>When a key last changed in any way, or slots were copied again.</summary>
+    /// <summary>When a key last changed in any way, or slots were last recopied.</summary>
     public DateTimeOffset ChangedAt { get; private set; }
 
-    /// <summary>The time before which this very process has seen every write arrive; null until it has.</summary>
+    /// <summary>The time up to which this process has confirmed all writes in all slots, or null if none.</summary>
     public DateTimeOffset? SyncedAt
     {
         get
@@ -75,7 +75,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
-    /// <summary>What was known of the keys of an earlier choice says nothing of this one.</summary>
+    /// <summary>Starts following the current key selection, and discards the state of any earlier one.</summary>
     public void Begin(long? leftBehind)
     {
         lock (_gate)
@@ -103,7 +103,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
 
     public void RequestSync() => WantedSync = ports.Now;
 
-    /// <summary>Gives the feed those of the slots that no other feed writes to, and takes all others away.</summary>
+    /// <summary>Replaces the feed's slots by those given slots that no other feed holds, and returns them.</summary>
     public SlotSet Hold(FeedState feed, SlotSet slots)
     {
         lock (_gate)
@@ -119,7 +119,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
-    /// <summary>No write is confirmed while keys stay behind without the user's word.</summary>
+    /// <summary>Records the slots as in sync, unless keys in another database await the user's decision.</summary>
     public void NoteSynced(SourceMaster master, SlotSet slots, DateTimeOffset at)
     {
         if (master.OtherDatabase is not null)
@@ -157,7 +157,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
 
     public void NoteShared() => Change(report => report with { IsShared = true });
 
-    /// <summary>What keeps the follower as a whole from its work; null for nothing.</summary>
+    /// <summary>Records the error that blocks the follower as a whole, or clears it if null.</summary>
     public void NoteProblem(TransferException? problem) => _problem = problem;
 
     public void NoteCopy(DateTimeOffset at)
@@ -168,7 +168,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
-    /// <summary>A move of many slots counts once.</summary>
+    /// <summary>Records a recopy. Recopies in quick succession, as in a move of many slots, count as one.</summary>
     public void NoteRecopy(string what, string why)
     {
         lock (_gate)
@@ -187,7 +187,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
     public void Warn(string warning) =>
         Change(report => report with { Warnings = [.. (report.Warnings ?? []).Union([warning]).Take(8)] });
 
-    /// <summary>A hazard stays, as a client may send its command only once a night.</summary>
+    /// <summary>Records a hazard. It is never cleared, as a client may send the command only once a night.</summary>
     public void Note(Hazard hazard) => Change(report =>
     {
         var all = (report.Hazards ?? []).UnionBy([hazard], one => one.Kind)
@@ -195,7 +195,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         return report with { Hazards = [.. all] };
     });
 
-    /// <summary>Fails until the user approves.</summary>
+    /// <summary>Asks the user to approve replacing the cluster's keys, and throws until that is approved.</summary>
     public void Require(Failure reason, Doubt doubt)
     {
         lock (_gate)

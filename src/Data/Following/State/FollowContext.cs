@@ -3,8 +3,7 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.State;
 
-/// <summary>What every thread of a follower is given.</summary>
-/// <param name="Token">Ends the thread's work.</param>
+/// <summary>The dependencies that every thread of a follower receives.</summary>
 sealed record FollowContext(IPorts Ports, FollowTarget Target, FollowBoard Board, CancellationToken Token)
 {
     public DateTimeOffset Now => Ports.Now;
@@ -15,7 +14,7 @@ sealed record FollowContext(IPorts Ports, FollowTarget Target, FollowBoard Board
 
     public void CopyFunctions() => Target.CopyFunctions(Board.Feeds.Select(feed => feed.Functions), Token);
 
-    /// <summary>See <see cref="MovedSlots"/>.</summary>
+    /// <summary>Invalidates the marks of slots that may have lost keys. See <see cref="MovedSlots"/>.</summary>
     public void ReviewMoves()
     {
         if (Target.Moves.Review(Target.Router, Board.Report, Token) is var (lineup, layout))

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Following.State;
 
-/// <summary>Passes a text on, unless it is the same as the last one.</summary>
+/// <summary>Forwards a message unless it equals the previous one, to avoid repeated log lines.</summary>
 sealed class News(Action<string> tell)
 {
     string? _told;

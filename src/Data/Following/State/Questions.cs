@@ -1,8 +1,8 @@
 namespace Slotwise.Data.Following.State;
 
 /// <summary>
-/// An approval answers one question once. A word covers the doubts that were named with it, and a further doubt gets a
-/// new word.
+/// Manages requests for the user's approval to replace the cluster's keys. An approval code (the value for the
+/// <c>slotwise.dev/replace-keys</c> annotation) only covers the objections shown with it. A new one gets a new code.
 /// </summary>
 static class Questions
 {
@@ -17,7 +17,7 @@ static class Questions
             return report with { Doubts = doubts };
         }
 
-        // The newest doubt is named first, and a server that restarts again and again is named once.
+        // The newest objection is listed first, and a server that keeps restarting is listed only once.
         doubts.RemoveAll(one => one.LostSlots is not null && one.LostSlots == doubt.LostSlots);
         return report with { Doubts = [doubt, .. doubts], Question = $"yes-{Random.Shared.GetHexString(6, true)}" };
     }
@@ -25,11 +25,11 @@ static class Questions
     public static bool IsApproved(FollowReport report, Doubt doubt) =>
         DoubtsOf(report).Any(one => one.Subject == doubt.Subject && one.IsApproved);
 
-    /// <summary>A source that fills again, or restarts once more, does not get its lost keys back.</summary>
+    /// <summary>Whether the source may have lost keys in these slots. A refill or restart does not undo that.</summary>
     public static bool MayHaveLost(FollowReport report, SlotSet slots) =>
         DoubtsOf(report).Any(one => one.LostSlots is { } lost && SlotSet.Parse(lost).Overlaps(slots));
 
-    /// <summary>Null where nothing awaits an answer.</summary>
+    /// <summary>Returns the message that asks the user for approval, or null if none is pending.</summary>
     public static string? Describe(FollowReport report)
     {
         var open = DoubtsOf(report).Where(one => !one.IsApproved).Select(one => one.Situation).Distinct().ToList();
@@ -41,7 +41,7 @@ static class Questions
                 + "promote it by force";
     }
 
-    /// <summary>A follower of commit f3a98a99 did not note what its question was about.</summary>
+    /// <summary>Returns the objections. Reports from commit f3a98a99 have a question but no objections.</summary>
     static IReadOnlyList<Doubt> DoubtsOf(FollowReport report) =>
         report.Doubts ?? (report.Question is null ? [] : [new Doubt("", "", $"{SlotSet.Full}", IsApproved: true)]);
 }

@@ -2,18 +2,18 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.State;
 
-/// <summary>The key with the follower's report. It also says which of two followers is the later one.</summary>
+/// <summary>Accesses the Redis key that holds the follower's report and fences off older followers.</summary>
 sealed class ReportKey(SlotRouter target, CancellationToken token)
 {
     public static readonly LuaScript Script = new("report.lua", runsWhenFull: true);
 
-    /// <summary>Counts the followers of a cluster, from 1.</summary>
+    /// <summary>This follower's sequence number in the cluster, starting at 1. The highest number wins.</summary>
     public long Number { get; private set; }
 
     public FollowReport? Read() => FollowReport.Read.Read(Run(FollowReport.Read));
 
-    /// <summary>Shuts an earlier follower out: on a host that is cut off, one may still run.</summary>
-    /// <returns>What that follower has left of this run.</returns>
+    /// <summary>Fences off the previous follower, which may still be running on a partitioned node.</summary>
+    /// <returns>That follower's last report if it belongs to the same run, otherwise a new report.</returns>
     public FollowReport TakeOver(string run)
     {
         var reply = Run(FollowReport.Read);
@@ -33,12 +33,12 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
         return found;
     }
 
-    /// <param name="replaced">The report that alone may be replaced; null for any.</param>
+    /// <param name="replaced">The JSON that the stored report must match, or null to write unconditionally.</param>
     /// <param name="lineup">See <see cref="SlotRouter.Run"/>.</param>
-    /// <returns>False if a later follower has taken over.</returns>
+    /// <returns>False if a newer follower has taken over.</returns>
     public bool TryWrite(FollowReport report, string? replaced = null, string? lineup = null)
     {
-        // A follower that has changed nothing leaves nothing behind.
+        // The report expires after 60 s if the follower has not changed any key, so that nothing is left behind.
         RedisArgument[] arguments = [Number, report.ToJson(), report.Source is null ? 60 : 0];
         var call = Script.OnKey(FollowKeys.Report, replaced is null ? arguments : [.. arguments, replaced]);
         return target.Run([call], token, lineup)[0] == RespValue.Integer(1);
@@ -47,7 +47,7 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
     public void RemoveMarks() => target.Run(
         SlotSet.Full.Select(slot => (slot, new RedisCommand(["UNLINK", .. FollowKeys.NotesOf(slot)]))), token);
 
-    /// <summary>After the promotion. The operator keeps the news, so the key may expire.</summary>
+    /// <summary>Writes a report after the promotion. The operator stores its content, so the key may expire.</summary>
     public void Tell(FollowReport report)
     {
         Run(new("HSET", FollowKeys.Report, FollowReport.Field, report.ToJson()));

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Following.State;
 
-/// <summary>Writes the board's report to the cluster, and ends the follower when a later one has taken over.</summary>
+/// <summary>Writes the status report to the cluster, and stops the follower if a newer one takes over.</summary>
 sealed class Reporter(FollowContext context, ReportKey key, Action stop)
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -13,7 +13,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
 
     public bool IsReplaced { get; private set; }
 
-    /// <summary>Returns when the cluster has the changed report. After a failure, a later write brings it.</summary>
+    /// <summary>Changes the report and writes it now. If that fails, the next write includes the change.</summary>
     public void Save(Func<FollowReport, FollowReport> change)
     {
         context.Token.ThrowIfCancellationRequested();
@@ -24,7 +24,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
         }
     }
 
-    /// <summary>For a change that holds only while the cluster has these masters. No later write repeats it.</summary>
+    /// <summary>Writes a report change only if the cluster still has these masters. It is never retried.</summary>
     public void SaveOn(string lineup, Func<FollowReport, FollowReport> change)
     {
         lock (_writing)
@@ -34,7 +34,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
         }
     }
 
-    /// <summary>Saves the report again and again, and logs each new phase or problem.</summary>
+    /// <summary>Saves the report periodically, and logs each new phase or problem.</summary>
     public void Run(Action<string> log)
     {
         var news = new News(log);
@@ -44,7 +44,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
             var failure = TransferException.Catch(() => Save(same => same));
             var report = _board.Report;
 
-            // The operator takes the follower's rights away when it opens the cluster.
+            // Write errors are expected after the promotion: the operator revokes the follower's permissions.
             var problem = failure is null || report.Phase == FollowPhase.Promoted ? report.Problem : failure.Message;
             string?[] parts = [$"{report.Phase}", problem, report.LastRecopy];
             news.Tell(string.Join("; ", parts.OfType<string>()));
@@ -65,7 +65,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
         static string? Hide(string? text) => text is null ? null : KeyText.Hide(text, "the follower's log");
     }
 
-    /// <summary>The end of a copy is reported at once.</summary>
+    /// <summary>Waits for the next report, or until the phase changes, so a finished copy shows at once.</summary>
     void Rest(FollowPhase phase)
     {
         var end = context.Now + Interval;

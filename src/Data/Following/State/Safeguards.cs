@@ -4,15 +4,15 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.State;
 
-/// <summary>What is checked before the follower replaces or deletes keys.</summary>
+/// <summary>The safety checks that run before the follower replaces or deletes keys.</summary>
 static class Safeguards
 {
     /// <summary>
-    /// A source whose history is unknown may have this share of the target's keys without a question.
+    /// A source with an unknown replication ID needs approval if it has less than this fraction of the target's keys.
     /// </summary>
     const double LeastShare = 0.9;
 
-    /// <summary>Before the first key: the chosen keys exist and fit, and the target would lose none.</summary>
+    /// <summary>Checks before the first copy that the selected keys exist and fit, and no target key is lost.</summary>
     public static void AssertMayBegin(FollowContext context, IReadOnlyList<SourceShard> shards, KeyCensus census)
     {
         var (_, target, board, token) = context;
@@ -52,7 +52,7 @@ static class Safeguards
         }
     }
 
-    /// <summary>Fails if the master is one of the target's, or gets its keys from the target.</summary>
+    /// <summary>Throws if the source master belongs to the target cluster, or replicates from it.</summary>
     public static void AssertIsAnother(FollowContext context, SourceMaster master)
     {
         var (_, target, board, token) = context;
@@ -66,7 +66,7 @@ static class Safeguards
             board.Change(report => report with { Upstream = runs });
         }
 
-        // Before the first key, the masters are asked in turn, and a later one may say that the circle has ended.
+        // Before the first copy the masters are checked in turn, and a later one may show that the cycle is gone.
         if (board.Report is { Upstream: { } upstream } own && upstream.Contains(own.Run) && master.IsInCluster
             && (own.Source is not null || master.Slots.Contains(FollowKeys.ReportSlot)))
         {
@@ -84,12 +84,15 @@ static class Safeguards
         }
     }
 
-    /// <summary>A replica would copy a master that came back empty, and so lose the last copy of its keys.</summary>
+    /// <summary>
+    /// Requires approval if the master may have lost keys. A plain replica would copy a master that restarted empty,
+    /// and so destroy the last copy of those keys.
+    /// </summary>
     public static void AssertSourceHasKeys(FollowContext context, SourceMaster master, SlotMarks marks, SlotSet slots)
     {
         var (_, target, board, token) = context;
 
-        // Slots of another running master have only moved.
+        // A mark with the replication ID of another running master only means that the slot has moved.
         var others = board.Feeds.Select(feed => feed.History).ToHashSet();
         var unrelated = marks.Where(slots, mark => mark.History != "" && mark.History != master.History
             && (mark.History == master.Info["master_replid2"] ? MayBeNewer(mark) : !others.Contains(mark.History)));
@@ -104,7 +107,7 @@ static class Safeguards
         var there = master.CountKeys(counted);
         var report = board.Report;
 
-        // After the decision to switch over, the cluster has writes that no other history of the source need have.
+        // Once the switchover is decided, the cluster has writes that another replication history may lack.
         if (here > 0 && (report.Phase == FollowPhase.Decided
             || Questions.MayHaveLost(report, unrelated) || report.Source != board.SourceName
             || there < here * LeastShare || MayHaveLostWrites(master.Info, report.SyncedAt, context.Now)))
@@ -118,7 +121,7 @@ static class Safeguards
         bool MayBeNewer(Mark mark) => !mark.IsProof || mark.Offset > master.EndOf(mark.History);
     }
 
-    /// <summary>Whether the process began after the last write had arrived, from an older file or from none.</summary>
+    /// <summary>Whether the server started after the last sync, from an older RDB file or with no data.</summary>
     static bool MayHaveLostWrites(RedisInfo info, DateTimeOffset? syncedAt, DateTimeOffset now) =>
         !(info.IsAofEnabled && info["rdb_last_load_keys_loaded"] is not (null or "0"))
         && now - info.Uptime + TimeSpan.FromSeconds(1) > syncedAt;

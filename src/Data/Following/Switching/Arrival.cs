@@ -3,21 +3,21 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Switching;
 
-/// <summary>Waits for writes to arrive at the cluster's masters and replicas.</summary>
+/// <summary>Waits for the source's writes to reach the target cluster's masters and replicas.</summary>
 sealed class Arrival(FollowContext context)
 {
-    /// <summary>The source's clients are refused for this long at most, unless the switchover succeeds.</summary>
+    /// <summary>The timeout of each wait. It limits how long a failed switchover blocks the source's writes.</summary>
     static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(3);
 
     readonly FollowBoard _board = context.Board;
 
     public bool KeepsUp => _board.Feeds.Any(feed => !feed.IsRetired) && context.Now - _board.SyncedAt < Patience;
 
-    /// <summary>Without a stream, the round that is under way has to end, and a whole one has to follow.</summary>
+    /// <summary>The wait's timeout. Without a stream, it covers the current SCAN round and one full round.</summary>
     TimeSpan Patience => ArrivesWithin + (4 * TimeSpan.FromTicks(_board.Feeds.Sum(feed => feed.Round?.Ticks ?? 0)));
 
-    /// <summary>Waits for every write that the source took before now.</summary>
-    /// <param name="check">May end the wait by a failure.</param>
+    /// <summary>Waits until the cluster has every write that the source has accepted so far.</summary>
+    /// <param name="check">Called while waiting. It can abort the wait by throwing.</param>
     public void AwaitWrites(ConnectedCluster cluster, Action check)
     {
         _board.RequestSync();

@@ -4,8 +4,8 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Switching;
 
-/// <summary>The connections of one attempt to switch over, to every server of both sides.</summary>
-/// <param name="Lineup">The cluster's masters. The feeds check their marks against these before they confirm.</param>
+/// <summary>The connections of one switchover attempt to every server of the source and the target.</summary>
+/// <param name="Lineup">The target's masters. Feeds verify their marks against them before confirming writes.</param>
 sealed record BothSides(IReadOnlyList<SourceShard> Shards, ConnectedCluster Cluster, SourceGate Gate, string Lineup)
     : IDisposable
 {

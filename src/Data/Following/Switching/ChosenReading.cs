@@ -7,24 +7,24 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>
-/// One reading of all chosen keys, with which later ones are compared. Without a stream, nothing else tells their
-/// writers from the source's other applications. A sum proves that nothing has changed, and a Bloom filter that a key
-/// has a new value, so the memory has a bound.
+/// A digest of all selected source keys, against which later scans are compared. Without a replication stream, this is
+/// the only way to distinguish writes to these keys from those of other applications. Memory is bounded: a sum of
+/// hashes proves that nothing has changed, and a Bloom filter proves that a key has a new value.
 /// </summary>
 sealed class ChosenReading
 {
     const int FilterBits = 1 << 27;
     const int BitsPerKey = 4;
 
-    /// <summary>Has each key with its value, and the bare name of each hash with field TTLs.</summary>
+    /// <summary>The Bloom filter of all key-value pairs, plus the name alone of each hash with field TTLs.</summary>
     readonly BitArray _filter = new(FilterBits);
 
-    /// <summary>Each master's count of expired hash fields at the first reading.</summary>
+    /// <summary>Each master's count of expired hash fields at the first scan.</summary>
     readonly Dictionary<string, string?> _expiredFields = [];
     readonly IPorts _ports;
     readonly UInt128 _sum;
 
-    /// <param name="check">May end the reading by a failure.</param>
+    /// <param name="check">Called during the scan. It can abort the scan by throwing.</param>
     public ChosenReading(IEnumerable<SourceShard> shards, Action check, IPorts ports, CancellationToken token)
     {
         _ports = ports;
@@ -62,7 +62,7 @@ sealed class ChosenReading
         }
     }
 
-    /// <param name="take">Gets each key, its print, and whether it is a hash on a server where fields expired.</param>
+    /// <param name="take">Receives each key, its fingerprint, and whether its hash fields may have expired.</param>
     UInt128 Read(
         IEnumerable<SourceShard> shards, Action check, Action<DumpedKey, UInt128, bool> take, CancellationToken token)
     {
@@ -91,7 +91,7 @@ sealed class ChosenReading
                 return;
             }
 
-            // Redis 6 tells only what is left of a TTL, so its end differs with each reading.
+            // Redis 6 only reports the remaining TTL, so the computed expiry time differs between scans.
             var expiry = isRedis6 ? Math.Sign(state.Expiry ?? 0) : state.Expiry ?? 0;
             var print = XxHash128.HashToUInt128(key.Name, seed: (long)state.Hash ^ expiry);
             sum += print;

@@ -4,24 +4,27 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>
-/// Closes a former primary that was recreated in an empty namespace, where its own operator cannot know of the
-/// switchover. Each recreated cluster is judged once, so its user can open it.
+/// Makes a former primary cluster read-only if it is recreated in an empty namespace, where its own operator cannot
+/// know of the switchover. Each recreated cluster is handled only once, so the user can make it writable again.
 /// </summary>
 sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToken token)
 {
-    /// <summary>Only a cluster that follows, or that was promoted, has this user.</summary>
+    /// <summary>The ACL LIST entry that only a standby, or a promoted standby, has.</summary>
     const string FollowerUser = "user slotwise-follower ";
 
-    /// <summary>An older cluster may have replaced the promoted one, while that was down or cut off.</summary>
+    /// <summary>
+    /// The uptime limit for blocking writes. An older cluster may have replaced the promoted one while that was down or
+    /// partitioned.
+    /// </summary>
     static readonly TimeSpan ClosesWithin = TimeSpan.FromMinutes(3);
 
-    /// <summary>Long enough for the orders to end this watch, where a switchover has opened the source.</summary>
+    /// <summary>The ACL poll interval, long enough for new orders to stop this watch after a switch back.</summary>
     static readonly TimeSpan ReadsUsersEvery = TimeSpan.FromSeconds(30);
 
     DateTimeOffset _readsUsersAt;
     bool _wasOpen;
 
-    /// <summary>See <see cref="FollowReport.Former"/>; null while the orders name the latest one.</summary>
+    /// <summary>See <see cref="FollowReport.Former"/>. Null while the cluster in the orders is still current.</summary>
     public SourceCluster? Judged { get; private set; }
 
     /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
@@ -55,7 +58,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
         }
     }
 
-    /// <summary>The source's address may lead to the promoted cluster by now.</summary>
+    /// <summary>Whether the UID is the promoted cluster's, as the source's address may point to it by now.</summary>
     static bool IsOwn(string uid, SlotRouter target)
     {
         target.Refresh();

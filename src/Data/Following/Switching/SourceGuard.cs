@@ -6,8 +6,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>
-/// Keeps a source closed after the switch-over. A master of a cluster refuses writes for 2 s after its start, and the
-/// guard closes it in that time. So each server has a watcher of its own, which waits for no other server.
+/// Keeps the source read-only after the switchover. A restarted cluster master refuses writes for 2 s, and must be made
+/// read-only within that time. So each server has its own watcher, which never waits for another server.
 /// </summary>
 sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts ports, CancellationToken token)
 {
@@ -18,7 +18,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     readonly ConcurrentDictionary<string, bool> _closed = [];
     volatile Dictionary<string, ServerAddress> _listed = [];
 
-    /// <summary>The ids of a cluster's masters; empty for any other source.</summary>
+    /// <summary>The node IDs of the source's masters, or empty if the source is not in cluster mode.</summary>
     volatile string[] _masters = [];
     Task? _watching;
     string? _sourceUid;
@@ -31,7 +31,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
     public string? FoundOpen { get; private set; }
 
-    /// <param name="sourceUid">The RedisCluster that this process has closed, if the caller knows it.</param>
+    /// <param name="sourceUid">The UID of the RedisCluster that this process made read-only, if known.</param>
     public void KeepClosed(SourceFinder finder, int? bar, string? sourceUid)
     {
         _sourceUid ??= sourceUid;
@@ -53,14 +53,14 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         }
     }
 
-    /// <summary>Takes what the switchover knew, so that writes just after it are noticed too.</summary>
+    /// <summary>Takes over the switchover's baseline, so that writes right after it are also detected.</summary>
     public void Inherit(bool isShared, ChosenReading? reading)
     {
         _isShared |= isShared;
         _reading ??= reading;
     }
 
-    /// <summary>Notes the first write to a source that could not be closed.</summary>
+    /// <summary>Polls a source that could not be made read-only, and records the first write to it.</summary>
     public void WatchOpen(SourceFinder finder, SlotRouter target)
     {
         if (FoundOpen is not null || ports.Now < _countsAt)
@@ -74,7 +74,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         _isShared |= shards[0].Master.Choice.HasPatterns || Counters.HasSeenOtherDatabase;
         if (_isShared ? FindsChosenWrites(shards, counted) : counted == SourceWrites.Seen)
         {
-            // The source's address may lead to the promoted cluster by now.
+            // The source's address may point to the promoted cluster by now, whose writes do not count.
             target.Refresh();
             var what = _isShared ? "had new values in chosen keys" : "counted new writes";
             FoundOpen = Counters.HasSeenAny(target.Masters.Select(master => master.Info.RunId))
@@ -83,7 +83,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         }
     }
 
-    /// <summary>Other applications go on writing, so the keys are read, for a tenth of the time at most.</summary>
+    /// <summary>Scans a shared source for changes to the selected keys, using at most 10% of the time.</summary>
     bool FindsChosenWrites(IReadOnlyList<SourceShard> shards, SourceWrites? counted)
     {
         var began = ports.Now;
@@ -100,7 +100,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         _listed = shards.SelectMany(shard => shard.Servers).DistinctBy(one => one.Name).ToDictionary(one => one.Name);
     }
 
-    /// <returns>Whether nothing is left to do, ever.</returns>
+    /// <returns>Whether the source needs no further action from this follower.</returns>
     bool Close(SourceGate gate, int bar)
     {
         try
@@ -127,7 +127,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
 
     void WatchAll(int bar)
     {
-        // Users point the source's Service at the promoted cluster, while clients still know the source's servers.
+        // Users repoint the source's Service to the promoted cluster while clients still know the old servers.
         using var finder = new SourceFinder(source, ports, token) { KeepsToKnownCluster = true };
         var watchers = new Dictionary<string, Task>();
         Repeat(() =>
@@ -145,15 +145,15 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
             }
             catch (TransferException) when (_masters is [])
             {
-                // Only nodes of a cluster can prove who they are. Other addresses may soon lead to a stranger.
+                // Only cluster servers can prove their identity. Other addresses may soon belong to another server.
                 _listed = [];
                 throw;
             }
         });
     }
 
-    /// <summary>Closes a server, and fails when its process ends.</summary>
-    /// <returns>False when the source lists the server no more.</returns>
+    /// <summary>Makes a server read-only and pings it. Throws when its process exits.</summary>
+    /// <returns>False once the source no longer lists the server.</returns>
     bool Watch(string name, int bar)
     {
         if (_listed.TryGetValue(name, out var address))

@@ -1,41 +1,41 @@
 namespace Slotwise.Data.Following.Switching;
 
-/// <summary>Where a switchover stands. <see cref="SwitchoverSteps"/> has what is done in each stage.</summary>
+/// <summary>The stages of a switchover. <see cref="SwitchoverSteps"/> implements the work of each.</summary>
 enum Stage
 {
-    /// <summary>A new process reads from the report how far its predecessor had come.</summary>
+    /// <summary>A new process reads from the report how far the previous follower had got.</summary>
     Starting,
     Idle,
     Checking,
 
-    /// <summary>Whatever is slow happens once while the source still serves.</summary>
+    /// <summary>Runs the slow steps once in advance, while the source still accepts writes.</summary>
     Rehearsing,
 
-    /// <summary>The cluster and its replicas learn which servers will be closed.</summary>
+    /// <summary>Stores in the target and its replicas which source servers will be made read-only.</summary>
     Recording,
     Closing,
 
-    /// <summary>In place of the closing, for a source that stays open: its writers must have stopped.</summary>
+    /// <summary>Replaces Closing for a source that stays writable: checks that its writers have stopped.</summary>
     Watching,
     Draining,
     Verifying,
     Reopening,
 
-    /// <summary>From here on, nothing opens the source again.</summary>
+    /// <summary>Records the point of no return. The source is never made writable after this.</summary>
     Deciding,
 
-    /// <summary>The source is made to stay closed through a restart.</summary>
+    /// <summary>Persists the source's read-only setting, so that it survives a restart.</summary>
     Sealing,
     Promoting,
     Promoted,
 
-    /// <summary>Something has ended after the decision, so what was verified may not hold any more.</summary>
+    /// <summary>A step or the process failed after the decision, so the checks must be repeated.</summary>
     Recovering,
     Reclosing,
     Redraining,
 }
 
-/// <summary>What ends a <see cref="Stage"/>.</summary>
+/// <summary>The events that cause a transition from one <see cref="Stage"/> to the next.</summary>
 enum Trigger
 {
     Done,

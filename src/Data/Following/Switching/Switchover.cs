@@ -2,7 +2,7 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Switching;
 
-/// <summary>Runs the step of each stage, and asks the machine for the next stage.</summary>
+/// <summary>Drives a switchover: runs each stage's step, and gets the next stage from the state machine.</summary>
 sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
 {
     public SwitchoverState State { get; private set; } = new();
@@ -10,7 +10,8 @@ sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
     public TransferException? Problem => State.OpeningProblem ?? State.Problem;
 
     /// <summary>
-    /// Opens the source for a follower that ends before its decision. If the cluster was deleted, no successor would.
+    /// Makes the source writable again if the follower exits before the switchover is decided. If the standby was
+    /// deleted, no later follower would do so.
     /// </summary>
     public static void Abandon(FollowReport report, long follower, Func<SourceAddress> source, IPorts ports)
     {
@@ -24,8 +25,8 @@ sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
         }
     }
 
-    /// <summary>Goes on until the machine waits, or has made one attempt.</summary>
-    /// <param name="mayBegin">False to only end what an earlier attempt or process has left.</param>
+    /// <summary>Runs stages until the state machine has to wait, or has finished one attempt.</summary>
+    /// <param name="mayBegin">False to only finish what an earlier attempt or process has left behind.</param>
     public void Advance(FollowOrders orders, bool mayBegin)
     {
         State = SwitchoverMachine.Take(State, orders);

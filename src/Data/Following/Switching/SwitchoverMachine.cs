@@ -1,14 +1,14 @@
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>
-/// Decides how a switchover goes on, as a pure function. A failure before the decision opens the source again. After
-/// the decision, the only way is forwards, as the operator may have opened the cluster.
+/// The state machine of a switchover, as a pure function. A failure before the decision makes the source writable
+/// again. After the decision there is no rollback, as the operator may have made the standby writable.
 /// </summary>
 sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), Stage> Transitions)
 {
     static readonly TimeSpan RepeatsAfter = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>A server that was away is opened when it is back.</summary>
+    /// <summary>The retry interval for making source servers writable that were unreachable earlier.</summary>
     static readonly TimeSpan OpensOthersAfter = TimeSpan.FromSeconds(3);
 
     public static SwitchoverMachine Standard { get; } = new(new Dictionary<(Stage, Trigger), Stage>
@@ -20,7 +20,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         [(Stage.Idle, Trigger.Failed)] = Stage.Idle,
         [(Stage.Idle, Trigger.SourceLeftClosed)] = Stage.Reopening,
 
-        // The source still takes writes.
+        // In these stages, the source still accepts writes.
         [(Stage.Checking, Trigger.Done)] = Stage.Rehearsing,
         [(Stage.Checking, Trigger.Failed)] = Stage.Idle,
         [(Stage.Rehearsing, Trigger.Done)] = Stage.Recording,
@@ -29,7 +29,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         [(Stage.Watching, Trigger.Done)] = Stage.Draining,
         [(Stage.Watching, Trigger.Failed)] = Stage.Idle,
 
-        // The source may be closed.
+        // In these stages, the source may be read-only.
         [(Stage.Recording, Trigger.Done)] = Stage.Closing,
         [(Stage.Recording, Trigger.Failed)] = Stage.Reopening,
         [(Stage.Closing, Trigger.Done)] = Stage.Draining,
@@ -41,7 +41,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         [(Stage.Reopening, Trigger.Done)] = Stage.Idle,
         [(Stage.Reopening, Trigger.Failed)] = Stage.Idle,
 
-        // The source stays closed.
+        // In these stages, the source stays read-only.
         [(Stage.Deciding, Trigger.Done)] = Stage.Sealing,
         [(Stage.Deciding, Trigger.Failed)] = Stage.Recovering,
         [(Stage.Sealing, Trigger.Done)] = Stage.Promoting,
@@ -57,12 +57,12 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
 
     public static TransferException TakenBack => new(Failure.Interrupted, "the order was taken back");
 
-    /// <summary>New orders get an attempt at once.</summary>
+    /// <summary>Applies the operator's orders. Changed orders reset the backoff, so they are tried at once.</summary>
     public static SwitchoverState Take(SwitchoverState state, FollowOrders orders) => orders == state.Orders
         ? state
         : state with { Orders = orders, Problem = null, NextAttempt = default, Closings = 0 };
 
-    /// <summary>The state after the step of its stage. The stage stays where there is nothing to do.</summary>
+    /// <summary>Returns the state after the current stage's step. The stage is unchanged if nothing is due.</summary>
     public SwitchoverState Next(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {
         state = Learn(state, result, facts.Report);
@@ -79,7 +79,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     {
         Stage.Starting => state with { Closes = report.Token is not null, Writes = report.LastWrites },
 
-        // With the user's word, a closing that has failed is not repeated.
+        // If the user has declared the writers stopped, a failed attempt to block writes is not repeated.
         Stage.Checking => state with
         {
             Closes = result.MayClose && (state.Orders.ClosesSource || state.Closings == 0),
@@ -93,8 +93,9 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     };
 
     /// <summary>
-    /// Findings are checked before the source is touched, and again right before the decision. After the decision, only
-    /// new writers count: their source is open, so waiting stops no client.
+    /// Returns an error if there are hazards that the user has not accepted. They are checked before the source is
+    /// changed and right before the decision. After that only new writers count: their source is writable, so a wait
+    /// blocks nobody.
     /// </summary>
     static TransferException? FindFindings(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {
@@ -146,7 +147,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
             _ when state.Stage >= Stage.Deciding =>
                 state with { Problem = DescribeDelay(failure), NextAttempt = now + RepeatsAfter },
 
-            // Each closing costs the source's clients some errors.
+            // Back off exponentially: each time the source is made read-only, its clients get errors.
             _ => state with
             {
                 Problem = DescribeFailure(failure, state.Orders),
@@ -162,7 +163,10 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         return new(Failure.SourceNotClosed, $"the last attempt to switch over failed, as {failure.Message}{remedy}");
     }
 
-    /// <summary>The report leaves an interruption out while the feeds keep up, but not what needs the user.</summary>
+    /// <summary>
+    /// Wraps a failure after the decision. Errors that need the user keep their reason, because the report hides mere
+    /// interruptions while the feeds keep up.
+    /// </summary>
     static TransferException DescribeDelay(TransferException failure) => new(
         failure.Reason is Failure.SourceNotClosed or Failure.SourceRefused ? failure.Reason : Failure.Interrupted,
         $"the switchover was interrupted after its decision, and waits, as {failure.Message}; if the source is gone, "

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Following.Switching;
 
-/// <summary>What one process remembers of its switchover. Only the report outlasts the process.</summary>
+/// <summary>The in-memory state of a switchover. Only the follower's report survives a restart.</summary>
 sealed record SwitchoverState
 {
     public Stage Stage { get; init; }
@@ -8,34 +8,34 @@ sealed record SwitchoverState
     /// <summary>The orders under which the last attempts were made.</summary>
     public FollowOrders Orders { get; init; } = new();
 
-    /// <summary>Whether this attempt closes the source.</summary>
+    /// <summary>Whether this attempt makes the source read-only.</summary>
     public bool Closes { get; init; }
 
-    /// <summary>What this attempt has seen of a source that stays open.</summary>
+    /// <summary>The writes that this attempt has observed on a source that stays writable.</summary>
     public SourceWrites Writes { get; init; }
 
     public bool HasSeenWriters { get; init; }
 
-    /// <summary>How often the source was closed under these orders.</summary>
+    /// <summary>How many times the source was made read-only under these orders.</summary>
     public int Closings { get; init; }
 
     public DateTimeOffset NextAttempt { get; init; }
 
     public DateTimeOffset NextOpening { get; init; }
 
-    /// <summary>Why the last attempt has failed.</summary>
+    /// <summary>The error of the last failed attempt.</summary>
     public TransferException? Problem { get; init; }
 
-    /// <summary>Why the source could not be opened again.</summary>
+    /// <summary>The error that prevented making the source writable again.</summary>
     public TransferException? OpeningProblem { get; init; }
 }
 
-/// <summary>What a stage's step has found.</summary>
-/// <param name="MayClose">Whether all servers of the source can be closed.</param>
-/// <param name="Writes">What was seen of the writers; null where the step has not looked.</param>
+/// <summary>The result of one switchover stage's step.</summary>
+/// <param name="MayClose">Whether all servers of the source can be made read-only.</param>
+/// <param name="Writes">The writes observed on the source, or null if the step did not check.</param>
 sealed record StageResult(TransferException? Failure = null, bool MayClose = false, SourceWrites? Writes = null);
 
-/// <summary>How things stand right after a step.</summary>
+/// <summary>The inputs of the switchover state machine, observed right after a step.</summary>
 /// <param name="IsOrdered">Whether the operator's latest orders still ask for a switchover.</param>
 /// <param name="KeepsUp">Whether the feeds have confirmed recent writes.</param>
 sealed record SwitchoverFacts(DateTimeOffset Now, FollowReport Report, bool IsOrdered, bool KeepsUp);

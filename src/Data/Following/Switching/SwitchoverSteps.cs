@@ -5,16 +5,16 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>
-/// What is done to both sides in each <see cref="Stage"/>. The steps of an attempt share their connections, so a
-/// server that restarts makes the next step fail.
+/// Performs the work of each switchover <see cref="Stage"/> on the source and the target. The steps of an attempt share
+/// their connections, so a server restart makes the next step fail.
 /// </summary>
-/// <param name="orders">As they are now, also in the middle of an attempt.</param>
+/// <param name="orders">Returns the operator's latest orders, even in the middle of an attempt.</param>
 sealed class SwitchoverSteps(
     FollowContext context, SourceFinder source, Reporter reporter, WriteCounters counters, Func<FollowOrders> orders)
 {
     const string Moving = "the source is moving slots, which has to end first";
 
-    /// <summary>So that no later attempt slips through between two writes of a writer that was seen.</summary>
+    /// <summary>The quiet period once a writer was seen, so that a retry cannot fit between two writes.</summary>
     static readonly TimeSpan QuietAfterWriters = TimeSpan.FromSeconds(10);
 
     readonly FollowBoard _board = context.Board;
@@ -23,20 +23,20 @@ sealed class SwitchoverSteps(
     SortedDictionary<string, string> _rights = [];
     WriterWatch? _writers;
 
-    /// <summary>The servers that were still closed when this attempt began.</summary>
+    /// <summary>The run IDs of the source servers that were still read-only when this attempt began.</summary>
     IReadOnlyList<string> _leftClosed = [];
 
-    /// <summary>Whether a predecessor or a failed step may have sent a request to open the source.</summary>
+    /// <summary>Whether a previous follower or a failed step may have a request in flight to unblock writes.</summary>
     bool _mayOpenLate = true;
 
-    /// <summary>The reading on which the promotion rests, if it rests on one.</summary>
+    /// <summary>The scan of the source's keys that the promotion relied on, or null if it used none.</summary>
     public ChosenReading? PromotedReading { get; private set; }
 
     BothSides Current => _sides ??= BothSides.Connect(context, source, Name);
 
     GateName Name => new(_board.Report.Run, reporter.Number);
 
-    /// <summary>Orders that cannot be read ask for nothing.</summary>
+    /// <summary>Collects the state machine's inputs. Unreadable orders count as no switchover request.</summary>
     public SwitchoverFacts Observe(bool mayBegin)
     {
         var isOrdered = TransferException.Catch(AssertOrdered) is null;
@@ -86,10 +86,10 @@ sealed class SwitchoverSteps(
 
     static TransferException Failed(string why) => new(Failure.Interrupted, why);
 
-    /// <returns>False if the source cannot be closed, and the user's word allows that.</returns>
+    /// <returns>Whether to make the source read-only. False only if the user has allowed it to stay writable.</returns>
     bool Check(bool mustClose)
     {
-        // Another application's keys may all be gone for the moment, so any choice leaves the source alone.
+        // With any key selection, leave the source writable: another application may just have no keys right now.
         if (!mustClose && _board.Choice.IsMade)
         {
             return false;
@@ -115,7 +115,7 @@ sealed class SwitchoverSteps(
         }
     }
 
-    /// <summary>Closing any other server would leave the one open that takes the writes.</summary>
+    /// <summary>Throws if the source is a standby or already read-only: the real primary would stay writable.</summary>
     void AssertIsPrimary()
     {
         using var master = context.Connect(Current.Shards.First(one => one.Slots.Contains(FollowKeys.ReportSlot)));
@@ -140,7 +140,10 @@ sealed class SwitchoverSteps(
         }
     }
 
-    /// <summary>A server that an earlier attempt has left closed keeps the rights that were noted then.</summary>
+    /// <summary>
+    /// Saves in the report which source servers will be made read-only, and their ACLs. For a server that is still
+    /// read-only from an earlier attempt, the ACLs saved then are kept.
+    /// </summary>
     void Record()
     {
         var gate = Current.Gate;
@@ -174,7 +177,7 @@ sealed class SwitchoverSteps(
 
         EndLateRequests(Current.Gate, _leftClosed, _mayOpenLate);
 
-        // A move that began in between must not complete.
+        // A slot migration that started since the last check must not complete.
         if (Current.Gate.FindMovingSlots() is [_, ..] moving)
         {
             moving.ForEach(server => server.Run(new("CLUSTER", "MIGRATION", "CANCEL", "ALL"), context.Token));
@@ -205,7 +208,10 @@ sealed class SwitchoverSteps(
         return state.Closes || state.Writes == SourceWrites.Seen ? null : _writers!.Conclude();
     }
 
-    /// <summary>Both questions are asked at once, as no side takes writes meanwhile.</summary>
+    /// <summary>
+    /// Checks that the source is still read-only and has not failed over. Both checks run in parallel, because neither
+    /// side accepts writes meanwhile.
+    /// </summary>
     void AssertSameSource(bool isBarred)
     {
         var feeds = _board.Feeds.Where(feed => !feed.IsRetired).ToList();
@@ -234,7 +240,10 @@ sealed class SwitchoverSteps(
         }
     }
 
-    /// <summary>Follows a change of the bar, as a connection that is made later reads the new bar.</summary>
+    /// <summary>
+    /// Kills earlier connections, whose delayed requests could unblock the source. Call this after changing
+    /// <c>min-replicas-to-write</c>, because later connections read the new value.
+    /// </summary>
     void EndLateRequests(SourceGate gate, IEnumerable<string> processes, bool isInDoubt)
     {
         var servers = gate.Servers.IntersectBy(processes, server => server.Info.RunId);
@@ -255,11 +264,11 @@ sealed class SwitchoverSteps(
         int? token = state.Closes ? _board.Report.Token ?? Random.Shared.Next(WriteBar.FirstToken, int.MaxValue) : null;
         reporter.Save(report => report with { Phase = FollowPhase.Decided, Token = token, LastWrites = state.Writes });
 
-        // With a receipt, the source could follow this cluster unasked, and would lose the keys that stay behind.
+        // A receipt lets the source follow this cluster without approval, which would delete its unselected keys.
         var givesReceipt = token is not null && _board.Report is { SourceUid: not null, Choice: null };
         foreach (var master in givesReceipt ? Current.Cluster.Masters : [])
         {
-            // A full master refuses it, and the way back then asks the user.
+            // A master at maxmemory refuses the receipt. Switching back then needs the user's approval.
             master.Send([Libraries.WriteReceipt(token!.Value)], context.Token);
         }
 
@@ -281,7 +290,7 @@ sealed class SwitchoverSteps(
         reporter.SaveOn(Current.Lineup, report => report with { Phase = FollowPhase.Promoted });
     }
 
-    /// <summary>Only a decision that replicas have may close the source for good.</summary>
+    /// <summary>Makes the source permanently read-only, once the target's replicas have the decision.</summary>
     void Reclose()
     {
         var (_, cluster, gate, _) = Current;
@@ -294,7 +303,7 @@ sealed class SwitchoverSteps(
         }
     }
 
-    /// <summary>The source may have restarted and taken writes, or the cluster may have lost some.</summary>
+    /// <summary>Waits for all writes again: the source may have restarted writable, or the target lost some.</summary>
     SourceWrites? Redrain(SwitchoverState state)
     {
         if (!_arrival.KeepsUp)

@@ -4,8 +4,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>
-/// Looks for writers during one switchover from a source that stays open. The source counts the writes of all its
-/// applications together. So the count of a shared source can only prove that nobody has written.
+/// Detects writers during a switchover from a source that stays writable. The source's write counter covers all its
+/// applications, so on a shared source the counter can only prove that nobody has written.
 /// </summary>
 sealed class WriterWatch
 {
@@ -17,7 +17,7 @@ sealed class WriterWatch
     readonly DateTimeOffset _since;
     bool _mayHaveCounted;
 
-    /// <param name="check">May end a long reading by a failure.</param>
+    /// <param name="check">Called during a long scan. It can abort the scan by throwing.</param>
     public WriterWatch(FollowContext context, WriteCounters counters, IReadOnlyList<SourceShard> shards, Action check)
     {
         _board = context.Board;
@@ -30,14 +30,14 @@ sealed class WriterWatch
         Reading = IsShared && !HasStream ? new(shards, check, context.Ports, context.Token) : null;
     }
 
-    /// <summary>Null unless the source is shared and gives no stream.</summary>
+    /// <summary>The baseline scan of the selected keys. Null unless the source is shared and has no stream.</summary>
     public ChosenReading? Reading { get; }
 
     bool IsShared => _board.Report.IsShared;
 
     bool HasStream => _board.Feeds.All(feed => feed.Round is null);
 
-    /// <summary>What can be told without reading keys.</summary>
+    /// <summary>Checks for writes by the counters and the replication stream alone, without reading keys.</summary>
     public SourceWrites Glance()
     {
         var counted = _counters.Look(_shards);
@@ -56,7 +56,7 @@ sealed class WriterWatch
         return _mayHaveCounted ? SourceWrites.Unknown : SourceWrites.None;
     }
 
-    /// <summary>Follows the arrival of the last write.</summary>
+    /// <summary>Returns the final verdict on writers. Call this after the last write has reached the target.</summary>
     public SourceWrites Conclude()
     {
         var writes = Glance();

@@ -10,7 +10,7 @@ sealed class AcrossSlots
 
     public IEnumerable<Hazard> Hazards => _found.Values;
 
-    /// <summary>A follower of commit f3a98a99 only warned of such commands.</summary>
+    /// <summary>Converts cross-slot warnings, as a follower of commit f3a98a99 reported them, into hazards.</summary>
     public static FollowReport Inherit(FollowReport report)
     {
         var warnings = (report.Warnings ?? []).ToLookup(
@@ -38,8 +38,9 @@ sealed class AcrossSlots
     }
 
     /// <summary>
-    /// A script arrives as a transaction too. So do the keys that expire during one SCAN or MGET, so deletions alone
-    /// prove nothing. Beside a write, a key expires only because the same transaction has touched it.
+    /// Adds a command to the current MULTI block, and records a hazard if the block spans slots and has a real write.
+    /// Scripts are also replicated as MULTI blocks, and so are keys that expire during one SCAN or MGET, so deletions
+    /// alone prove nothing. In a block with a write, a key only expires because that transaction accessed it.
     /// </summary>
     public void AddToTransaction(string name, int slot, bool isProof)
     {

@@ -12,40 +12,40 @@ abstract record Change(long Offset, byte[][] Keys)
 
     public sealed record Deleted(long Offset, byte[] Key) : Change(Offset, [Key]);
 
-    /// <summary>Takes the element from a list that the <see cref="Pushed"/> of the same offset needs.</summary>
+    /// <summary>The pop of a cross-slot list move. The <see cref="Pushed"/> at its offset gets the element.</summary>
     public sealed record Popped(long Offset, byte[] Key, string Command) : Change(Offset, [Key])
     {
-        /// <summary>In bytes. A longer element is not handed on.</summary>
+        /// <summary>The size limit in bytes. For a longer element, the destination list is re-read instead.</summary>
         public int LongestElement { get; init; }
     }
 
-    /// <summary>Adds an element to a list. The log does not have it: it comes from a list in another slot.</summary>
+    /// <summary>The push of a cross-slot list move. The element is not in the stream, but comes from the pop.</summary>
     /// <param name="Start">The source's offset before the change.</param>
-    /// <param name="Database">The database that the stream has selected there.</param>
+    /// <param name="Database">The database that the stream has selected at <paramref name="Start"/>.</param>
     public sealed record Pushed(long Offset, byte[] Key, string Command, long Start, int Database)
         : Change(Offset, [Key]);
 
-    /// <summary>A key whose command cannot be replayed, so that the key has to be read from the source.</summary>
+    /// <summary>A key whose command cannot be replayed, so the key must be re-read from the source.</summary>
     public sealed record Owed(long Offset, byte[] Key) : Change(Offset, [Key]);
 
-    /// <summary>A command that gives an owed key the value that was read at the offset.</summary>
+    /// <summary>A command that sets a key to the value that was re-read from the source at the offset.</summary>
     public sealed record Copied(long Offset, byte[] Key, RedisArgument[] Command, Effects Effects)
         : Change(Offset, [Key]);
 
-    /// <summary>An owed key that the source did not have at the offset.</summary>
+    /// <summary>A key that no longer existed when it was re-read from the source at the offset.</summary>
     public sealed record Missing(long Offset, byte[] Key) : Change(Offset, [Key]);
 }
 
 /// <summary>
-/// What a command may do besides changing a value. The cluster's clock may expire what the source goes on using, so
-/// apply.lua has to know. That script has the same numbers.
+/// What a command may do besides changing a value. apply.lua needs these flags, and defines the same numbers, because
+/// the target's clock may expire a key that the source is still using.
 /// </summary>
 [Flags]
 enum Effects
 {
     None = 0,
 
-    /// <summary>The result does not depend on what the key was before.</summary>
+    /// <summary>The result does not depend on the key's previous value.</summary>
     Replaces = 1,
     SetsTtl = 2,
     SetsFieldTtls = 4,

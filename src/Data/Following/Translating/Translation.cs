@@ -1,25 +1,25 @@
 namespace Slotwise.Data.Following.Translating;
 
-/// <summary>What some entries of a source's log mean for a cluster.</summary>
-/// <param name="Writes">Whether a client has written a chosen key. Deletions may be the work of expiry.</param>
+/// <summary>The result of translating part of a source's replication stream into changes for a cluster.</summary>
+/// <param name="Writes">Whether a client wrote a selected key. Deletions are excluded, as they may be expiry.</param>
 sealed record Translation(
     IReadOnlyList<Batch> Batches, IReadOnlyList<Hazard> Hazards, bool Writes, bool ChangesFunctions)
 {
-    /// <summary>Whether a key outside the choice has changed.</summary>
+    /// <summary>Whether a key outside the selected database or patterns has changed.</summary>
     public bool WritesElsewhere { get; init; }
 
-    /// <summary>Whether the source has written a <see cref="HalfMark"/>.</summary>
+    /// <summary>Whether the source has started an exact restore, by writing a <see cref="HalfMark"/>.</summary>
     public bool BeginsRestore { get; init; }
 
     public bool ChangesKeys => Batches.Any(batch => batch.Sweep is not null || batch.Changes.Count > 0);
 
-    /// <summary>A slot that leaves its master appears in the stream as deletions, or as a sweep.</summary>
+    /// <summary>Whether there are deletions or sweeps, which is how an outgoing slot migration appears.</summary>
     public bool MayShowMove =>
         Batches.Any(batch => batch.Sweep is not null || batch.Changes.Any(change => change is Change.Deleted));
 }
 
-/// <summary>What a translation depends on, besides the entries.</summary>
-/// <param name="Offset">Where the first entry begins.</param>
-/// <param name="Database">The database that the stream has selected there.</param>
-/// <param name="HasLateTtls">Whether TTLs count from now, and would end noticeably later than on the source.</param>
+/// <summary>The inputs of a translation other than the stream's entries.</summary>
+/// <param name="Offset">The offset at which the first entry begins.</param>
+/// <param name="Database">The database that the stream has selected at that offset.</param>
+/// <param name="HasLateTtls">Whether TTLs are relative and lag would make keys expire noticeably late.</param>
 readonly record struct LogContext(long Offset, int Database, bool IsOfCluster, bool HasLateTtls);

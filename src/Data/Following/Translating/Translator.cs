@@ -3,8 +3,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Translating;
 
 /// <summary>
-/// Turns a source's commands into changes that a cluster can apply. <see cref="Translate"/> is a pure function: it asks
-/// no server and no clock.
+/// Translates a source's commands into changes that a cluster can apply. <see cref="Translate"/> is a pure function: it
+/// does not query a server or read a clock.
 /// </summary>
 sealed class Translator
 {
@@ -73,7 +73,7 @@ sealed class Translator
                 break;
             case "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" or "SCRIPT" or "CLUSTER":
 
-            // Indexes are not copied, and the preflight says so.
+            // Search indexes are not copied. The preflight check reports that.
             case var name when ModuleCommands.DefinesIndex(name):
                 break;
             case "SWAPDB":
@@ -117,7 +117,7 @@ sealed class Translator
 
         if (_isInTransaction && !_context.IsOfCluster)
         {
-            // A transaction that writes no chosen key is of an application that stays.
+            // A transaction that writes no selected key belongs to an application that stays on the source.
             _acrossSlots.AddToTransaction(command.Name, SlotHash.Of(first), isProof: isChosen && !mayBeExpiry);
         }
 
@@ -143,10 +143,10 @@ sealed class Translator
         }
     }
 
-    /// <summary>A source that follows has notes of its own.</summary>
+    /// <summary>Whether to copy the key. A source that is a standby has follower keys, which are skipped.</summary>
     bool IsCopied(byte[] key) => !FollowKeys.IsOwn(key) && _choice.Matches(key);
 
-    /// <param name="isApart">Whether no slot of the cluster has all the keys.</param>
+    /// <param name="isApart">Whether the command's keys span slots, or some of them are not copied.</param>
     IEnumerable<Change> ChangesOf(LogEntry entry, byte[][] keys, bool isApart)
     {
         var command = entry.Command;
@@ -178,7 +178,10 @@ sealed class Translator
             new Change.Replayed(sent.Offset, keys, [sent.Name, sent.Arguments[1]!, .. part], effects));
     }
 
-    /// <summary>Queues move one element at a time, and reading both keys again would cost their whole size.</summary>
+    /// <summary>
+    /// Splits a move into a removal and an addition. Queues move one element at a time, so re-reading both keys for
+    /// each move would be too expensive.
+    /// </summary>
     Change[] SplitMove(StreamCommand command, byte[] from, byte[] to) => command.Name == "SMOVE"
         ?
         [

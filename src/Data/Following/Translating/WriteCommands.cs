@@ -4,16 +4,16 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Translating;
 
-/// <summary>What is known of each write command, in the form in which servers put it into their stream.</summary>
+/// <summary>Classifies write commands, in the form in which they appear in a replication stream.</summary>
 static class WriteCommands
 {
-    /// <summary>Lua passes at most 8,000 arguments.</summary>
+    /// <summary>The most arguments per replayed command, since Lua can pass at most 8,000.</summary>
     public const int MostArguments = 4000;
 
     static readonly FrozenSet<string> SettingFieldTtls =
         ["HEXPIRE", "HEXPIREAT", "HPEXPIRE", "HPEXPIREAT", "HPERSIST", "HGETEX", "HSETEX"];
 
-    /// <summary>These only read their other keys, which may be large.</summary>
+    /// <summary>Commands that write only their first key, and just read the others, which may be large.</summary>
     static readonly FrozenSet<string> WritingFirstKey =
     [
         "SDIFFSTORE", "SINTERSTORE", "SUNIONSTORE", "ZDIFFSTORE", "ZINTERSTORE", "ZUNIONSTORE", "ZRANGESTORE",
@@ -34,34 +34,34 @@ static class WriteCommands
         "ARDEL", "ARDELRANGE", "ARINSERT", "ARMSET", "ARRING", "ARSEEK", "ARSET", "VADD", "VREM", "VSETATTR",
     ];
 
-    /// <summary>Any command that is not listed may set a TTL, as one of a module or of a later server may.</summary>
+    /// <summary>Returns a command's effects. Unlisted commands (of modules or newer servers) may set a TTL.</summary>
     /// <returns>Null for a command that cannot be replayed.</returns>
     public static Effects? EffectsOf(LogEntry entry) => entry.Command switch
     {
         { IsWhole: false } => null,
         { Count: > MostArguments } command when !IsSameInParts(command) => null,
 
-        // Their results depend on other databases, on keys that they do not name, or on the server's locale.
+        // These commands depend on other databases, on keys that they do not name, or on the server's locale.
         { Name: "MOVE" or "SORT" } => null,
         { Name: "COPY", Count: >= 5 } => null,
 
-        // From here on, Redis and Valkey give the types' numbers different meanings.
+        // RDB type numbers above Stream3 have different meanings in Redis and Valkey.
         { Name: "RESTORE" or "RESTORE-ASKING", Arguments: [_, _, _, [> (byte)RdbType.Stream3, ..], ..] } => null,
         { Name: "SET", Count: 3 } => Effects.Replaces,
         { Name: "SET", Count: 5 } set when set.Word(3) is "PXAT" or "PX" or "EX" => Effects.Replaces | Effects.SetsTtl,
         var command when SettingNoTtl.Contains(command.Name) => Effects.None,
         var command when SettingFieldTtls.Contains(command.Name) => Effects.SetsFieldTtls,
 
-        // An unknown command may depend on fields that have expired here.
+        // An unknown command may depend on hash fields that have already expired on the target.
         _ when entry.IsOnHash => null,
         _ => Effects.SetsTtl,
     };
 
-    /// <summary>Those of a command's keys that it may change.</summary>
+    /// <summary>Returns the keys that the command may change, leaving out those that it only reads.</summary>
     public static byte[][] WrittenKeys(StreamCommand command, byte[][] keys) =>
         command.Name == "COPY" ? keys[1..] : WritingFirstKey.Contains(command.Name) ? keys[..1] : keys;
 
-    /// <summary>Whether a command with keys changes the database, while the stream has selected one.</summary>
+    /// <summary>Whether a command with keys writes to a database, given the one the stream has selected.</summary>
     public static bool WritesTo(int database, StreamCommand command, int selected) => command.Name switch
     {
         "MOVE" => selected == database || command.Number(2) == database,
@@ -69,13 +69,13 @@ static class WriteCommands
         _ => selected == database,
     };
 
-    /// <summary>Whether a server also sends the command when a key or a field expires.</summary>
+    /// <summary>Whether a server also replicates this command when a key or a hash field expires.</summary>
     public static bool MayBeExpiry(StreamCommand command) => command.Name is "DEL" or "UNLINK" or "HDEL";
 
-    /// <summary>Whether even Redis 6 sends the command's TTL as a point in time.</summary>
+    /// <summary>Whether the command carries an absolute expiry time even on Redis 6.</summary>
     public static bool HasAbsoluteTtl(StreamCommand command) => command.Name is "EXPIREAT" or "PEXPIREAT";
 
-    /// <summary>Takes out what only a master may send.</summary>
+    /// <summary>Rewrites a replicated command for a normal client, removing what only a master may send.</summary>
     public static StreamCommand AsFromClient(StreamCommand command) => command.Name switch
     {
         "RESTORE-ASKING" => command with { Name = "RESTORE" },
@@ -87,7 +87,7 @@ static class WriteCommands
         _ => command,
     };
 
-    /// <summary>The slots that a command names by pairs of numbers, or by a single number.</summary>
+    /// <summary>Parses the slots that a command names, as start and end pairs or as a single number.</summary>
     public static SlotSet SlotsNamedBy(StreamCommand command, int firstArgument)
     {
         var named = new SlotSetBuilder();
@@ -99,7 +99,7 @@ static class WriteCommands
         return named.Build();
     }
 
-    /// <summary>A master makes a stream's trimming exact, and then only a replica may be sent its LIMIT.</summary>
+    /// <summary>Finds LIMIT in XADD or XTRIM. Masters replicate exact trims, where clients may not send it.</summary>
     static int? FindLimit(StreamCommand command)
     {
         for (var at = 2; command.Word(at) is [>= 'A', ..] option;)
