@@ -4,7 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>What all parts of an archiver share.</summary>
+/// <summary>The dependencies and options that all parts of an archiver share.</summary>
 sealed record ArchiveContext(
     IStore Store,
     string Namespace,
@@ -19,20 +19,23 @@ sealed record ArchiveContext(
     public long Second => Sampler.Clock.Second;
 }
 
-/// <summary>Only tests and benchmarks change these.</summary>
+/// <summary>The archiver's limits and intervals. Only tests and benchmarks change them.</summary>
 sealed record ArchiveLimits
 {
     public int SegmentSeconds { get; init; } = 5;
 
     public long SpoolBytes { get; init; } = 1L << 30;
 
-    /// <summary>A shorter stream replays in seconds, and is not worth a fork.</summary>
+    /// <summary>The minimum stream length for a new base. Less replays in seconds, and is not worth a fork.</summary>
     public long StreamBytes { get; init; } = 256L << 20;
 
     public TimeSpan RetriesAfter { get; init; } = TimeSpan.FromSeconds(3);
 
     public TimeSpan SweepsEvery { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Files go a little faster than they come, and requests stay under 30 a minute.</summary>
+    /// <summary>
+    /// The pause before each cleanup request. Files are deleted slightly faster than they are written, and requests
+    /// stay under 30 a minute.
+    /// </summary>
     public TimeSpan SweepPause { get; init; } = TimeSpan.FromSeconds(4.4);
 }

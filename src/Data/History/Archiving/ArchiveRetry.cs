@@ -3,7 +3,7 @@ using Polly.Retry;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Repeats blocking work of an archiver until it succeeds, as an archiver outlasts every outage.</summary>
+/// <summary>Retries blocking work until it succeeds, because an archiver must survive any outage.</summary>
 sealed class ArchiveRetry(IPorts ports, TimeSpan delay, CancellationToken token)
 {
     readonly ResiliencePipeline<bool> _pipeline = new ResiliencePipelineBuilder<bool>()
@@ -13,7 +13,7 @@ sealed class ArchiveRetry(IPorts ports, TimeSpan delay, CancellationToken token)
                 .HandleResult(hasSucceeded => !hasSucceeded && !token.IsCancellationRequested),
             MaxRetryAttempts = int.MaxValue,
 
-            // The ports own the clock, so they do the waiting.
+            // The delay goes through the ports, because they own the clock.
             Delay = TimeSpan.Zero,
             OnRetry = _ =>
             {
@@ -23,7 +23,7 @@ sealed class ArchiveRetry(IPorts ports, TimeSpan delay, CancellationToken token)
         })
         .Build();
 
-    /// <param name="attempt">Returns whether it has succeeded.</param>
-    /// <returns>False if the token was cancelled first. A cancellation throws nothing.</returns>
+    /// <param name="attempt">Returns whether it succeeded.</param>
+    /// <returns>False if the token was cancelled first. Cancellation does not throw.</returns>
     public bool Run(Func<bool> attempt) => _pipeline.Execute(() => !token.IsCancellationRequested && attempt());
 }

@@ -4,12 +4,12 @@ using Slotwise.Data.History.Sampling;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
-/// Writes one unbroken row of segments. Where it cannot go on, it leaves the servers and stores what it has. The next
-/// run begins from the store, as another process would.
+/// Writes one contiguous sequence of segments. If it cannot continue, it disconnects from the servers and uploads what
+/// it has. The next run resumes from the store, as a new process would.
 /// </summary>
 sealed class ArchiveRun : IDisposable
 {
-    /// <summary>A clock that goes back by less is waited for.</summary>
+    /// <summary>If the clock goes back by fewer seconds than this, the run waits for it to catch up.</summary>
     public const int LongestStepBack = 30;
 
     const int MostLastTries = 3;
@@ -33,7 +33,7 @@ sealed class ArchiveRun : IDisposable
     /// <summary>The second that was sampled last.</summary>
     long _second;
 
-    /// <summary>When the streams last had a command that takes the time of its replay.</summary>
+    /// <summary>When the streams last had a command whose result depends on the time of its replay.</summary>
     long _untimedAt;
 
     public ArchiveRun(ArchiveContext context, IndexKeeper keeper, ForkPace forks)
@@ -56,7 +56,7 @@ sealed class ArchiveRun : IDisposable
         _keeper.Index.Newest?.Shards.Min(shard => shard.Base.At) is { } at ? HistoryTime.Of(at) : null;
 
     /// <param name="whyAway">The cause of the gap before this run.</param>
-    /// <returns>The cause of the gap after it.</returns>
+    /// <returns>The cause of the gap after this run.</returns>
     public string Run(string whyAway, CancellationToken stop, CancellationToken end)
     {
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(end);
@@ -97,7 +97,7 @@ sealed class ArchiveRun : IDisposable
         {
             AwaitNextSecond(token);
 
-            // The last second is sampled after the stop, so it has all writes from before.
+            // The last second is sampled after the stop request, so it includes all earlier writes.
             var isStopped = stop.IsCancellationRequested;
             var hasGoneBack = _context.Second <= _second;
             if (!hasGoneBack)
@@ -144,7 +144,7 @@ sealed class ArchiveRun : IDisposable
 
         if (second > _second + LongestStepBack)
         {
-            // A second is looked for in the segments that closely follow it.
+            // Readers search for a second only in the segments that closely follow it.
             CloseSegment();
         }
 
@@ -208,7 +208,7 @@ sealed class ArchiveRun : IDisposable
         }
     }
 
-    /// <summary>The notes come first, so the blocks have all that the notes promise.</summary>
+    /// <summary>Closes the segment. The metadata is taken first, so the blocks contain all that it refers to.</summary>
     void CloseSegment()
     {
         var notes = _seconds.TakeNotes();

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>The parts of an archiver. Trouble of an earlier one explains that of the later ones.</summary>
+/// <summary>The components of an archiver, ordered so that a problem in one explains problems in later ones.</summary>
 enum ArchivePart
 {
     Store,
@@ -16,27 +16,27 @@ enum ArchivePart
 
 sealed record ArchiveTrouble(string Reason, string Message)
 {
-    /// <summary>Whether the next attempt is likely to end it.</summary>
+    /// <summary>Whether the problem is transient, so that the next attempt is likely to succeed.</summary>
     public bool IsPassing { get; init; }
 
     public static ArchiveTrouble? Of(TransferException? error) =>
         error is null ? null : new($"{error.Reason}", error.Message);
 }
 
-/// <summary>What is wrong now. Each change is logged.</summary>
+/// <summary>Holds the current problem of each archiver component, and logs each new one.</summary>
 sealed class ArchiveTroubles
 {
     readonly ArchiveTrouble?[] _troubles = new ArchiveTrouble?[Enum.GetValues<ArchivePart>().Length];
 
     public Action<string> Log { get; init; } = _ => { };
 
-    /// <summary>Commands hold no second back.</summary>
+    /// <summary>The most important problem. Unreplayable commands do not count, as they block no second.</summary>
     public ArchiveTrouble? Worst =>
         _troubles.Take((int)ArchivePart.Commands).FirstOrDefault(trouble => trouble is not null);
 
     public bool Has(ArchivePart part) => _troubles[(int)part] is not null;
 
-    /// <summary>Null for none, and for one that is passing.</summary>
+    /// <summary>Returns the message of a component's problem, or null if there is none or it is transient.</summary>
     public string? FindLasting(ArchivePart part) =>
         _troubles[(int)part] is { IsPassing: false } one ? one.Message : null;
 

@@ -10,7 +10,10 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(20);
 
-    /// <summary>A full disk ends each run at once, and each leaves an index that all later ones read.</summary>
+    /// <summary>
+    /// The pause after a run that stored nothing. A full disk aborts each run immediately, and each run leaves an index
+    /// that all later runs must read.
+    /// </summary>
     static readonly TimeSpan RestsAfterEmptyRun = TimeSpan.FromSeconds(30);
 
     readonly ArchiveTroubles _troubles = new();
@@ -18,12 +21,12 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
 
     public EncryptionKey? Key { get; init; }
 
-    /// <summary>Is called every second.</summary>
+    /// <summary>Returns the operator's current instructions. It is called every second.</summary>
     public Func<ArchiveOrders> Orders { get; init; } = () => new();
 
     public Action<string> Log { get => _troubles.Log; init => _troubles = new() { Log = value }; }
 
-    /// <summary>Any thread may read it.</summary>
+    /// <summary>The current status. Safe to read from any thread.</summary>
     public ArchiveReport Report
     {
         get
@@ -46,7 +49,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
 
     internal ArchiveLimits Limits { get; init; } = new();
 
-    /// <summary>Outlasts all trouble of servers and store. When stopped, it stores what it has, and returns.</summary>
+    /// <summary>Archives through any server or store failure until stopped, then uploads what it has.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var end = new CancellationTokenSource();
@@ -54,7 +57,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
         await RunAsync(stop, end.Token);
     }
 
-    /// <param name="end">Ends all work at once, as the death of the process would.</param>
+    /// <param name="end">Aborts all work immediately, as if the process were killed.</param>
     internal Task RunAsync(CancellationToken stop, CancellationToken end) => Workers.Start(() =>
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, end);
@@ -73,7 +76,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
         }
     });
 
-    /// <summary>No stream is read before the store has taken a file. Null if stopped meanwhile.</summary>
+    /// <summary>Writes the first index, before any stream is read. Returns null if stopped before that.</summary>
     IndexKeeper? Begin(ArchiveContext context, CancellationToken token)
     {
         IndexKeeper? keeper = null;
@@ -82,7 +85,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
             && _troubles.Try(ArchivePart.Store, () => keeper = IndexKeeper.Open(context, token)));
         if (hasBegun)
         {
-            // A predecessor that still runs may have stored a later sample meanwhile.
+            // Set the clock again: a previous archiver that still runs may have stored a later sample meanwhile.
             _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare);
         }
 

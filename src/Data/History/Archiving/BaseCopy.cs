@@ -8,14 +8,16 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Copies one shard into the store as a backup does, on a connection that carries no stream.</summary>
+/// <summary>
+/// Copies a shard's RDB file to the store as a backup does, on a separate connection from the stream.
+/// </summary>
 sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 {
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(5);
 
     int _number;
 
-    /// <param name="since">The stamp of the last closed segment.</param>
+    /// <param name="since">The timestamp of the last closed segment.</param>
     public void Take(ServerSample sample, long since, Action onFork, CancellationToken token)
     {
         chains.Change(one => one.Stream == sample.Stream ? one with { NewlyStale = SlotSet.Empty } : one);
@@ -38,7 +40,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             ReplicaDoubt? doubt = null;
             var shard = new Shard(master, sample.Node, replicas);
 
-            // A replica's dump can bring dropped keys into a later version.
+            // A replica's dump can carry keys that Redis 7.0 dropped on the master into a later version.
             if (sample.DropsSilently || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
             {
                 (var faithful, doubt) = new FaithfulReplicas(shard, token).Find(sample, chain);
@@ -47,7 +49,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 
             var source = CopySources.Choose(shard);
 
-            // From here on, the source has all that is in closed segments.
+            // After this wait, the source has every write that is in a closed segment.
             CopySources.AwaitAsync(shard, source, token).Await();
             onFork();
             var made = Store(source, sample, since, token);
@@ -69,7 +71,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {
-            // Half a base may have filled a volume that has room for segments.
+            // A partial base may have filled a volume that would otherwise have space for segments.
             TransferException.Catch(() => Remove(name));
             throw;
         }

@@ -3,7 +3,7 @@ using Slotwise.Data.History.Sampling;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Takes the bases that are due, one at a time, and none while the store is behind.</summary>
+/// <summary>Takes the bases that are due, one at a time, but not while segment uploads are behind.</summary>
 sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool spool, BaseCopy copy, ForkPace forks)
 {
     const int MostWaitingSegments = 2;
@@ -49,7 +49,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         context.Troubles.Set(ArchivePart.Bases, isPassing ? trouble! with { IsPassing = true } : trouble);
     }
 
-    /// <summary>The pause also lets the samples show what the last fork has changed.</summary>
+    /// <summary>Throttles forks. The pause also lets the samples reflect what the last fork changed.</summary>
     bool MayBegin(DueBase due) => forks.Allows(due.Master.Node.Id, Now)
         && Now - _attempts.GetValueOrDefault(due.Master.Node.Id).At > context.Limits.RetriesAfter;
 
@@ -72,7 +72,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         ];
     }
 
-    /// <summary>A time in the future waits, as each base until then would be too old.</summary>
+    /// <summary>Whether the user requested a newer base. A future time waits, as earlier bases are too old.</summary>
     bool IsOrdered(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
         && after <= context.Second && chain?.Bases is [.., var last] && last.At < after;
 
@@ -99,7 +99,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         }
     }
 
-    /// <summary>A shard whose base keeps failing does not starve the others.</summary>
+    /// <summary>Whether a base preempts a routine one. A failing base does not, or it would starve others.</summary>
     bool IsMoreUrgent(DueBase due) =>
         due.Need == BaseNeed.Urgent && MayBegin(due) && _attempts.GetValueOrDefault(due.Master.Node.Id).Failure is null;
 

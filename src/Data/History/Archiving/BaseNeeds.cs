@@ -8,10 +8,10 @@ enum BaseNeed
 {
     None,
 
-    /// <summary>Replays would be shorter or surer with a new base.</summary>
+    /// <summary>A new base would make replays shorter or more reliable.</summary>
     Routine,
 
-    /// <summary>No second can be offered without one.</summary>
+    /// <summary>No further second is restorable until there is a new base.</summary>
     Urgent,
 }
 
@@ -19,18 +19,18 @@ static class BaseNeeds
 {
     const int QuietFor = 2;
 
-    /// <param name="isMoving">Whether slots have moved lately. A fork would hold the next move up.</param>
+    /// <param name="isMoving">Whether slots have moved recently. A fork would delay the next migration.</param>
     public static BaseNeed Of(ServerSample master, StreamChain? chain, long second, bool isMoving, ArchiveLimits limits)
     {
         if (chain is null)
         {
-            // With a backlog, the stream is read first.
+            // If the master has a backlog, the archiver starts reading the stream before it takes a base.
             return master.HasBacklog ? BaseNeed.None : BaseNeed.Urgent;
         }
 
         if (master.Second - chain.UnexplainedAt is >= 0 and < QuietFor)
         {
-            // As in a reshard by redis-cli: the next command would spoil the base, and delay the next fork.
+            // During a reshard by redis-cli, the next command would invalidate the base and delay the next fork.
             return BaseNeed.None;
         }
 

@@ -3,13 +3,16 @@ using Slotwise.Data.History.Sampling;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>The chains of all shards, for all threads.</summary>
+/// <summary>Tracks the archived part of each shard's replication stream. Thread-safe.</summary>
 sealed class ChainLedger(IEnumerable<StreamChain> stored)
 {
-    /// <summary>So many whole rounds without its master end a chain.</summary>
+    /// <summary>A chain is dropped after this many sample rounds that cover all slots but lack its master.</summary>
     const int ForgottenAfter = 60;
 
-    /// <summary>In seconds. A base for each scheduled reset would wait for <see cref="ForkPace"/>, in a gap.</summary>
+    /// <summary>
+    /// A CONFIG RESETSTAT forces a new base at most once in this many seconds. With scheduled resets, each base would
+    /// otherwise wait for <see cref="ForkPace"/> and cause a gap.
+    /// </summary>
     const int ResetCountsAfter = 3600;
 
     readonly Dictionary<string, StreamChain> _chains = stored.ToDictionary(chain => chain.Stream);
@@ -35,7 +38,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Begins the chains of new masters, and notes the slots of all.</summary>
+    /// <summary>Starts chains for new masters, and records the slots of all masters.</summary>
     public void Observe(IReadOnlyList<ServerSample> samples)
     {
         lock (_lock)
@@ -49,7 +52,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
                 }
             }
 
-            // A forced move can look like an ordinary one on one of its sides.
+            // A forced slot move can look like an ordinary migration on one of the two masters.
             if (activities.Exists(CastsDoubt))
             {
                 foreach (var (stream, at, _) in activities.Where(one => one.Activity != SlotActivity.None))
@@ -60,7 +63,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Forgets former masters and removed shards. A shard that is away may come back.</summary>
+    /// <summary>Drops former masters and removed shards, but not while a shard is down, as it may return.</summary>
     public void Age(SampleRound round)
     {
         lock (_lock)
@@ -78,7 +81,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>A master without a backlog gets a new stream with its first fork.</summary>
+    /// <summary>Starts the chain of a master without a backlog, whose first fork creates a replication ID.</summary>
     public void Begin(string stream, long offset, ServerSample master)
     {
         lock (_lock)
@@ -88,7 +91,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Notes that the bytes between two offsets have arrived. False if they do not join the chain.</summary>
+    /// <summary>Records that the bytes between two offsets arrived. Returns false if they leave a gap.</summary>
     public bool TryExtend(string stream, long from, long to)
     {
         lock (_lock)

@@ -5,19 +5,19 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Finds the replicas that can give a base, for a master that drops keys silently.</summary>
+/// <summary>Finds the replicas that are safe to copy a base from, if the master may not replicate deletions.</summary>
 sealed class FaithfulReplicas(Shard shard, CancellationToken token)
 {
-    /// <summary>Clients go on, so a busy slot can seem to differ several times in a row.</summary>
+    /// <summary>The maximum number of comparisons. Writes continue, so a busy slot can differ several times.</summary>
     const int Comparisons = 30;
 
-    /// <returns>Also what the chain has to remember of the others.</returns>
+    /// <returns>The safe replicas, and what the chain must record about the others.</returns>
     public (List<Server> Faithful, ReplicaDoubt? Doubt) Find(ServerSample master, StreamChain? chain)
     {
         var doubt = (chain?.Doubt ?? ReplicaDoubt.None).WithNode(master.Node.Id, isAlike: true);
         var droppedAt = chain is { Stale.IsEmpty: false } ? chain.StaleAt : 0;
 
-        // In a slot that has returned, clients may have written the dropped keys again. So only the master will do.
+        // If a slot has returned, clients may have rewritten the dropped keys, so only the master is safe.
         var hasReturned = chain?.Stale.Overlaps(master.AllSlots) == true;
         var faithful = new List<Server>();
         TransferException? failure = null;
@@ -26,7 +26,7 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
             failure = TransferException.Catch(() => Judge(replica)) ?? failure;
         }
 
-        // A replica that is only behind is no reason to fork the master.
+        // A replica that is only lagging is no reason to fork the master.
         if (failure is not null && faithful is [] && !hasReturned)
         {
             throw failure;

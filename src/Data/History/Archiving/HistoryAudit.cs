@@ -5,17 +5,19 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
-/// Notices files that others have deleted at either end of the history, and takes their seconds off the list. A wrong
-/// listing costs new bases, and no file.
+/// Detects files that were deleted externally at either end of the history, and marks their seconds as broken. An
+/// incorrect store listing causes new bases, but never deletes a file.
 /// </summary>
-/// <param name="store">For the first look. The search after a missing file goes at full speed.</param>
+/// <param name="store">
+/// The throttled store for routine checks. The search after a missing file is not throttled.
+/// </param>
 sealed class HistoryAudit(
     ArchiveContext context, IStore store, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {
     readonly HistoryFiles _paced = new(store, context.Owner, token) { ListsAtOnce = 1 };
     readonly HistoryFiles _unpaced = new(context.Store, context.Owner, token);
 
-    /// <summary>Fails with what it has newly found.</summary>
+    /// <summary>Checks both ends of the history, and throws if it finds new damage.</summary>
     public void Check()
     {
         var mended = keeper.Index.Broken.Where(IsMended).ToList();
@@ -52,7 +54,7 @@ sealed class HistoryAudit(
         files.Trace([.. found.Shards.Select(shard => shard.Base)], segment);
     });
 
-    /// <summary>Without new bases, a lost file would also spoil the seconds to come.</summary>
+    /// <summary>Checks the newest files. A lost one forces new bases, or future seconds would be broken too.</summary>
     TransferException? CheckNewest()
     {
         var index = keeper.Index;
@@ -73,7 +75,7 @@ sealed class HistoryAudit(
         return damage;
     }
 
-    /// <summary>A bucket's lifecycle rule begins there.</summary>
+    /// <summary>Checks the oldest second, whose files a bucket's lifecycle rule would delete first.</summary>
     TransferException? CheckOldest()
     {
         var ranges = keeper.Index.Unpack(second: 0).ListUnbroken();
@@ -87,7 +89,7 @@ sealed class HistoryAudit(
         return damage;
     }
 
-    /// <summary>Where the broken seconds at the start end. Steps double, and then halve.</summary>
+    /// <summary>Finds the last of the leading broken seconds by exponential and then binary search.</summary>
     long? FindLastBroken(IEnumerable<long> seconds)
     {
         var broken = -1;

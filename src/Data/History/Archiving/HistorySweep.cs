@@ -6,24 +6,26 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
-/// Deletes the files that no index has needed for an hour, so a restore that has just chosen its second finds them.
-/// In between, it looks for the bases on which the next seconds depend.
+/// Deletes files that no index has needed for an hour. The delay protects a restore that has just chosen its second.
+/// Between sweeps, it checks that the current bases still exist.
 /// </summary>
 sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {
-    /// <summary>Three days of segments. So many are due only after a change of retention, and go at once.</summary>
+    /// <summary>
+    /// Three days of segments. This many expire only after a retention change, and are deleted unthrottled.
+    /// </summary>
     const int Backlog = 50_000;
     const int MostInOneSweep = 5000;
 
-    /// <summary>Deletions have few requests to spare, so they leave one a minute for a base.</summary>
+    /// <summary>Deletions use most of the request budget, so bases are checked once per this many: a minute.</summary>
     const int DeletionsPerLook = 14;
 
-    /// <summary>By then, a predecessor that still runs has stored the seconds before this run.</summary>
+    /// <summary>The initial delay, in which a previous archiver that still runs uploads its last seconds.</summary>
     static readonly TimeSpan BeginsAfter = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(20);
 
-    /// <summary>The indexes at the sweep before.</summary>
+    /// <summary>The indexes as of the previous sweep.</summary>
     List<HistoryIndex>? _before;
 
     DateTimeOffset _lookedAt;
@@ -42,7 +44,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
                 context.Troubles.Set(ArchivePart.Retention, ArchiveTrouble.Of(failure));
                 if (failure is { MayPass: true })
                 {
-                    // It is logged. An outage of the store is reported while it lasts, and not until the next sweep.
+                    // The failure was logged. Clear it, or a store outage would be reported until the next sweep.
                     context.Troubles.Set(ArchivePart.Retention, null);
                 }
             }
@@ -59,7 +61,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
         var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner && file.Run != run, token);
         keeper.Absorb(others, token);
 
-        // Retention goes on whatever the audit finds.
+        // Retention continues regardless of what the audit finds.
         using var paced = new PacedStore(context);
         context.Troubles.Set(ArchivePart.Files, Audit(paced));
         if (others.Find(other => other.Index is null) is { Damage: { } damage })
@@ -90,7 +92,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
             ? ArchiveTrouble.Of(found)
             : null;
 
-    /// <summary>One shard's at a time. Without its base, no second to come could be restored.</summary>
+    /// <summary>Checks that one shard's base exists, in rotation. All future seconds depend on it.</summary>
     void LookForNextBase(IStore store)
     {
         _lookedAt = context.Ports.Now;
@@ -110,7 +112,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
 
     void DeleteUnneeded(List<HistoryIndex> indexes, PacedStore paced)
     {
-        // All files from that hour on are needed, and may be millions.
+        // Stop listing at that hour: all later files are needed, and there may be millions.
         var kept = HistoryNames.OfHour(context.Owner, indexes.Max(index => index.KeptFrom));
         var unneeded = paced.List(HistoryNames.OfData(context.Owner), token)
             .TakeWhile(file => !context.Store.ListsByName || string.CompareOrdinal(file.Name, kept) < 0)

@@ -5,15 +5,17 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Writes a run's segments and indexes, in an order that leaves the store right at every moment.</summary>
+/// <summary>Writes a run's segments and indexes in an order that always leaves the store consistent.</summary>
 sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
 {
     const int LargestAtOnce = 8 << 20;
 
-    /// <summary>A run that has stored nothing for so many seconds has ended. If not, it writes a new index.</summary>
+    /// <summary>
+    /// A run that stored nothing for this many seconds counts as exited. If not, it writes a new index.
+    /// </summary>
     const int EndedAfter = 600;
 
-    /// <summary>A listing takes time, and may miss both a new file and one that is deleted just then.</summary>
+    /// <summary>Two are kept, because a listing may miss both a new index and one that is being deleted.</summary>
     const int KeptIndexes = 2;
 
     readonly Queue<string> _stored = [];
@@ -21,13 +23,13 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
     byte[] _buffer = [];
     long _number;
 
-    /// <summary>What a reader of the store finds.</summary>
+    /// <summary>The index as a reader of the store would see it.</summary>
     public HistoryIndex Index { get; private set; } = first;
 
-    /// <summary>Why the run does not go on from its predecessor's bases.</summary>
+    /// <summary>Why this run cannot reuse the previous run's bases, or null if it can.</summary>
     public string? WhyAnew { get; private init; }
 
-    /// <summary>Begins a run where the store's history ends.</summary>
+    /// <summary>Starts a run that continues from the end of the stored history.</summary>
     public static IndexKeeper Open(ArchiveContext context, CancellationToken token)
     {
         var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner, token);
@@ -78,7 +80,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
         }
     }
 
-    /// <summary>Stores an index with what other runs offer, and then deletes the indexes of ended runs.</summary>
+    /// <summary>Merges other runs' indexes into a new index, then deletes those of runs that have exited.</summary>
     public void Absorb(List<StoredRun> others, CancellationToken token)
     {
         var readable = others.FindAll(other => other.Index is not null);
@@ -102,7 +104,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
     {
         lock (_lock)
         {
-            // If this write fails, the next index has them.
+            // Update memory first, so that the next index includes them if this write fails.
             Index = Index with { Broken = OfferedSpan.Join(broken) };
             Write(Index, token);
         }
@@ -126,7 +128,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
         return TransferException.Catch(() => plain.CopyTo(Stream.Null)) is null;
     }
 
-    /// <summary>Always under a new name, as a request that has failed may still arrive.</summary>
+    /// <summary>Writes the index under a new name each time, because a failed request may still arrive.</summary>
     void Write(HistoryIndex index, CancellationToken token)
     {
         var orders = context.Orders();
@@ -142,7 +144,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
         }
     }
 
-    /// <summary>A store that forbids deletions still gets the history.</summary>
+    /// <summary>Deletes an index. A failure is only reported, so archiving works where deletes are forbidden.</summary>
     bool TryDelete(string name, CancellationToken token) =>
         context.Troubles.Try(ArchivePart.Indexes, () => context.Store.Delete(name, token));
 }

@@ -1,6 +1,8 @@
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>A stream's latest writes that may have changed several keys at once, by offset and slot.</summary>
+/// <summary>
+/// Records the offset and slot of a stream's recent writes that may have changed several keys atomically.
+/// </summary>
 sealed class JointWrites
 {
     public const int Capacity = 16_384;
@@ -31,7 +33,7 @@ sealed class JointWrites
         }
     }
 
-    /// <summary>Whether it is known that the slots had none between two offsets that the stream has reached.</summary>
+    /// <summary>Whether the slots are known to have had no such write between two offsets already received.</summary>
     public bool HasNone(SlotSet slots, long after, long until)
     {
         lock (_lock)

@@ -2,7 +2,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>The archiver's store for work that can wait: each request follows a pause.</summary>
+/// <summary>Throttles the archiver's background work by pausing before each request to the store.</summary>
 sealed class PacedStore(ArchiveContext context) : IStore
 {
     const int FilesPerPage = 1000;

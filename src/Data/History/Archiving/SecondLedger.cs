@@ -4,10 +4,10 @@ using Slotwise.Data.History.Sampling;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
-/// Decides which sampled seconds are offered. A second waits for its streams, a base or a promotion until a later one
-/// is offered, and for a minute at most.
+/// Decides which sampled seconds are restorable. A second may wait for its stream data, a base or a promotion. It is
+/// dropped once a later second is restorable, or after a minute.
 /// </summary>
-/// <param name="earlier">What the store had when the run began.</param>
+/// <param name="earlier">The index at the start of the run.</param>
 sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string, JointWrites?> jointWritesOf)
 {
     const int WaitsFor = 60;
@@ -21,15 +21,15 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     readonly List<SeenFlush> _flushes = [];
     readonly Lock _lock = new();
 
-    /// <summary>The last offered second of this row of segments. Another run may have read further.</summary>
+    /// <summary>The last restorable second of this segment sequence. Another run may have read further.</summary>
     long? _newest = earlier.Newest?.Run == earlier.Last.Run ? earlier.Newest.Second : null;
     string? _lastCause;
 
-    /// <summary>See <see cref="MixedMoment"/>. Empty from a restore until the next whole second.</summary>
+    /// <summary>See <see cref="MixedMoment"/>. Empty from a restore until the next complete second.</summary>
     IReadOnlyList<MixedPart> _parts = earlier.Parts;
     long _sawRestoreAt;
 
-    /// <summary>Why no second has been offered for a while.</summary>
+    /// <summary>Why no second has become restorable for a while, or null.</summary>
     public ArchiveTrouble? Trouble => _waiting.Count >= TroubleAfter && _waiting[^1].Why is { } why
         ? why with { Message = $"the last seconds are not archived, as {why.Message}" }
         : null;
@@ -69,7 +69,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
 
     public void Miss(long second, string cause) => _missed.Add(new MissedSecond(second, cause));
 
-    /// <summary>Is called before the chain grows beyond the flush, so no offered second has it.</summary>
+    /// <summary>Records a flush. Called before the chain passes it, so no restorable second includes it yet.</summary>
     public void NoteFlush(long second)
     {
         lock (_lock)
@@ -81,7 +81,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
     }
 
-    /// <summary>Slots from before and after a restore would add up to half a restore.</summary>
+    /// <summary>Discards the mixed moment, whose slots from before and after a restore would not match.</summary>
     public void NoteRestore(long second)
     {
         lock (_lock)
@@ -108,7 +108,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
     }
 
-    /// <summary>The last waiting second of each shard that the store can give.</summary>
+    /// <summary>Returns, for each shard, the last pending second at which that shard alone is restorable.</summary>
     List<MixedPart> ListCertainParts()
     {
         var parts =
@@ -136,8 +136,8 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     static bool IsStale(ShardCut cut, StreamChain? chain) => chain?.Stale.Overlaps(cut.AllSlots()) == true;
 
     /// <summary>
-    /// A key that both sides of an open slot have is taken from the source. So it lacks its part of a transaction that
-    /// the target ran after the source had answered.
+    /// Whether a restore could contain part of a transaction. A key that both sides of a migrating slot have is taken
+    /// from the source, so it lacks any transaction that the target ran after the source was sampled.
     /// </summary>
     bool MayTear(ShardCut cut, ServerSample target) => !cut.Arriving.IsEmpty
         && (target.OffsetBeforeRound is not { } before
@@ -192,14 +192,14 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         _waiting.RemoveRange(0, count);
     }
 
-    /// <param name="cuts">Null while the samples have a flaw.</param>
+    /// <param name="cuts">The masters' positions, or null while the samples are incomplete or inconsistent.</param>
     sealed class WaitingRound(SampleRound round, List<ShardCut>? cuts)
     {
         public SampleRound Round => round;
 
         public List<ShardCut>? Cuts => cuts;
 
-        /// <summary>The cuts with a slot that had come back. One that leaves after the second does no harm.</summary>
+        /// <summary>The cuts that had a stale slot when sampled. A slot that is lost afterwards does no harm.</summary>
         public List<ShardCut> Doubted { get; init; } = [];
 
         public ArchiveTrouble? Why { get; set; }

@@ -4,14 +4,15 @@ using Slotwise.Data.History.Format;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>
-/// Segments on their way to the store, packed and encrypted, in temporary files. Adding never waits for the store.
+/// Buffers compressed, encrypted segments in temporary files until they are uploaded, so that adding data never waits
+/// for the store.
 /// </summary>
 sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : IDisposable
 {
-    /// <summary>Each is an open file. So many last four hours.</summary>
+    /// <summary>The limit on queued segments, each of which is an open file. It covers four hours.</summary>
     const int MostSegments = 2880;
 
-    /// <summary>Each needs a few megabytes.</summary>
+    /// <summary>The number of blocks that can be compressed in parallel. Each needs a few megabytes.</summary>
     const int Packers = 3;
 
     readonly ConcurrentQueue<SpooledSegment> _closed = [];
@@ -24,7 +25,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
     long _bytes;
     volatile bool _isComplete;
 
-    /// <summary>From then on a block is lacking, so no segment is closed.</summary>
+    /// <summary>The first disk error. After it a block is missing, so no further segment is closed.</summary>
     string? _diskError;
 
     /// <summary>The segment that was closed last.</summary>
@@ -34,7 +35,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
 
     public int Waiting => _closed.Count;
 
-    /// <summary>Why nothing more may be added; null while there is room.</summary>
+    /// <summary>Returns why no more data may be added, or null while there is space.</summary>
     public string? FindObstacle() =>
         _diskError is not null ? $"the archiver could not write to its disk ({_diskError})"
         : Bytes > context.Limits.SpoolBytes || Waiting >= MostSegments
@@ -78,14 +79,14 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
         }
     }
 
-    /// <summary>No more segments will be closed.</summary>
+    /// <summary>Signals that no more segments will be closed.</summary>
     public void Complete()
     {
         _isComplete = true;
         _news.Set();
     }
 
-    /// <summary>Null after the last one, or if cancelled.</summary>
+    /// <summary>Waits for the oldest closed segment. Returns null after the last one, or if cancelled.</summary>
     public SpooledSegment? AwaitOldest(CancellationToken token)
     {
         while (!_isComplete && _closed.IsEmpty)
@@ -134,10 +135,10 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
     }
 }
 
-/// <param name="File">Has the head after the blocks, as that is known last.</param>
+/// <param name="File">The temporary file. The header follows the blocks there, because it is known last.</param>
 sealed record SpooledSegment(SegmentId Id, SegmentId Previous, FileStream File, long BytesOfBlocks, long Size)
 {
-    /// <summary>The bytes in the order in which they are stored.</summary>
+    /// <summary>Opens the segment in the order in which it is uploaded: the header, then the blocks.</summary>
     public Stream Open()
     {
         var done = 0L;

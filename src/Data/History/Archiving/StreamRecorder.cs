@@ -2,7 +2,7 @@ using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Cuts one stream into blocks, and extends its chain by each whole command.</summary>
+/// <summary>Splits one replication stream into blocks, and extends its chain with each complete command.</summary>
 sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spool, Action<StreamEvent> onEvent)
     : IDisposable
 {
@@ -15,10 +15,10 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
 
     public JointWrites Joint { get; } = new();
 
-    /// <summary>The offset up to which bytes have arrived, also within a command.</summary>
+    /// <summary>The offset up to which bytes have arrived, which may be in the middle of a command.</summary>
     public long Received { get; private set; }
 
-    /// <summary>Ends only by a <see cref="TransferException"/>.</summary>
+    /// <summary>Records the stream until a <see cref="TransferException"/> is thrown. It never returns.</summary>
     /// <param name="start">An offset between two commands.</param>
     public void Record(Func<Span<byte>, int> receive, long start)
     {

@@ -7,15 +7,15 @@ enum StreamEvent
     Flush,
     Restore,
 
-    /// <summary>A command that takes the time of its replay.</summary>
+    /// <summary>A command whose result depends on the time of its replay.</summary>
     Untimed,
 }
 
-/// <summary>Finds the events and joint writes among the commands of a replication stream.</summary>
+/// <summary>Scans a replication stream for events, and for writes that may change several keys atomically.</summary>
 /// <param name="start">The offset at which the input begins.</param>
 sealed class StreamScanner(RespInput input, long start, JointWrites joint, Action<StreamEvent> onEvent)
 {
-    /// <summary>Of a longer argument, only the beginning is looked at.</summary>
+    /// <summary>Only this many bytes of an argument are examined.</summary>
     const int LongestKey = 4096;
 
     readonly byte[] _word = new byte[LongestKey];
@@ -31,7 +31,7 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
         var name = _name.AsSpan(0, length);
         _isInTransaction = name is "MULTI" || (_isInTransaction && name is not "EXEC");
 
-        // Of other commands, any argument may be a key.
+        // Unless the command is known to have one key, any argument may be a key.
         var jointKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
         var lacksTime = name is "TS.INCRBY" or "TS.DECRBY";
         var isTimeNext = false;
@@ -62,7 +62,7 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
         }
     }
 
-    /// <summary>The frequent ones. A command that is lacking here only costs some seconds while slots move.</summary>
+    /// <summary>Matches common single-key commands. Omitting one only costs some seconds while slots move.</summary>
     static bool HasOneKey(ReadOnlySpan<char> name) => name
         is "SET" or "SETNX" or "SETBIT" or "APPEND" or "INCR" or "INCRBY" or "DECR" or "DECRBY" or "PEXPIREAT"
         or "HSET" or "HMSET" or "HSETNX" or "HSETEX" or "HDEL" or "HINCRBY" or "HPEXPIREAT"

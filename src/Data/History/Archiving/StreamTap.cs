@@ -4,14 +4,16 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Keeps one stream flowing into its recorder: from a replica, and from the master only without one.</summary>
+/// <summary>
+/// Feeds one replication stream into its recorder, from a replica if possible, or else from the master.
+/// </summary>
 sealed class StreamTap : IDisposable
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>A replica that has lost its master may go on answering, and send nothing.</summary>
+    /// <summary>The stall timeout. A replica that has lost its master may still reply, but send no stream.</summary>
     static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(2);
     static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(5);
 
@@ -34,10 +36,10 @@ sealed class StreamTap : IDisposable
 
     public string Stream => Recorder.Stream;
 
-    /// <summary>Ends with the chain.</summary>
+    /// <summary>The reading task. It completes when the chain is dropped or the run is cancelled.</summary>
     public Task Work { get; }
 
-    /// <summary>Why the stream does not flow.</summary>
+    /// <summary>Why the stream is not being received, or null.</summary>
     public TransferException? Failure { get; private set; }
 
     IPorts Ports => _context.Ports;
@@ -92,7 +94,7 @@ sealed class StreamTap : IDisposable
         }
     }
 
-    /// <param name="end">Null to leave a hole, and go on where the server is.</param>
+    /// <param name="end">The offset to resume at, or null to leave a gap and start at the server's offset.</param>
     void Follow(ServerAddress address, long? end)
     {
         using var watched = Ports.Connect(address, _token);
@@ -107,7 +109,7 @@ sealed class StreamTap : IDisposable
 
         if (!link.TryContinue(Stream, start))
         {
-            // Its backlog has moved on just now, and it forks. That must not become a loop.
+            // The offset has just left the backlog, so the server is forking. Back off to avoid a fork loop.
             link.Dispose();
             Ports.Sleep(ForkPace.DelayAfter(++_refusals), _token);
             return;
@@ -154,7 +156,7 @@ sealed class StreamTap : IDisposable
         }
     }
 
-    /// <summary>Keeps the link alive. Returns when the server should be left.</summary>
+    /// <summary>Keeps the link alive, and returns when the archiver should disconnect from this server.</summary>
     void Watch(Snapshot link, Server watched, Task recording)
     {
         var began = Ports.Now;

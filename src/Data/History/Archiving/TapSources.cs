@@ -1,10 +1,11 @@
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Which servers may give the archiver a stream.</summary>
+/// <summary>Decides which servers the archiver may read a replication stream from.</summary>
 static class TapSources
 {
     /// <summary>
-    /// A master would count the archiver for min-replicas-to-write, and a server that ends would wait for it.
+    /// Whether the server can serve the stream. This excludes a master with min-replicas-to-write, which would count
+    /// the archiver as a replica, and a server that is shutting down, which would wait for it.
     /// </summary>
     public static bool MayServe(RedisInfo info, string stream) =>
         info.ReplicationId == stream
@@ -12,7 +13,7 @@ static class TapSources
         && info["shutdown_in_milliseconds"] is null
         && (info.IsMaster ? info.GoodReplicas is null : info.IsMasterLinkUp);
 
-    /// <summary>Whether the backlog has lost what follows an offset. The server would answer with a fork.</summary>
+    /// <summary>Whether the data after an offset has left the backlog, so that PSYNC would cause a fork.</summary>
     public static bool HasPassed(RedisInfo info, long offset) =>
         info.Number("repl_backlog_first_byte_offset") > offset + 1;
 }

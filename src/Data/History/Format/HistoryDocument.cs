@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>An index, or the notes of a segment: JSON in a zstd frame, which has a checksum.</summary>
+/// <summary>Serializes an index or a segment's metadata as JSON in a zstd frame, which has a checksum.</summary>
 static class HistoryDocument
 {
     public const int CurrentFormat = 1;

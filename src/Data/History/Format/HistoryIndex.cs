@@ -2,28 +2,28 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>The sum of the notes of all segments up to one. docs/contributing/formats.md has each field.</summary>
-/// <param name="At">Segments of this run that the index lacks have stamps from then on.</param>
-/// <param name="KeyCheck">An empty file under the run's key; null without a key.</param>
+/// <summary>Summarizes the metadata of all segments up to the last one. See docs/contributing/formats.md.</summary>
+/// <param name="At">The earliest timestamp of any segment of this run that the index does not cover.</param>
+/// <param name="KeyCheck">An empty file encrypted with the run's key, or null if there is no key.</param>
 sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last, byte[]? KeyCheck)
 {
-    /// <summary>A segment whose stamp is so much after <see cref="At"/> needs a new index first.</summary>
+    /// <summary>A new index must precede any segment this many seconds or more after <see cref="At"/>.</summary>
     public const int ValidFor = 60;
 
     const int MostNotes = 200;
     const int Hour = HistoryNames.Hour;
 
-    /// <summary>Clients flush one master after the other.</summary>
+    /// <summary>Flushes within this many seconds count as one, because clients flush masters one by one.</summary>
     const int OneFlushWithin = 2;
 
     public int Format { get; init; } = HistoryDocument.CurrentFormat;
 
     public IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
 
-    /// <summary>The seconds for which <see cref="Spans"/> has no room, in the order of their hours.</summary>
+    /// <summary>Hourly bitmaps, oldest first, of the seconds that do not fit into <see cref="Spans"/>.</summary>
     public IReadOnlyList<PackedHour> Packed { get => field ?? []; init; }
 
-    /// <summary>Seconds that lack a file. They are not listed, but keep their other files, as it may return.</summary>
+    /// <summary>Seconds that lack a file. They are unlisted, but keep their other files in case it returns.</summary>
     public IReadOnlyList<OfferedSpan> Broken { get => field ?? []; init; }
 
     public IReadOnlyList<MissedSecond> Missed { get; init; } = [];
@@ -32,7 +32,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public IReadOnlyList<HeldSecond> Held { get; init; } = [];
 
-    /// <summary>Of earlier seconds, retention has left only the held ones.</summary>
+    /// <summary>The retention cutoff. Before it, only the held seconds are kept.</summary>
     public long KeptFrom { get; init; }
 
     public ArchivedSecond? Newest { get; init; }
@@ -41,10 +41,10 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public IReadOnlyList<StreamChain> Chains { get; init; } = [];
 
-    /// <summary>Those of the segment <see cref="Last"/>.</summary>
+    /// <summary>The newest archived state of each slot, as of the segment <see cref="Last"/>.</summary>
     public IReadOnlyList<MixedPart> Parts { get => field ?? []; init; }
 
-    /// <summary>Null unless it has notably more writes than <see cref="Newest"/>.</summary>
+    /// <summary>Returns the mixed moment if it is notably newer than <see cref="Newest"/>, or else null.</summary>
     public MixedMoment? FindMixed()
     {
         var mixed = new MixedMoment(Last, Parts);
@@ -54,7 +54,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public bool Offers(long second) =>
         Spans.Any(span => span.Contains(second)) || Packed.Any(hour => hour.Contains(second));
 
-    /// <summary>Lists the oldest packed hour, and the nearest ones on both sides of a second.</summary>
+    /// <summary>Expands the oldest hourly bitmap, and those nearest to a given second, into spans.</summary>
     public HistoryIndex Unpack(long second)
     {
         var hours = Packed.Take(1)
@@ -77,7 +77,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         Newest = notes.Seconds is [.., var newest] ? newest : Newest,
     };
 
-    /// <summary>Adds what another run offers.</summary>
+    /// <summary>Returns this index with the restorable seconds of another archiver run added.</summary>
     public HistoryIndex Merge(HistoryIndex other) => HistoryRetention.DropExpired(this with
     {
         Spans = OfferedSpan.Join(Spans.Concat(other.Spans)),
@@ -91,7 +91,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         Newest = Newest is null || other.Newest?.Second > Newest.Second ? other.Newest : Newest,
     });
 
-    /// <summary>Without regard to the files that they need.</summary>
+    /// <summary>Returns the restorable ranges, joining adjacent spans even if they need different files.</summary>
     public List<OfferedSpan> ListRanges() => OfferedSpan.Join(Spans.Select(span => span with { Since = 0 }));
 
     public List<OfferedSpan> ListUnbroken() =>
@@ -137,14 +137,14 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         var joined = new List<SeenFlush>();
         foreach (var flush in Flushes.Concat(more).OrderBy(flush => flush.At))
         {
-            // A successor may read the same flush again.
+            // The next archiver may read the same flush again.
             if (joined is not [.., var last] || (flush.At - last.At > OneFlushWithin && !(flush.Before <= last.Before)))
             {
                 joined.Add(flush);
             }
             else if (flush.Before < last.Before)
             {
-                // Two archivers sample a second at different instants.
+                // Keep the earlier one, because two archivers sample the same second at different instants.
                 joined[^1] = last with { Before = flush.Before };
             }
         }

@@ -4,7 +4,9 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>The names of a history's files. None is a <see cref="BackupId"/>, or begins as a cluster's name.</summary>
+/// <summary>
+/// Builds and parses history file names. None is a <see cref="BackupId"/> or starts with a cluster name.
+/// </summary>
 static partial class HistoryNames
 {
     public const string Start = "_history";
@@ -27,7 +29,7 @@ static partial class HistoryNames
     public static string OfIndex(BackupOwner owner, string run, long number) =>
         $"{Indexes}{IdOf(owner)}.{run}.{number}.json.zst";
 
-    /// <summary>Begins the names of all segments and bases.</summary>
+    /// <summary>Returns the common prefix of the names of all segments and bases.</summary>
     public static string OfData(BackupOwner owner) => $"{Start}.{IdOf(owner)}.";
 
     public static string OfHour(BackupOwner owner, long stamp) =>
@@ -41,11 +43,11 @@ static partial class HistoryNames
     public static string OfBase(BackupOwner owner, long since, string run, int number, bool isEncrypted) =>
         $"{OfHour(owner, since)}{since}-{run}.base-{number}.rdb.zst{(isEncrypted ? ".enc" : "")}";
 
-    /// <summary>Whose history a file is part of, however deep it lies; null for any other file.</summary>
+    /// <summary>Returns the cluster that owns a history file in any subfolder, or null for other files.</summary>
     public static BackupOwner? FindOwner(string name) =>
         AnyFile().Match(name) is { Success: true } match ? OwnerIn(match) : null;
 
-    /// <summary>Of a segment or a base, also of half a one; null for any other file.</summary>
+    /// <summary>Returns the timestamp of a segment or base, even a partial one, or null for other files.</summary>
     public static long? FindStamp(string name) =>
         DataFile().Match(name) is { Success: true } match ? NumberIn(match, "stamp") : null;
 
@@ -92,8 +94,8 @@ static partial class HistoryNames
     private static partial Regex Moment();
 }
 
-/// <param name="Stamp">The second in which the segment was closed. It is later than that of the one before.</param>
-/// <param name="Run">Random for each start of an archiver, so that two never write the same file.</param>
+/// <param name="Stamp">The second in which the segment was closed. Always later than the previous segment's.</param>
+/// <param name="Run">A random ID for each archiver start, so that two archivers never write the same file.</param>
 sealed record SegmentId(long Stamp, string Run)
 {
     public override string ToString() => $"{Stamp}-{Run}";

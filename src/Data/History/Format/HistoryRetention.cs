@@ -2,15 +2,15 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>Which seconds stay, and which files they need.</summary>
+/// <summary>Decides which seconds stay restorable, and which files they need.</summary>
 static class HistoryRetention
 {
     public const int Day = 24 * HistoryNames.Hour;
 
-    /// <summary>Each gap adds a span, and an index has to fit into the memory of archivers and Jobs.</summary>
+    /// <summary>Limits the index, which must fit into the memory of archivers and Jobs. Each gap adds a span.</summary>
     public const int MostSpans = 50_000;
 
-    /// <summary>A loss may take some seconds, and the first of them is the one to hold.</summary>
+    /// <summary>The seconds that one loss of keys may take. The second before its start is the one to hold.</summary>
     const int OneFallWithin = 60;
 
     public static HistoryIndex Apply(HistoryIndex index, BackupOwner owner, ArchiveOrders orders)
@@ -43,7 +43,7 @@ static class HistoryRetention
         };
     }
 
-    /// <summary>Whether an offered second, or one that is yet to come, may need the files with a stamp.</summary>
+    /// <summary>Whether a restorable or future second may need the files with the given timestamp.</summary>
     public static bool Needs(HistoryIndex index, long stamp) =>
         stamp >= index.KeptFrom
         || index.Spans.Any(span => stamp >= span.Since && stamp <= span.To + SegmentNotes.LongestDelay)
@@ -66,7 +66,7 @@ static class HistoryRetention
         return held;
     }
 
-    /// <summary>The fullest and the newest, however often a cache empties.</summary>
+    /// <summary>Keeps only the hold with the most keys and the newest, however often a cache is emptied.</summary>
     public static IReadOnlyList<HeldSecond> Limit(IEnumerable<HeldSecond> held)
     {
         var all = held.DistinctBy(one => one.Second).OrderByDescending(one => one.Second).ToList();
@@ -76,8 +76,8 @@ static class HistoryRetention
     }
 
     /// <summary>
-    /// Restorable seconds are counted, so neither an outage nor a wrong clock uses the days up. With whole hours, the
-    /// status of a settled cluster seldom changes.
+    /// Returns the start of the oldest hour to keep. Only restorable seconds count, so neither an outage nor a wrong
+    /// clock uses up the retention period. Rounding to hours keeps an idle cluster's status from changing often.
     /// </summary>
     static long FindOldestHour(HistoryIndex index, long seconds)
     {
@@ -97,7 +97,7 @@ static class HistoryRetention
         return 0;
     }
 
-    /// <summary>Where spans are too many, the shortest of the older half are packed.</summary>
+    /// <summary>If there are too many spans, converts the shortest of the older half into hourly bitmaps.</summary>
     static HistoryIndex PackSurplus(HistoryIndex index)
     {
         var surplus = index.Spans.OrderBy(span => span.To).SkipLast(MostSpans / 2)
@@ -111,7 +111,7 @@ static class HistoryRetention
 
     static bool IsFall(ArchivedSecond before, ArchivedSecond after)
     {
-        // Keys that leave through an open slot are not lost.
+        // Keys that migrate to another shard are not lost.
         var emptied =
             from old in before.Shards
             join now in after.Shards on old.Cut.Slots equals now.Cut.Slots
@@ -123,7 +123,7 @@ static class HistoryRetention
     }
 }
 
-/// <summary>See <see cref="HistoryHold"/>.</summary>
+/// <summary>The last second before a loss of keys, exempt from retention. See <see cref="HistoryHold"/>.</summary>
 sealed record HeldSecond(long Second, string Run, long Keys)
 {
     public string IdIn(BackupOwner owner) => HistoryNames.OfMoment(owner, Second, Run);

@@ -3,30 +3,30 @@ using Slotwise.Data.Catalogue;
 namespace Slotwise.Data.History.Format;
 
 /// <summary>
-/// The newest archived keys of each slot. While one shard is down, no second is whole, and a restore of the latest
-/// time still has to bring the writes of the other shards.
+/// A restore point that combines the newest archived second of each slot. While one shard is down, no second is
+/// complete, but a restore of the latest time must still include the writes to the other shards.
 /// </summary>
-/// <param name="Segment">Its notes have the parts.</param>
-/// <param name="Parts">Each slot has one owner among them.</param>
+/// <param name="Segment">The segment whose metadata lists the parts.</param>
+/// <param name="Parts">The parts. Exactly one of them owns each slot.</param>
 sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
 {
-    /// <summary>For a smaller gain in seconds, keys of one moment are worth more.</summary>
+    /// <summary>The minimum gain in seconds. Below it, a consistent point in time is preferred.</summary>
     const int LeastGain = 3;
 
     public long Newest => Parts.Max(part => part.Second);
 
     public long Oldest => Parts.Min(part => part.Second);
 
-    /// <summary>Over all slots.</summary>
+    /// <summary>The mean time over all slots.</summary>
     public long Mean => Parts.Sum(part => part.Second * part.Shard.Cut.Slots.Count) / SlotSet.SlotCount;
 
-    /// <summary>Whether the shards that went on have no key.</summary>
+    /// <summary>Whether the shards that were archived until the end have no keys.</summary>
     public bool EndsEmpty => Parts.All(part => IsOlder(part) || part.Shard.Cut.Keys == 0);
 
     public static List<MixedPart> Split(ArchivedSecond whole) =>
         [.. whole.Shards.Select(shard => new MixedPart(whole.Second, shard))];
 
-    /// <summary>Gives a part those of its slots for which it is newer. None of its slots may be open.</summary>
+    /// <summary>Adds a part, which takes over the slots for which it is newer. It must have no open slots.</summary>
     public static IReadOnlyList<MixedPart> Advance(IReadOnlyList<MixedPart> parts, MixedPart next)
     {
         var older = parts.Where(part => part.Second < next.Second).Select(part => part.Shard.Cut.Slots);
@@ -38,7 +38,10 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
         ];
     }
 
-    /// <summary>Another archiver may have reached the shard that is oldest here.</summary>
+    /// <summary>
+    /// Whether this is preferable to a complete second. That second may come from another archiver, which could still
+    /// reach the shard that is oldest here.
+    /// </summary>
     public bool IsBetterThan(long wholeSecond) => Newest - wholeSecond >= LeastGain + (wholeSecond - Oldest);
 
     public ArchivedSecond Join() => new(Newest, Segment.Run, [.. Parts.Select(part => part.Shard)]);
@@ -52,7 +55,7 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
     bool IsOlder(MixedPart part) => Newest - part.Second >= LeastGain;
 }
 
-/// <summary>Some slots as one shard had them in one second.</summary>
+/// <summary>The state of some slots of one shard at one second.</summary>
 sealed record MixedPart(long Second, ShardRecipe Shard)
 {
     public MixedPart Without(SlotSet slots)

@@ -1,7 +1,7 @@
 namespace Slotwise.Data.History.Format;
 
-/// <summary>Restorable seconds, with both ends.</summary>
-/// <param name="Since">They need no file with an earlier stamp. It is a full hour, so that spans are few.</param>
+/// <summary>An inclusive range of restorable seconds.</summary>
+/// <param name="Since">The timestamp of the oldest file they need, rounded down to the hour to keep spans few.</param>
 sealed record OfferedSpan(long From, long To, long Since)
 {
     public static OfferedSpan Of(ArchivedSecond second)
@@ -10,7 +10,7 @@ sealed record OfferedSpan(long From, long To, long Since)
         return new OfferedSpan(second.Second, second.Second, since - (since % HistoryNames.Hour));
     }
 
-    /// <summary>Joins those that touch, and need the same files.</summary>
+    /// <summary>Merges spans that overlap or are adjacent, and that need the same files.</summary>
     public static List<OfferedSpan> Join(IEnumerable<OfferedSpan> spans)
     {
         var joined = new List<OfferedSpan>();
@@ -29,7 +29,7 @@ sealed record OfferedSpan(long From, long To, long Since)
         return joined;
     }
 
-    /// <summary>The pieces of the spans, by the start of their hour.</summary>
+    /// <summary>Splits the spans at hour boundaries, and groups the pieces by the start of their hour.</summary>
     public static ILookup<long, OfferedSpan> SplitByHour(IEnumerable<OfferedSpan> spans)
     {
         const int Hour = HistoryNames.Hour;

@@ -3,14 +3,14 @@ using System.Numerics;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>Restorable seconds of one hour, in a size that does not grow with their gaps.</summary>
+/// <summary>A bitmap of the restorable seconds in one hour. Its size does not depend on the number of gaps.</summary>
 /// <param name="Since">See <see cref="OfferedSpan"/>.</param>
-/// <param name="Bits">One for each second, the lowest bit of the first byte first.</param>
+/// <param name="Bits">One bit per second, starting with the lowest bit of the first byte.</param>
 sealed record PackedHour(long Start, long Since, byte[] Bits)
 {
     const int Hour = HistoryNames.Hour;
 
-    /// <param name="listed">Their seconds are left out, so that none counts twice.</param>
+    /// <param name="listed">Spans whose seconds are cleared from the bitmaps, so that none counts twice.</param>
     public static List<PackedHour> Pack(
         IEnumerable<PackedHour> hours, IEnumerable<OfferedSpan> added, IEnumerable<OfferedSpan> listed)
     {
@@ -35,7 +35,7 @@ sealed record PackedHour(long Start, long Since, byte[] Bits)
     public bool Contains(long second) =>
         second - Start is >= 0 and < Hour and var index && (Bits[index / 8] & (1 << (int)(index % 8))) != 0;
 
-    /// <summary>For a stretch that touches this hour.</summary>
+    /// <summary>Whether any second in the range is restorable. The range must overlap this hour.</summary>
     public bool HasAny(long first, long last) =>
         Enumerable.Sequence(Math.Max(first, Start), Math.Min(last, Start + Hour - 1), 1).Any(Contains);
 

@@ -1,12 +1,14 @@
 namespace Slotwise.Data.History.Format;
 
 /// <summary>
-/// The servers of a shard whose keys may differ from a replay's, as a replica keeps what its master has dropped
-/// silently. Such a server gives no base as a replica, and needs one when it is promoted.
+/// Tracks the servers of a shard whose keys may differ from a replay, because Redis 7.0 does not replicate some
+/// deletions. No base is copied from such a replica, and its promotion requires a new base.
 /// </summary>
-/// <param name="Trusted">The processes that had the keys of the base.</param>
-/// <param name="At">Processes that start later copy the master.</param>
-/// <param name="Unlike">The nodes that had other counts of keys. A dump may keep those through a restart.</param>
+/// <param name="Trusted">The run IDs of the servers that had the same keys as the base.</param>
+/// <param name="At">Servers started after this time are trusted, because they sync from the master.</param>
+/// <param name="Unlike">
+/// The node IDs whose key counts differed. A dump may keep the extra keys across a restart.
+/// </param>
 sealed record ReplicaDoubt(IReadOnlyList<string> Trusted, long At, IReadOnlyList<string> Unlike)
 {
     public static readonly ReplicaDoubt None = new([], 0, []);

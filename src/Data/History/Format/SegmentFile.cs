@@ -3,10 +3,12 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>A few seconds of all shards: a head with notes, and then blocks of their streams.</summary>
+/// <summary>
+/// Reads and writes segments: a metadata header, then a few seconds of all shards' replication streams.
+/// </summary>
 static class SegmentFile
 {
-    /// <summary>Before packing.</summary>
+    /// <summary>The maximum size of a block before compression.</summary>
     public const int LargestBlock = 512 << 10;
 
     const int HeadLength = 20;
@@ -14,7 +16,7 @@ static class SegmentFile
     const int BlockHeadLength = StreamIdLength + 16;
     const int ChecksumLength = 8;
 
-    /// <summary>Notes are read with one request, unless they are longer than this.</summary>
+    /// <summary>Metadata up to this size is read with one request.</summary>
     const int UsualNotes = 64 << 10;
 
     static ReadOnlySpan<byte> Magic => "SLOTHIST"u8;
@@ -31,7 +33,7 @@ static class SegmentFile
         return head.ToArray();
     }
 
-    /// <param name="block">Gets the block in place of what it had.</param>
+    /// <param name="block">Receives the encoded block, replacing its previous content.</param>
     public static void PackBlock(string stream, long from, MemoryStream plain, EncryptionKey? key, MemoryStream block)
     {
         block.SetLength(BlockHeadLength);
@@ -65,7 +67,7 @@ static class SegmentFile
     public static SegmentNotes ReadNotes(Stream stored, StoredFile file) =>
         Parse(Take(stored, ReadHead(stored, file), file), file);
 
-    /// <summary>Checks all of the file. Each block is valid until the next.</summary>
+    /// <summary>Reads the blocks and verifies the entire file. Each block is valid until the next is read.</summary>
     public static IEnumerable<StreamBlock> ReadBlocks(IStore store, StoredFile file, CancellationToken token)
     {
         using var stored = store.Read(file, token);
@@ -105,7 +107,7 @@ static class SegmentFile
             buffer.AsMemory(BlockHeadLength, size));
     }
 
-    /// <returns>The length of the notes.</returns>
+    /// <returns>The length of the metadata.</returns>
     static int ReadHead(Stream stored, StoredFile file)
     {
         var head = Take(stored, HeadLength, file).AsSpan();
@@ -145,5 +147,5 @@ static class SegmentFile
     static TransferException Damaged(StoredFile file) => HistoryDocument.Broken(file.Name, "is damaged");
 }
 
-/// <summary>The bytes of a stream after an offset. Blocks may overlap, and may end within a command.</summary>
+/// <summary>Replication stream bytes that follow an offset. Blocks may overlap, and may end mid-command.</summary>
 readonly record struct StreamBlock(string Stream, long From, int Length, ReadOnlyMemory<byte> Packed);

@@ -1,24 +1,27 @@
 namespace Slotwise.Data.History.Format;
 
 /// <summary>
-/// A master's slots, and how many commands it has run on them. Gossip can take a slot away, but only such a command
-/// brings it back. So a slot that left and returned between two samples shows as a command that no move explains.
+/// A master's slots and its count of slot commands. Gossip can take a slot away, but only a command brings it back. So
+/// a slot that left and returned between two samples shows up as a command that no migration explains.
 /// </summary>
-/// <param name="At">By the server's clock, in Unix seconds.</param>
+/// <param name="At">The time of the sample by the server's clock, in Unix seconds.</param>
 sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned, IReadOnlyList<PeerSlots> Open)
 {
-    /// <summary>In seconds. A process that came in a longer time without a sample may have copied a loss.</summary>
+    /// <summary>
+    /// The longest tolerated gap between samples, in seconds. A server that started during a longer gap may have
+    /// replicated a loss of keys.
+    /// </summary>
     const int WatchedWithin = 5;
 
-    /// <summary>For replicas that miss a sample, as during their promotion.</summary>
+    /// <summary>The number of extra counts kept for replicas that miss a sample, as during their promotion.</summary>
     const int MostAbsent = 2;
 
-    /// <summary>A promoted replica counts on from there.</summary>
+    /// <summary>The replicas' counts, which are the baseline if one of them is promoted.</summary>
     public IReadOnlyList<CommandCount> Replicas { get; init; } = [];
 
     public SlotAccount WithReplicas(IReadOnlyList<CommandCount> present, SlotAccount? before)
     {
-        // A former master keeps its last checked count, so its later commands show if it leads again.
+        // A former master keeps its last checked count, so its later commands are noticed if it is promoted again.
         List<CommandCount> earlier = [.. before?.ListCounts() ?? []];
         var known = present.Select(now => earlier.Find(one => one.Process == now.Process) ?? now)
             .Concat(earlier)
@@ -26,7 +29,7 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
         return this with { Replicas = [.. known.Take(present.Count + MostAbsent)] };
     }
 
-    /// <param name="leaders">The nodes that are masters now.</param>
+    /// <param name="leaders">The node IDs of the current masters.</param>
     public SlotActivity CompareWith(SlotAccount before, IEnumerable<string> leaders)
     {
         var counted = before.ListCounts().FirstOrDefault(one => one.Process == Count.Process)
@@ -43,7 +46,7 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
         var commands = Count.Slots - counted.Slots;
         var surplus = commands - CountMoveCommands(start);
 
-        // After a peer's failover, its slots may be opened towards its successor before they are closed.
+        // After a peer's failover, its open slots may be reopened towards the new master before they are closed.
         var reopened = SlotsOf(start.Open.ExceptBy(leaders, one => one.Peer)).Except(SlotsOf(Open)).Count;
         return commands == 0 ? SlotActivity.None
             : (surplus == 0 || surplus == reopened) && FitsEpoch(start) ? SlotActivity.Moves
@@ -52,14 +55,14 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
 
     static SlotSet SlotsOf(IEnumerable<PeerSlots> open) => SlotSet.UnionOf(open.Select(one => one.Slots));
 
-    /// <summary>A master that gives slots away, or closes them without a move, has no cause for a new epoch.</summary>
+    /// <summary>Whether the epoch is plausible. Giving slots away or closing them unmoved never raises it.</summary>
     bool FitsEpoch(SlotAccount before) => Epoch == before.Epoch
         || !Owned.IsSubsetOf(before.Owned)
         || (Owned == before.Owned && SlotsOf(before.Open).IsSubsetOf(SlotsOf(Open)));
 
     IEnumerable<CommandCount> ListCounts() => Replicas.Prepend(Count);
 
-    /// <summary>One command opens a slot, one gives it another peer, and one closes it.</summary>
+    /// <summary>Counts the expected commands: one each to open a slot, to change its peer and to close it.</summary>
     int CountMoveCommands(SlotAccount before)
     {
         var everOpen = SlotsOf(Open.Concat(before.Open));
@@ -76,17 +79,17 @@ enum SlotActivity
     None,
     Moves,
 
-    /// <summary>The counts were wiped, and nothing else has changed.</summary>
+    /// <summary>The command statistics were reset, and nothing else has changed.</summary>
     Reset,
     Unexplained,
 }
 
-/// <summary>Figures of INFO commandstats.</summary>
-/// <param name="Process">The run id, as each process counts from 0.</param>
-/// <param name="Slots">The commands that can give the server a slot.</param>
-/// <param name="Infos">Grows with each sample, so a fall shows a reset.</param>
-/// <param name="Reset">The line of the last CONFIG RESETSTAT, with its microseconds.</param>
+/// <summary>Counters from INFO commandstats.</summary>
+/// <param name="Process">The server's run ID, because each process counts from 0.</param>
+/// <param name="Slots">The number of commands that can assign a slot to the server.</param>
+/// <param name="Infos">The number of INFO calls. It grows with each sample, so a decrease reveals a reset.</param>
+/// <param name="Reset">The statistics line of the last CONFIG RESETSTAT, including its microseconds.</param>
 sealed record CommandCount(string Process, long Slots, long Infos, string? Reset = null);
 
-/// <param name="Peer">The node at their other end.</param>
+/// <param name="Peer">The node ID of the server that the slots are migrating to or from.</param>
 sealed record PeerSlots(string Peer, SlotSet Slots);

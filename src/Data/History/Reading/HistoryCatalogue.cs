@@ -4,14 +4,14 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>The histories in a store. It needs neither Kubernetes nor the encryption key.</summary>
+/// <summary>Lists and opens the histories in a store. It needs neither Kubernetes nor the encryption key.</summary>
 public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 {
     public static bool IsMomentId(string text) => HistoryNames.ParseMoment(text) is not null;
 
-    /// <param name="cluster">A name or a history's id; null for all.</param>
-    /// <param name="onBroken">Gets each damage for which seconds may be left out.</param>
-    /// <param name="near">The ranges around this time are complete, even where a history has too many to list.</param>
+    /// <param name="cluster">A cluster name or history ID, or null for all.</param>
+    /// <param name="onBroken">Called for each damaged file because of which seconds may be missing.</param>
+    /// <param name="near">The ranges around this time are complete, even if a history has too many to list.</param>
     public IReadOnlyList<ClusterHistory> List(
         string? cluster, Action<TransferException> onBroken, DateTimeOffset? near = null)
     {
@@ -31,10 +31,10 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             cluster is null || cluster == owner.Name || cluster == HistoryNames.IdOf(owner);
     }
 
-    /// <summary>It never settles for a nearby second.</summary>
-    /// <param name="cluster">A name or a history's id; null if the store has the history of one cluster.</param>
-    /// <param name="ns">The namespace of that cluster; null for any.</param>
-    /// <param name="own">The cluster that is meant if it has that second.</param>
+    /// <summary>Opens exactly the given second, or throws. It never falls back to a nearby second.</summary>
+    /// <param name="cluster">A cluster name or history ID, or null if the store has only one cluster's history.</param>
+    /// <param name="ns">The namespace of that cluster, or null for any.</param>
+    /// <param name="own">The cluster to prefer if its history has that second.</param>
     public HistoryMoment Find(DateTimeOffset time, string? cluster = null, string? ns = null, BackupOwner? own = null)
     {
         TransferException? damage = null;
@@ -55,7 +55,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
         return Open(chosen, at.ToUnixTimeSeconds(), run: null);
     }
 
-    /// <summary>A restore that has begun goes on as long as its files are there, whatever retention offers.</summary>
+    /// <summary>Opens a second by ID. It ignores retention, so a restore can continue while its files exist.</summary>
     public HistoryMoment FindById(string id)
     {
         TransferException? damage = null;
@@ -72,7 +72,8 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
     }
 
     /// <summary>
-    /// Why the oldest or the newest second lacks a file; null if both have all. It reads none of them.
+    /// Checks that the files of the oldest and the newest second exist, without downloading their data. Returns the
+    /// problem, or null if there is none.
     /// </summary>
     public string? FindLack(ClusterHistory history) => (
         from time in history.Outline.Ranges.TakeLast(1).Select(range => range.To)
@@ -94,7 +95,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 
     void Trace(HistoryMoment moment) => moment.Trace(moment.Second.Shards, token);
 
-    /// <summary>It only adds to a refusal, so its own failure does not count.</summary>
+    /// <summary>Finds a mixed moment to suggest in an error message. A failure to find it is ignored.</summary>
     HistoryMix? FindMixed(ClusterHistory history, DateTimeOffset time)
     {
         MixedMoment? mixed = null;
@@ -113,12 +114,12 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
     }
 }
 
-/// <param name="Id">Tells clusters of the same name apart.</param>
-/// <param name="Encrypted">Whether its newest part needs a key.</param>
+/// <param name="Id">The history ID, which distinguishes clusters of the same name.</param>
+/// <param name="Encrypted">Whether its newest part is encrypted.</param>
 public sealed record ClusterHistory(
     string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistoryOutline Outline)
 {
-    /// <summary>Of the last whole second.</summary>
+    /// <summary>The number of keys at the last complete second.</summary>
     public long NewestKeys { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }
@@ -129,6 +130,6 @@ public sealed record ClusterHistory(
 
     internal MixedMoment? Mixed { get; init; }
 
-    /// <summary>Also those that lacked a file. A restore looks for itself, as the file may be back.</summary>
+    /// <summary>All spans, including those that lacked a file. A restore checks again, as it may be back.</summary>
     internal IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
 }

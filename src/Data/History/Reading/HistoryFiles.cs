@@ -4,18 +4,18 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>Finds the segments and bases of one history, and lists only the hours that matter.</summary>
+/// <summary>Finds the segments and bases of one history, listing only the relevant hours.</summary>
 sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken token)
 {
-    /// <summary>Each reader holds up to 5 MiB.</summary>
+    /// <summary>The number of parallel readers. Each holds up to 5 MiB.</summary>
     public const int Readers = 12;
 
-    /// <summary>After a long outage, most hours are empty.</summary>
+    /// <summary>The limit for listing hour by hour. After a long outage, most hours are empty.</summary>
     const int MostHours = 72;
 
     public int ListsAtOnce { get; init; } = Readers;
 
-    /// <summary>The files with stamps from the first to the last.</summary>
+    /// <summary>Lists the files whose timestamps are in the given inclusive range.</summary>
     public List<StoredFile> List(long first, long last)
     {
         var hours = Enumerable.InfiniteSequence(first - (first % HistoryNames.Hour), HistoryNames.Hour)
@@ -38,14 +38,14 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         ];
     }
 
-    /// <summary>Of all runs, the oldest first.</summary>
+    /// <summary>Lists the segments of all runs in the given range, oldest first.</summary>
     public List<ListedSegment> ListSegments(long first, long last) =>
     [
         .. List(first, last).Select(HistoryNames.ParseSegment).OfType<ListedSegment>()
             .OrderBy(segment => segment.Id.Stamp).ThenBy(segment => segment.Id.Run, StringComparer.Ordinal),
     ];
 
-    /// <param name="run">Null for any.</param>
+    /// <param name="run">The ID of an archiver run, or null for any.</param>
     public (SegmentId Segment, ArchivedSecond Second) FindSecond(long second, string? run)
     {
         var segments = ListSegments(second, second + SegmentNotes.LongestDelay);
@@ -73,11 +73,11 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     public MixedMoment ReadMixed(SegmentId id) =>
         ReadMixed(ListSegments(id.Stamp, id.Stamp).Find(segment => segment.Id == id)) ?? throw Missing(id);
 
-    /// <summary>That of the last segment up to a second; null if it has none.</summary>
+    /// <summary>Returns the mixed moment of the last segment up to a second, or null if it has none.</summary>
     public MixedMoment? FindMixed(long second) =>
         ReadMixed(ListSegments(second - HistoryIndex.ValidFor, second).LastOrDefault());
 
-    /// <summary>The segments that lead from some bases to a last segment. Fails unless all are in the store.</summary>
+    /// <summary>Lists the segments from the bases up to the given one. Throws if any file is missing.</summary>
     public List<StoredFile> Trace(IReadOnlyList<ShardBase> bases, SegmentId last)
     {
         var since = bases.Min(one => one.Since);

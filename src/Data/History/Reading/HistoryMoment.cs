@@ -18,7 +18,7 @@ public sealed class HistoryMoment
         Second = second;
     }
 
-    /// <summary>One word that always leads to the same keys.</summary>
+    /// <summary>An ID without spaces that always resolves to the same data.</summary>
     public string Id => Mix?.Id ?? HistoryNames.OfMoment(_history.Owner, Second.Second, Second.Run);
 
     public string Cluster => _history.Owner.Name;
@@ -27,10 +27,10 @@ public sealed class HistoryMoment
 
     public DateTimeOffset At => HistoryTime.Of(Second.Second);
 
-    /// <summary>As the masters counted them then.</summary>
+    /// <summary>The number of keys that the masters reported at that time.</summary>
     public long Keys => Second.CountKeys();
 
-    /// <summary>Null for a whole second.</summary>
+    /// <summary>Describes the mixed moment. Null if all shards are from the same second.</summary>
     public HistoryMix? Mix { get; internal init; }
 
     internal ClusterHistory History => _history;
@@ -42,7 +42,7 @@ public sealed class HistoryMoment
     internal IEnumerable<string> Warnings =>
         Mix is null ? [] : [$"its shards are of different moments: {Mix.Describe()}"];
 
-    /// <summary>The segments from the shards' bases to this second. Fails unless all files are in the store.</summary>
+    /// <summary>Lists the segments from the shards' bases to this second. Throws if any file is missing.</summary>
     internal List<StoredFile> Trace(IEnumerable<ShardRecipe> shards, CancellationToken token) =>
         new HistoryFiles(Store, _history.Owner, token).Trace([.. shards.Select(shard => shard.Base)], _segment);
 

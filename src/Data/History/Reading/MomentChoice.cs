@@ -2,14 +2,16 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>Which history and second a user means. It never settles for a nearby second, or another cluster.</summary>
-/// <param name="histories">At least one, each with a range, in the order of their clusters' creation.</param>
-/// <param name="damage">Why the histories may lack seconds.</param>
+/// <summary>
+/// Resolves a requested time to a history. It never falls back to a nearby second or another cluster.
+/// </summary>
+/// <param name="histories">One or more histories, each with a range, ordered by their clusters' creation.</param>
+/// <param name="damage">The error because of which the histories may lack seconds, or null.</param>
 sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, TransferException? damage)
 {
     static readonly TimeSpan StoredWithin = TimeSpan.FromSeconds(12);
 
-    /// <summary>Looks in the store for the mixed moment just before a time.</summary>
+    /// <summary>Searches the store for the mixed moment just before a time.</summary>
     public Func<ClusterHistory, DateTimeOffset, HistoryMix?> FindMixed { get; init; } = (_, _) => null;
 
     public (ClusterHistory History, DateTimeOffset At) ChooseAt(DateTimeOffset time, DateTimeOffset now)
@@ -29,7 +31,10 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
         && earlier.Namespace == later.Namespace
         && EndOf(earlier) < later.Outline.Ranges[0].From;
 
-    /// <summary>A cluster after the earlier ones of its name. Those that ran side by side are rivals.</summary>
+    /// <summary>
+    /// Returns a cluster's history after those of its predecessors with the same name. Histories that overlap in time
+    /// belong to unrelated clusters.
+    /// </summary>
     public static List<ClusterHistory> FindLine(List<ClusterHistory> histories, ClusterHistory? ours)
     {
         var line = ours is null ? histories : [.. histories.Where(history => Precedes(history, ours)), ours];

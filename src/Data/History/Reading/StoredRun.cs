@@ -6,9 +6,9 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>What one run of an archiver has stored: its newest index, with the segments after that.</summary>
-/// <param name="Files">Its indexes, the newest last.</param>
-/// <param name="Index">Null if it cannot be read.</param>
+/// <summary>What one archiver run has stored: its newest index, updated with the segments written after it.</summary>
+/// <param name="Files">The run's index files, newest last.</param>
+/// <param name="Index">The index, or null if it cannot be read.</param>
 /// <param name="Damage">Why there is no index, or why it ends before the run's last segment.</param>
 sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, TransferException? Damage)
 {
@@ -27,7 +27,7 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
                 MaxRetryAttempts = Attempts - 1,
                 Delay = TimeSpan.Zero,
 
-                // An archiver may have replaced its index since the listing. A listing that fails is not retried.
+                // An archiver may have replaced its index since the listing. A failed listing is not retried.
                 OnRetry = _ =>
                 {
                     runs = ListRuns();
@@ -44,7 +44,7 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
             .ToLookup(file => (file.Owner, file.Run));
     }
 
-    /// <summary>The index of the run that wrote last, with what the others offer; null without any.</summary>
+    /// <summary>Merges all indexes into that of the run that wrote last. Returns null if there is none.</summary>
     public static HistoryIndex? Merge(IEnumerable<StoredRun> runs) => runs
         .Select(run => run.Index).OfType<HistoryIndex>()
         .OrderByDescending(index => index.Last.Stamp).ThenByDescending(index => index.At)

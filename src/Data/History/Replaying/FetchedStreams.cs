@@ -4,7 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>The blocks that some shards need, in a temporary file. So those shards share one download.</summary>
+/// <summary>Downloads the stream blocks of a group of shards to a temporary file, reading each segment once.</summary>
 sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? key, ScratchRoom room) : IDisposable
 {
     readonly FileStream _file = ScratchFile.Create();
@@ -34,7 +34,7 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
         }
     }
 
-    /// <summary>A shard's commands between two offsets.</summary>
+    /// <summary>Reads a shard's replication stream between two offsets.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Read(ShardRecipe shard, long start, long stop, CancellationToken token)
     {
         var packed = new byte[2 * SegmentFile.LargestBlock];

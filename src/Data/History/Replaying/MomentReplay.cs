@@ -9,22 +9,22 @@ using Slotwise.Data.Replays;
 
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>Turns a second of a history into keys. It changes no cluster.</summary>
-/// <param name="Hosts">Tried in this order for each shard.</param>
+/// <summary>Rebuilds the keys of an archived second in temporary servers, without changing any cluster.</summary>
+/// <param name="Hosts">The ways to run a temporary server, tried in this order for each shard.</param>
 public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IReadOnlyList<FolderHost> Hosts)
 {
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
     public ReplayLimits Limits { get; init; } = new();
 
-    /// <summary>Is the same for all pods of one restore. Without it, the replayed shards stay on this disk.</summary>
+    /// <summary>An ID that all pods of one restore share. If null, the replayed shards stay on local disk.</summary>
     public string? Restore { get; init; }
 
     public TransferProgress Progress { get; init; } = new();
 
     internal ScratchRoom Room { get => field ??= new ScratchRoom(Limits); init; }
 
-    /// <summary>Replays the shards that can have chosen keys, unless an earlier pod has.</summary>
+    /// <summary>Replays the shards that may contain selected keys, unless an earlier pod already did.</summary>
     public ReplayedMoment Run(CancellationToken token)
     {
         var slots = Choice.FindPossibleSlots();
@@ -52,7 +52,7 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
         }
     }
 
-    /// <summary>Replays all shards, reads every key, and keeps none.</summary>
+    /// <summary>Replays all shards and reads every key, without keeping the result.</summary>
     public VerifiedSecond Verify(CancellationToken token)
     {
         var all = new ConcurrentQueue<(long? Keys, ShardFindings Findings)>();
@@ -72,7 +72,7 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
         return new VerifiedSecond(Moment.Id, Moment.At, keys, [.. warnings], doubts);
     }
 
-    /// <returns>Null for a format that only the server knows.</returns>
+    /// <returns>The number of keys, or null if Slotwise cannot parse the server's RDB format.</returns>
     static long? CountKeys(ShardRecipe shard, Func<Snapshot> copy, CancellationToken token)
     {
         using var snapshot = copy();
@@ -142,6 +142,6 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
     }
 }
 
-/// <param name="Keys">Also those whose TTL has passed since.</param>
+/// <param name="Keys">The number of keys, including those that have expired since.</param>
 public sealed record VerifiedSecond(
     string Id, DateTimeOffset At, long Keys, IReadOnlyList<string> Warnings, IReadOnlyList<KeyDoubt> Doubts);

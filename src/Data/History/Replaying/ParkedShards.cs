@@ -8,13 +8,13 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.History.Replaying;
 
 /// <summary>
-/// The replayed shards of one restore, in the store beside their history. There they need no scratch space, and
-/// outlast the pod.
+/// Keeps the replayed shards of one restore in the store, next to their history. There they need no scratch space, and
+/// survive the pod.
 /// </summary>
-/// <param name="id">Hexadecimal digits that no other restore, second or choice of keys has.</param>
+/// <param name="id">A hexadecimal ID that is unique to the restore, the second and the key selection.</param>
 sealed class ParkedShards(IStore store, BackupOwner owner, string id, EncryptionKey? key)
 {
-    /// <summary>A pod lives for a day at most. So it can read what it has found until its end.</summary>
+    /// <summary>How long a file is reused. A pod lives at most a day, so the file is not cleaned up under it.</summary>
     const long UsableFor = HistoryRetention.Day;
 
     const long AbandonedAfter = (2 * HistoryRetention.Day) + HistoryNames.Hour;
@@ -26,7 +26,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
 
     string Start => $"{FolderOf(owner)}{id}.";
 
-    /// <summary>Deletes what restores have left that were cancelled.</summary>
+    /// <summary>Deletes the files that cancelled restores have left behind.</summary>
     public static void RemoveAbandoned(IStore store, BackupOwner owner, long now, CancellationToken token)
     {
         var abandoned = store.List(FolderOf(owner), token).Where(one => now - TimeOf(one) > AbandonedAfter).ToList();
@@ -36,10 +36,10 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         }
     }
 
-    /// <summary>Why the store cannot take so many bytes; null if it can.</summary>
+    /// <summary>Returns why the store cannot take this many bytes, or null if it can.</summary>
     public string? FindObstacle(long bytes, CancellationToken token)
     {
-        // The archiver and the pinned backup need room on a volume too.
+        // On a volume, the archiver and the pinned backup need space too.
         if (store is DirectoryStore && new DriveInfo(store.Place).AvailableFreeSpace < 3 * bytes)
         {
             return $"{store.Place} has too little room for the replayed shards";
@@ -58,7 +58,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
             : $"{store.Place} does not let it write and delete the replayed shards";
     }
 
-    /// <summary>What earlier pods have replayed, by the shard's place in its second.</summary>
+    /// <summary>Returns the shards that earlier pods have replayed, by their index in the archived second.</summary>
     public Dictionary<int, ReplayedShard> Find(CancellationToken token)
     {
         var files = store.List(Start, token).ToList();
@@ -82,13 +82,15 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         }
         catch (TransferException)
         {
-            // Half a file may have filled a volume.
+            // A partial file may have filled the volume.
             Remove(name);
             throw;
         }
     }
 
-    /// <summary>Lets later pods use the file. Without the note, they only repeat its replay.</summary>
+    /// <summary>
+    /// Writes the metadata that lets later pods reuse the file. Without it, they replay the shard again.
+    /// </summary>
     public void Note(int shard, ReplayedShard replayed, CancellationToken token)
     {
         var (name, bytes) = replayed.File.Stored;
@@ -99,7 +101,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         TransferException.Catch(() => store.Put($"{Start}{Now}.{shard}{OfNote}", packed.ToArray(), token));
     }
 
-    /// <summary>What it cannot delete is abandoned.</summary>
+    /// <summary>Deletes this restore's files. Any that cannot be deleted are cleaned up later as abandoned.</summary>
     public void Remove() => Remove(Start);
 
     static string FolderOf(BackupOwner owner) => $"{HistoryNames.OfData(owner)}replayed/";

@@ -1,19 +1,19 @@
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>What the temporary servers of a history may use, and how they are set.</summary>
+/// <summary>The resource limits and settings of the temporary servers that replay a history.</summary>
 public sealed record ReplayLimits
 {
-    /// <summary>For all servers together; null if unknown, so that one runs at a time.</summary>
+    /// <summary>The memory for all servers together. If null (unknown), only one server runs at a time.</summary>
     public long? Memory { get; init; }
 
     public int Processors { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>The user has set so much scratch space aside. Shards that fit into it share one download.</summary>
+    /// <summary>The scratch space that the user configured. Shards that fit into it share one download.</summary>
     public long? GivenScratch { get; init; }
 
-    /// <summary>So much of a node's disk was requested; null on any other disk.</summary>
+    /// <summary>The ephemeral storage that the pod requested, or null if the scratch disk is not the node's.</summary>
     public long? RequestedScratch { get; init; }
 
-    /// <summary>For a history that carries no <see cref="ReplaySettings"/>.</summary>
+    /// <summary>The fallback for a history that has no recorded <see cref="ReplaySettings"/>.</summary>
     public string Settings { get; init; } = "";
 }

@@ -9,7 +9,7 @@ using Slotwise.Data.Replays;
 
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>The keys of a second as RDB files, which can be read until this object ends.</summary>
+/// <summary>The keys of a replayed second as RDB files, which are readable until this object is disposed.</summary>
 public sealed class ReplayedMoment : IDisposable
 {
     readonly HistoryMoment _moment;
@@ -26,10 +26,10 @@ public sealed class ReplayedMoment : IDisposable
         _room = room;
     }
 
-    /// <summary>Each wanted slot counts in exactly one of them.</summary>
+    /// <summary>The RDB files. Each requested slot is assigned to exactly one of them.</summary>
     public IReadOnlyList<RdbFile> Files { get; private set; } = [];
 
-    /// <summary>Deletes the files from the store, as no later pod will need them.</summary>
+    /// <summary>Deletes the files from the store. Call it once no later pod will need them.</summary>
     public void Discard() => _parked?.Remove();
 
     public void Dispose()
@@ -51,7 +51,7 @@ public sealed class ReplayedMoment : IDisposable
         return count;
     }
 
-    /// <param name="expected">About so many bytes will be written.</param>
+    /// <param name="expected">The approximate number of bytes that will be written.</param>
     internal RdbFile KeepOnDisk(string name, long expected, Action<Stream> write)
     {
         var file = ScratchFile.Create();
@@ -101,7 +101,10 @@ public sealed class ReplayedMoment : IDisposable
     static RdbVersion ReadVersion(Stream dump) =>
         RdbVersion.Of(new RdbInput(dump).Peek(RdbVersion.HeaderLength))!.Value;
 
-    /// <summary>The last check behind <see cref="SlotAccount"/>, which commands by hand can imitate.</summary>
+    /// <summary>
+    /// Warns if a replayed shard has more keys than its master reported. This backs up <see cref="SlotAccount"/>, which
+    /// manual commands can mislead.
+    /// </summary>
     string? FindSurplus(ShardRecipe shard, ReplayedShard replayed, CancellationToken token)
     {
         var keys = replayed.File.ReadKeys(reader => CountKeys(reader, shard.Cut.AllSlots()), progress: null, token);
@@ -111,7 +114,7 @@ public sealed class ReplayedMoment : IDisposable
             : null;
     }
 
-    /// <summary>The keys of open slots lie on two sides. Where both have a key, clients saw the owner's.</summary>
+    /// <summary>Merges both sides of migrating slots. If both have a key, the owner's wins: clients saw it.</summary>
     RdbFile JoinSides(List<(RdbFile Dump, ShardCut Cut)> shards, SlotSet open, CancellationToken token)
     {
         var sides = shards.Select(shard => shard.Dump with { Slots = shard.Cut.Slots.Intersect(open) })

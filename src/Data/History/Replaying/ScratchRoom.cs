@@ -1,13 +1,14 @@
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>Counts what a replay keeps on disk, and ends the replay before the disk is full.</summary>
+/// <summary>Tracks the disk space that a replay uses, and aborts the replay before the disk is full.</summary>
 sealed class ScratchRoom(ReplayLimits limits)
 {
     const long Step = 16 << 20;
     const string SizeField = "spec.restoreFrom.job.scratch.size";
 
     /// <summary>
-    /// A kubelet evicts pods when a tenth is left, first those that use more than they have requested.
+    /// The fraction of a node's disk to leave free. The kubelet evicts pods when 10% is left, starting with those that
+    /// use more than they requested.
     /// </summary>
     const double NodeReserve = 0.12;
 
@@ -15,16 +16,16 @@ sealed class ScratchRoom(ReplayLimits limits)
     long _used;
     long _checkedUpTo;
 
-    /// <summary>Tests have a smaller disk.</summary>
+    /// <summary>Measures the disk. Tests replace it to simulate a smaller one.</summary>
     public Func<(long Free, long Size)> Measure { get; init; } = MeasureDisk;
 
-    /// <summary>Why replayed shards stay on this disk, although they were meant for the store.</summary>
+    /// <summary>Why the replayed shards are kept on this disk instead of in the store.</summary>
     public string? WhyNoStore { get; set; }
 
-    /// <summary>The most that was used at a time.</summary>
+    /// <summary>The highest usage so far, in bytes.</summary>
     public long Peak { get; private set; }
 
-    /// <param name="mostToCome">With these bytes, for the message.</param>
+    /// <param name="mostToCome">The most that is still to be written, including these bytes. For the error.</param>
     public void Take(long bytes, long mostToCome)
     {
         lock (_lock)

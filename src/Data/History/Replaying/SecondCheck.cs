@@ -5,10 +5,10 @@ using Slotwise.Data.Restores.Choosing;
 
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>Does all that the restore of a second does before it writes a key.</summary>
+/// <summary>Verifies an archived second by running every step of its restore except writing the keys.</summary>
 public static class SecondCheck
 {
-    /// <param name="ns">The namespace of the history's cluster; null for any.</param>
+    /// <param name="ns">The namespace of the history's cluster, or null for any.</param>
     public static VerifiedSecond Run(
         RestoreSource source, string? ns, TransferProgress progress, CancellationToken token)
     {

@@ -7,35 +7,35 @@ using Slotwise.Data.Replays;
 namespace Slotwise.Data.History.Replaying;
 
 /// <summary>
-/// Replays shards side by side, as far as the limits allow. Only the streams of one group of shards are on disk at a
-/// time.
+/// Replays shards in parallel lanes, as far as the limits allow. Only the streams of one group of shards are on disk at
+/// a time.
 /// </summary>
 sealed class ShardLanes(MomentReplay replay, ScratchRoom room, CancellationToken token)
 {
-    /// <summary>What this process needs for one lane, with the parts of its upload.</summary>
+    /// <summary>The memory that this process needs per lane, including its upload buffers.</summary>
     const long MemoryOfLane = 32 << 20;
 
     const long EmptyServer = 16 << 20;
     const long LeastGroup = 32 << 20;
 
-    /// <summary>Streams may pack worse than those of the groups before.</summary>
+    /// <summary>A safety factor, because streams may compress worse than those of the previous group.</summary>
     const double Margin = 1.25;
 
     readonly HistoryMoment _moment = replay.Moment;
 
     public delegate T Take<out T>(ShardRecipe shard, Func<Snapshot> copy, CancellationToken token);
 
-    /// <param name="onDone">Gets each shard's result as soon as it is there.</param>
+    /// <param name="onDone">Called with each shard's result as soon as it is ready.</param>
     public void Run<T>(List<ShardRecipe> shards, Take<T> take, Action<ShardRecipe, T, ShardFindings> onDone)
     {
         replay.Progress.Begin("listing the history");
         var segments = _moment.Trace(shards, token);
 
-        // A wrong key shows before the download.
+        // This reads a base, so a wrong encryption key is detected before the download.
         var lanes = CountLanes(shards);
         var packing = 1.0;
 
-        // A lack of room shows soonest with the longest stream.
+        // Start with the longest stream, so that a lack of disk space is detected early.
         var left = new Queue<ShardRecipe>(shards.OrderByDescending(shard => shard.MeasureStream()));
         while (left.Count > 0)
         {
@@ -79,9 +79,10 @@ sealed class ShardLanes(MomentReplay replay, ScratchRoom room, CancellationToken
     }
 
     /// <summary>
-    /// Nothing tells how much a shard grows after its base. One that outgrows its share runs again, alone.
+    /// Replays a group in parallel. A shard's growth after its base is unknown, so one that exceeds its share of the
+    /// memory is replayed again on its own.
     /// </summary>
-    /// <returns>Whether one did.</returns>
+    /// <returns>Whether any shard exceeded its share.</returns>
     bool RunSideBySide(List<ShardRecipe> group, int lanes, Action<ShardRecipe, int, long?, CancellationToken> run)
     {
         lanes = Math.Min(lanes, group.Count);

@@ -7,26 +7,30 @@ using Slotwise.Data.Restores.Writing;
 
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>Makes the keys of one shard at its cut, in a temporary server.</summary>
-/// <param name="name">For messages.</param>
+/// <summary>
+/// Rebuilds one shard's keys in a temporary server, by replaying its stream up to the sampled offset.
+/// </summary>
+/// <param name="name">The shard's name in messages.</param>
 sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, FetchedStreams streams, KeyChoice choice)
 {
     const string Remedy = "restore another time or a backup";
 
-    /// <summary>Redis 8.4 and later replicate the end of a slot move as a command of cluster mode.</summary>
+    /// <summary>
+    /// Redis 8.4 and later replicate the end of a slot migration as a command that needs cluster mode.
+    /// </summary>
     bool _hasClusterMode = shard.Cut.Server.StartsWith("redis ", StringComparison.Ordinal)
         && !shard.Cut.Server.StartsWith("redis 7.", StringComparison.Ordinal);
 
-    /// <summary>For a history that carries no settings.</summary>
+    /// <summary>The fallback settings for a history that has none recorded.</summary>
     public string Settings { get; init; } = "";
 
     /// <inheritdoc cref="ReplicaProcess.MostMemory"/>
     public long? MostMemory { get; init; }
 
-    /// <summary>Gets the unpacked bytes of the base and of the stream as they are replayed.</summary>
+    /// <summary>Called with the number of uncompressed base and stream bytes as they are replayed.</summary>
     public Action<long> OnBytes { get; init; } = _ => { };
 
-    /// <param name="take">Can ask for the server's copy of its keys, also more than once.</param>
+    /// <param name="take">Consumes the result. It may request the server's snapshot more than once.</param>
     public (T Taken, ShardFindings Findings) Run<T>(
         IEnumerable<FolderHost> hosts, Func<Func<Snapshot>, CancellationToken, T> take, CancellationToken token) =>
         ReplayHosts.TryEach(hosts, name, Remedy, (host, limit) => Run(host, take, limit), token);
@@ -65,7 +69,8 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     }
 
     /// <summary>
-    /// A server logs no key with an error. So the stream runs once more, with those commands in a script.
+    /// Finds the keys of failed commands. A server does not log the key with an error, so the stream is replayed again
+    /// with those commands wrapped in a script.
     /// </summary>
     void NameKeysOf(List<string> failed, FolderHost host, DoubtfulKeys doubts, CancellationToken token)
     {
@@ -77,7 +82,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         }
         catch (IOException)
         {
-            // The keys are safe, and a warning names the command.
+            // The first replay's result is unaffected, and a warning already names the command.
         }
 
         bool Trace(ReplayReplica replica, CancellationToken stop)
@@ -143,6 +148,6 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     sealed class ClusterModeException : Exception;
 }
 
-/// <summary>What the replay of one shard has to say.</summary>
-/// <param name="LeftOut">The keys that were not chosen, and that the shard's copy lacks.</param>
+/// <summary>The warnings and statistics from the replay of one shard.</summary>
+/// <param name="LeftOut">The number of keys that were not selected, and were deleted from the shard's copy.</param>
 sealed record ShardFindings(IReadOnlyList<string> Warnings, IReadOnlyList<KeyDoubt> Doubts, long LeftOut);

@@ -2,7 +2,10 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Sampling;
 
-/// <summary>Asks all servers where they stand. It pauses nobody, and a silent server holds no other up.</summary>
+/// <summary>
+/// Polls all servers for their offsets and slots. It pauses no client, and an unresponsive server does not delay the
+/// others.
+/// </summary>
 sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken token) : IDisposable
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromMilliseconds(900);
@@ -14,23 +17,23 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     Task _listing = Task.CompletedTask;
     TransferException? _unlisted;
 
-    /// <summary>The follower removes its report after a promotion, of which the orders may tell later.</summary>
+    /// <summary>Remembers a promotion, since the follower may delete its report before the orders reflect it.</summary>
     bool _isPromoted;
 
     public ServersClock Clock { get; } = new(ports);
 
-    /// <summary>The last answer of each server that has not failed since. Any thread may read it.</summary>
+    /// <summary>The last sample of each server that has not failed since. Safe to read from any thread.</summary>
     public IReadOnlyList<ServerSample> Latest =>
         [.. _servers.Values.Select(one => one.Server.Last).OfType<ServerSample>().DistinctBy(one => one.Node.Id)];
 
-    /// <summary>Whether each server has answered or failed. Until then, a shard may seem to lack a replica.</summary>
+    /// <summary>Whether each server has replied or failed. Until then, a shard may seem to lack a replica.</summary>
     public bool HasHeardAll => _servers.Values.All(one => one.Server is not { Last: null, Failure: null });
 
-    /// <summary>Of some server that does not answer.</summary>
+    /// <summary>The error from listing the servers or from any unresponsive server, or null.</summary>
     public TransferException? Silence =>
         _unlisted ?? _servers.Values.Select(one => one.Server.Failure).FirstOrDefault(failure => failure is not null);
 
-    /// <summary>Connects and sets the clock. Fails if no server answers.</summary>
+    /// <summary>Connects and sets the clock. Throws if no server replies.</summary>
     public void Prepare()
     {
         _listing = ListAsync();
@@ -44,7 +47,7 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
         }
     }
 
-    /// <summary>Tries until the samples hold every key, or the second is nearly over.</summary>
+    /// <summary>Samples the cluster, retrying until the samples cover every key or the second is nearly over.</summary>
     public SampleRound Sample(long second, ArchiveOrders orders)
     {
         UpdateServers();
@@ -100,7 +103,7 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
         var again = targets.ConvertAll(one => _servers[KeyOf(one.Address)].Server.AskAsync(one.Address, isOfStandby));
         Await(Task.WhenAll(again), end);
 
-        // A target that has become a source meanwhile was asked too late.
+        // A target that has meanwhile become a migration source was sampled too late.
         var later = Collect(again)
             .Select(one => one with { IsChanging = one.IsChanging || one.Node.Migrating.Count > 0 });
         var samples =
@@ -110,7 +113,7 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
         return round with { Samples = [.. samples] };
     }
 
-    /// <summary>Waits only briefly for the others, once every slot has a master.</summary>
+    /// <summary>Samples all servers. Once every slot has a master, it waits only briefly for the rest.</summary>
     List<ServerSample> AskAll(bool isOfStandby, DateTimeOffset end)
     {
         var questions = _servers.Values.Select(one => one.Server.AskAsync(one.Address, isOfStandby)).ToList();
@@ -159,7 +162,7 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // Listing may fail in any way of its host. The known servers are asked meanwhile.
+            // The callback that lists the servers may throw anything. The known servers are polled meanwhile.
             _unlisted =
                 new(Failure.ClusterUnavailable, $"cannot list the servers ({error.Message}): see slotwise doctor");
         }

@@ -5,26 +5,26 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.History.Sampling;
 
 /// <summary>
-/// The samples of one second, and whether they hold every key. A master has all keys of a slot that it owns and that
-/// is not open. A key of an open slot reaches the target before it leaves the source, so the target is asked later.
+/// The samples of one second, with checks that they cover every key. A master has all keys of its slots that are not
+/// open. A migrating key reaches the target before it leaves the source, so the target is sampled after the source.
 /// </summary>
 sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
 {
-    /// <summary>Why the second is not offered, whatever the samples say.</summary>
+    /// <summary>Why the second is not restorable regardless of the samples, or null.</summary>
     public string? Veto { get; init; }
 
     public IEnumerable<ServerSample> Masters => Samples.Where(sample => sample.Leads);
 
     public SlotSet Unowned => SlotSet.UnionOf(Masters.Select(master => master.Node.Slots)).Complement();
 
-    /// <summary>The masters that have to be asked again, now that their sources have answered.</summary>
+    /// <summary>The migration targets, which must be sampled again after their sources have replied.</summary>
     public IEnumerable<ServerSample> Targets => Masters.Where(master => !SentTo(master).IsEmpty);
 
     public bool HasHalfRestore => Masters.Any(master => master.HasHalfRestore);
 
     public string Writes => WriteDigest.Of(Masters.Where(one => !one.Node.Slots.IsEmpty).Select(one => one.Info));
 
-    /// <summary>Null if <see cref="ListCuts"/> has every key.</summary>
+    /// <summary>Returns why <see cref="ListCuts"/> may not cover every key, or null if it does.</summary>
     public string? FindFlaw() => Veto
         ?? (HasHalfRestore ? "a restore was under way"
             : Unowned is { IsEmpty: false } unowned ? $"no master answered for {Plural.Grouped(unowned.Count, "slot")}"
@@ -47,7 +47,7 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
                CopySources.NameVersion(master.Info)),
     ];
 
-    /// <summary>Whatever else is wrong, a master has all keys of a closed slot that no other master claims.</summary>
+    /// <summary>Lists the cuts that hold even in a flawed round: closed slots that only one master claims.</summary>
     public IEnumerable<ShardCut> ListCertainCuts()
     {
         var uncertain = SlotSet.Of([.. Masters.SelectMany(ListLeaving).Select(open => open.Slot)]);
@@ -67,8 +67,8 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
     public ServerSample MasterOf(ShardCut cut) => Masters.First(master => master.Stream == cut.Stream);
 
     /// <summary>
-    /// A replica that was promoted at the offset which it had in this second held all that is left of its shard. So it
-    /// stands in for the master that did not answer.
+    /// Substitutes a replica for a master that did not reply, if the replica was later promoted at the offset that it
+    /// had in this second. It then already held all the data that is left of its shard.
     /// </summary>
     public SampleRound WithPromoted(IReadOnlyList<ServerSample> later)
     {
@@ -98,7 +98,9 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
         return SlotSet.UnionOf(owned).IsFull && owned.Sum(slots => slots.Count) == SlotSet.SlotCount;
     }
 
-    /// <summary>A target that is also a source was not asked before its own target.</summary>
+    /// <summary>
+    /// Whether the master's migrations were sampled in order. That fails if it is both target and source.
+    /// </summary>
     bool IsSettled(ServerSample master)
     {
         var sent = SentTo(master);

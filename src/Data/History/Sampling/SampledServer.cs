@@ -2,35 +2,35 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Sampling;
 
-/// <summary>The connection on which one server is asked every second.</summary>
+/// <summary>The connection on which one server is polled every second.</summary>
 sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
 {
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
     static readonly RedisCommand<RedisInfo> Info =
         ServerCommands.Info("server", "persistence", "replication", "keyspace");
 
-    /// <summary>For <see cref="ServerSample.Account"/>.</summary>
+    /// <summary>INFO with commandstats, which <see cref="ServerSample.Account"/> needs.</summary>
     static readonly RedisCommand InfoWithCalls =
         ServerCommands.Info("server", "persistence", "replication", "keyspace", "commandstats");
 
-    /// <summary>Finds slotwise_restore and slotwise_restoring.</summary>
+    /// <summary>Lists the marker libraries slotwise_restore and slotwise_restoring.</summary>
     static readonly RedisCommand Marks = new("FUNCTION", "LIST", "LIBRARYNAME", "slotwise_restor[ei]*");
 
     Server? _server;
     Task<ServerSample?> _asking = Task.FromResult<ServerSample?>(null);
 
-    /// <summary>Null after a failure.</summary>
+    /// <summary>The last sample, or null after a failure.</summary>
     public ServerSample? Last { get; private set; }
 
     public TransferException? Failure { get; private set; }
 
-    /// <summary>Null if the server fails, or still owes an earlier answer.</summary>
+    /// <summary>Takes a sample. Returns null if the server fails, or an earlier request is still pending.</summary>
     public Task<ServerSample?> AskAsync(ServerAddress address, bool isOfStandby) =>
         _asking.IsCompleted ? _asking = TryAskAsync(address, isOfStandby) : Task.FromResult<ServerSample?>(null);
 
     public void Dispose() => _asking.ContinueWith(_ => _server?.Dispose(), TaskScheduler.Default);
 
-    /// <summary>Parses one line only, as all servers list all others.</summary>
+    /// <summary>Parses only the server's own line of CLUSTER NODES, because every server lists all others.</summary>
     static ClusterNode FindMyself(RespValue nodes)
     {
         var text = nodes.Bytes;
@@ -65,7 +65,7 @@ sealed class SampledServer(IPorts ports, CancellationToken token) : IDisposable
 
     async Task<ServerSample> SampleAsync(Server server, ServerAddress address, bool isOfStandby)
     {
-        // What is equal before and after INFO holds at its offset. A full server would refuse MULTI.
+        // State that is equal before and after INFO is valid at its offset. MULTI would be refused at maxmemory.
         var figures = Last is { DropsSilently: false } ? Info : InfoWithCalls;
         RedisCommand[] needed =
             [Marks, ClusterCommands.Nodes, figures, ClusterCommands.Nodes, Marks, ClusterCommands.Info];

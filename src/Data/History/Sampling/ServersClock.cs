@@ -1,6 +1,8 @@
 namespace Slotwise.Data.History.Sampling;
 
-/// <summary>The time that most servers have. Their keys expire by it, and one wrong node does not move it.</summary>
+/// <summary>
+/// A clock that follows the servers' median time, by which keys expire. One wrong node cannot shift it.
+/// </summary>
 sealed class ServersClock(IPorts ports)
 {
     static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);
@@ -11,7 +13,7 @@ sealed class ServersClock(IPorts ports)
 
     public long Second => Now.ToUnixTimeSeconds();
 
-    /// <returns>Whether the clock was wrong.</returns>
+    /// <returns>Whether the clock was wrong and has been adjusted.</returns>
     public bool Correct(IReadOnlyList<ServerSample> samples)
     {
         var errors = samples
@@ -23,7 +25,7 @@ sealed class ServersClock(IPorts ports)
             return false;
         }
 
-        // Half of the servers are no majority.
+        // With an even count, adjust only as far as both middle servers agree, because half is not a majority.
         var error = TimeSpan.FromTicks(Math.Clamp(0, errors[(errors.Count - 1) / 2], errors[errors.Count / 2]));
         var isWrong = error.Duration() > Tolerance;
         _ahead += isWrong ? error : TimeSpan.Zero;
