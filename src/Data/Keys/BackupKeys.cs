@@ -4,7 +4,9 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Keys;
 
-/// <summary>Sums up all keys of a backup. A key's size is that of its name and its unpacked value.</summary>
+/// <summary>
+/// Computes size statistics for a backup's keys. A key's size is its name plus its uncompressed value.
+/// </summary>
 public static class BackupKeys
 {
     public static async Task<SizeTally> ReadAsync(

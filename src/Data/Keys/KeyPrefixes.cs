@@ -1,12 +1,14 @@
 namespace Slotwise.Data.Keys;
 
-/// <summary>Where the prefixes of a key's name end.</summary>
+/// <summary>Splits key names into prefixes.</summary>
 static class KeyPrefixes
 {
     public const int Deepest = 6;
     public const int Longest = 96;
 
-    /// <summary>After each separator, and after a word that begins a name such as <c>user17</c>.</summary>
+    /// <summary>
+    /// Finds where prefixes end: after each separator, and after the word in a name like <c>user17</c>.
+    /// </summary>
     public static Span<int> FindEnds(ReadOnlySpan<byte> key, Span<int> ends)
     {
         var (count, letters, isWord) = (0, 0, false);

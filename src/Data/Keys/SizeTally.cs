@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 namespace Slotwise.Data.Keys;
 
 /// <summary>
-/// Sums keys up by their prefixes, and keeps the largest keys. Its memory is bounded by lossy counting: a prefix is
-/// forgotten while it has got less than <see cref="KeptPart"/> of the bytes since it was first seen. So no prefix
-/// lacks more than that part of the total.
+/// Sums key sizes by prefix, and tracks the largest keys. Lossy counting bounds its memory: a prefix is dropped if it
+/// has less than <see cref="KeptPart"/> of the bytes added since it was first seen. So no prefix is undercounted by
+/// more than that fraction of the total.
 /// </summary>
 public sealed class SizeTally
 {
@@ -16,14 +16,14 @@ public sealed class SizeTally
     const double KeptPart = 0.0005;
     const double ShownPart = 0.01;
 
-    /// <summary>A character of a prefix stands for one byte.</summary>
+    /// <summary>The sums by prefix. Prefixes are Latin-1 strings, so each character is one byte.</summary>
     readonly Dictionary<string, (KeySum Sum, double BytesBefore)> _prefixes = new(StringComparer.Ordinal);
     readonly List<LargeKey> _largest = [];
     int _prunesAt = LeastTable;
 
     public KeySum Total { get; private set; }
 
-    /// <summary>The largest first.</summary>
+    /// <summary>The largest keys, in descending order of size.</summary>
     public IReadOnlyList<LargeKey> Largest => _largest;
 
     internal int TableSize => _prefixes.Count;
@@ -46,7 +46,7 @@ public sealed class SizeTally
     }
 
     /// <summary>Adds the sums of one shard, but not its largest keys.</summary>
-    /// <param name="weight">For how many keys each of a sample stands; null if all keys were counted.</param>
+    /// <param name="weight">The number of keys that each sampled key represents, or null if all were counted.</param>
     public void Add(SizeTally shard, double? weight)
     {
         foreach (var (prefix, (sum, _)) in shard._prefixes)
@@ -57,7 +57,7 @@ public sealed class SizeTally
         AddToTotal(shard.Total.Scale(weight));
     }
 
-    /// <summary>Notes a key that may be among the largest, and changes no sum.</summary>
+    /// <summary>Records a key if it is among the largest, without changing any sum.</summary>
     public void Offer(LargeKey key)
     {
         if (IsAmongLargest(key.Bytes) && !_largest.Exists(known => known.Name.AsSpan().SequenceEqual(key.Name)))
@@ -67,7 +67,7 @@ public sealed class SizeTally
         }
     }
 
-    /// <summary>The largest first. A prefix is left out if a longer one has all of its keys.</summary>
+    /// <summary>Returns the top prefixes, largest first. One is omitted if a longer one covers all its keys.</summary>
     public List<(byte[] Prefix, KeySum Sum)> FindPrefixes()
     {
         var large = _prefixes.Select(entry => (Name: entry.Key, entry.Value.Sum))
@@ -112,11 +112,11 @@ public sealed class SizeTally
     }
 }
 
-/// <param name="Lasting">The keys without a TTL.</param>
-/// <param name="Variance">Of the bytes, if these are estimated from a sample.</param>
+/// <param name="Lasting">The number of keys without a TTL.</param>
+/// <param name="Variance">The variance of the bytes, if they are estimated from a sample.</param>
 public readonly record struct KeySum(double Keys, double Bytes, double Lasting, double Variance)
 {
-    /// <summary>The true bytes lie within this distance in 19 of 20 samples.</summary>
+    /// <summary>The margin of error of the bytes, at 95% confidence.</summary>
     public double Margin => 1.96 * Math.Sqrt(Variance);
 
     internal KeySum Plus(KeySum other) =>
@@ -126,5 +126,5 @@ public readonly record struct KeySum(double Keys, double Bytes, double Lasting, 
         weight is { } by ? new(Keys * by, Bytes * by, Lasting * by, Variance * by * by) : this with { Variance = 0 };
 }
 
-/// <param name="Name">Cut one byte behind <see cref="SizeTally.LongestName"/>.</param>
+/// <param name="Name">The key name, truncated to one byte more than <see cref="SizeTally.LongestName"/>.</param>
 public sealed record LargeKey(byte[] Name, long Bytes, bool Expires, string? Type);

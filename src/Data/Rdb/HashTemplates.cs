@@ -1,15 +1,15 @@
 namespace Slotwise.Data.Rdb;
 
 /// <summary>
-/// Reads the hashes of Redis 8.10 that share their fields' names. A file lists those names once, under a number. A
-/// payload of DUMP has them before its values.
+/// Reads Redis 8.10 hashes that share their field names through a template. An RDB file lists each template once, under
+/// a number. A DUMP payload has the names inline, before the values.
 /// </summary>
 sealed class HashTemplates(RdbInput input)
 {
     const byte PackedNames = 0;
     const byte PlainNames = 1;
 
-    /// <summary>What holding a name or a template costs besides its bytes.</summary>
+    /// <summary>The estimated memory overhead of each name or template, in bytes.</summary>
     const int Overhead = 64;
 
     readonly Dictionary<ulong, List<ReadOnlyMemory<byte>>> _byNumber = [];
@@ -25,7 +25,7 @@ sealed class HashTemplates(RdbInput input)
         _heldBytes += Overhead + names.Sum(name => name.Length + Overhead);
     }
 
-    /// <returns>Where a value is null, the caller has to read it as the input's next string.</returns>
+    /// <returns>The fields. If a value is null, the caller must read it as the input's next string.</returns>
     public IEnumerable<(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte>? Value)> ReadFields(RdbType type)
     {
         var (names, pack) = ReadStart(type);
@@ -59,7 +59,7 @@ sealed class HashTemplates(RdbInput input)
         }
     }
 
-    /// <summary>Writes the value with its names in place of their number.</summary>
+    /// <summary>Writes the value with its field names in place of the template number.</summary>
     public void Inline(RdbType type, Stream to)
     {
         input.Echo = null;
@@ -84,7 +84,9 @@ sealed class HashTemplates(RdbInput input)
 
     static TransferException Damaged() => TransferException.Damaged("has a hash that does not fit its template");
 
-    /// <summary>A listpack of values begins with the template's number.</summary>
+    /// <summary>
+    /// Reads the names and, if present, the listpack of values, which starts with the template number.
+    /// </summary>
     (List<ReadOnlyMemory<byte>> Names, byte[]? Pack) ReadStart(RdbType type)
     {
         if (type is RdbType.TemplateArray or RdbType.TemplateArrayByNumber)

@@ -1,12 +1,12 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>The packed list in which servers keep small collections.</summary>
+/// <summary>Decodes a listpack, the compact encoding that Redis uses for small collections.</summary>
 static class Listpack
 {
     const int HeaderLength = 6;
     const byte End = 0xff;
 
-    /// <summary>The entries, with integers as text.</summary>
+    /// <summary>Enumerates the entries, with integers converted to text.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Entries(ReadOnlyMemory<byte> pack)
     {
         for (var at = HeaderLength; Cut(pack, at, 1).Span[0] is not End and var first;)
@@ -29,7 +29,7 @@ static class Listpack
         }
     }
 
-    /// <summary>A little-endian integer of one to eight bytes.</summary>
+    /// <summary>Reads a signed little-endian integer of one to eight bytes.</summary>
     public static long ReadSigned(ReadOnlySpan<byte> bytes)
     {
         long number = (sbyte)bytes[^1];
@@ -45,7 +45,9 @@ static class Listpack
 
     public static TransferException Damaged() => TransferException.Damaged("has a broken listpack");
 
-    /// <summary>Each entry ends with its length, in seven bits a byte. Some lengths have a leading zero.</summary>
+    /// <summary>
+    /// Measures the length field that ends an entry: seven bits per byte, sometimes after a zero byte.
+    /// </summary>
     static int BackLengthAt(ReadOnlyMemory<byte> pack, int at, int length) =>
         (int.Log2(length) / 7) + (Cut(pack, at, 1).Span[0] == 0 ? 2 : 1);
 

@@ -2,10 +2,10 @@ using System.Buffers;
 
 namespace Slotwise.Data.Rdb;
 
-/// <summary>Unpacks LZF through a small window. Libraries need the whole string, which may have 512 MiB.</summary>
+/// <summary>Decompresses LZF with a small window. Libraries need the entire string in memory, up to 512 MiB.</summary>
 static class Lzf
 {
-    /// <summary>Three bytes stand for at most 264.</summary>
+    /// <summary>The maximum compression ratio: three bytes expand to at most 264.</summary>
     public const int BestRatio = 88;
 
     const int Window = 8 << 10;

@@ -2,7 +2,7 @@ using static Slotwise.Data.Rdb.RdbReader;
 
 namespace Slotwise.Data.Rdb;
 
-/// <summary>Writes the keys and functions of a file again, for a server of another version or product.</summary>
+/// <summary>Rewrites the keys and functions of an RDB file for another version of Redis or Valkey.</summary>
 static class RdbConversion
 {
     const long NoChecksum = 0;

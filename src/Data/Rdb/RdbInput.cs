@@ -2,10 +2,12 @@ using System.IO.Hashing;
 
 namespace Slotwise.Data.Rdb;
 
-/// <summary>The numbers and strings of an RDB file, through one buffer. No length decides what is allocated.</summary>
+/// <summary>
+/// Reads RDB numbers and strings through a fixed buffer. Lengths in the file never size an allocation.
+/// </summary>
 sealed class RdbInput(Stream stream)
 {
-    /// <summary>The longest key, function library or packed value that is held in memory.</summary>
+    /// <summary>The maximum size of a key, function library or listpack value that is read into memory.</summary>
     public const int LongestHeld = 16 << 20;
 
     public static readonly Crc64ParameterSet Crc = Crc64ParameterSet.Create(0xad93d23594c935a9, 0, 0, true);
@@ -23,15 +25,15 @@ sealed class RdbInput(Stream stream)
     /// <summary>Whether commands may follow the RDB file.</summary>
     public bool IsAppendOnly { get; init; }
 
-    /// <summary>How many bytes were read.</summary>
+    /// <summary>The number of bytes consumed so far.</summary>
     public long Position => _beforeBuffer + _at;
 
-    /// <summary>The next bytes that need no read of the stream.</summary>
+    /// <summary>The unread bytes that are already in the buffer.</summary>
     public ReadOnlySpan<byte> Buffered => _buffer.AsSpan(_at.._end);
 
     public HashTemplates Templates => field ??= new HashTemplates(this);
 
-    /// <summary>Gets every byte that is read while it is set.</summary>
+    /// <summary>While set, this stream receives a copy of every byte that is read.</summary>
     public Stream? Echo
     {
         get;
@@ -42,14 +44,14 @@ sealed class RdbInput(Stream stream)
         }
     }
 
-    /// <summary>The strings that were read since this was last set.</summary>
+    /// <summary>Statistics on the strings that were read since this was last set.</summary>
     public StringSizes Sizes { get; set; }
 
     public byte ReadByte() => _at < _end ? _buffer[_at++] : Take(1)[0];
 
     public long ReadInt64() => BinaryPrimitives.ReadInt64LittleEndian(Take(8));
 
-    /// <summary>A few bytes, valid until the next read.</summary>
+    /// <summary>Reads a few bytes. The result is valid until the next read.</summary>
     public ReadOnlySpan<byte> Take(int count)
     {
         if (_end - _at < count && !TryFill(count))
@@ -81,7 +83,7 @@ sealed class RdbInput(Stream stream)
         return buffer.Written();
     }
 
-    /// <summary>Decodes the next string, piece by piece.</summary>
+    /// <summary>Decodes the next string to a stream, in chunks.</summary>
     public void CopyString(Stream? to, ulong longest)
     {
         var first = ReadByte();
@@ -120,7 +122,7 @@ sealed class RdbInput(Stream stream)
         }
     }
 
-    /// <summary>Reads and checks the checksum. A server with rdbchecksum off writes zero.</summary>
+    /// <summary>Reads and verifies the checksum. Zero is accepted, as servers with rdbchecksum off write it.</summary>
     public void ReadChecksum()
     {
         var computed = ChecksumSoFar();
@@ -136,14 +138,17 @@ sealed class RdbInput(Stream stream)
         return _crc.GetCurrentHashAsUInt64();
     }
 
-    /// <summary>The next bytes, or fewer where the file ends.</summary>
+    /// <summary>Reads the given number of bytes, or fewer at the end of the file.</summary>
     public ReadOnlySpan<byte> TakeUpTo(int count) => Take(Peek(count).Length);
 
-    /// <summary>As <see cref="TakeUpTo"/>, but the bytes will be read again.</summary>
+    /// <summary>Like <see cref="TakeUpTo"/>, but does not consume the bytes.</summary>
     public ReadOnlySpan<byte> Peek(int count) =>
         _end - _at >= count || TryFill(count) ? _buffer.AsSpan(_at, count) : _buffer.AsSpan(_at.._end);
 
-    /// <summary>Reads to the end, as only the checksum tells an unknown format from damage.</summary>
+    /// <summary>
+    /// Creates the error for unsupported content. It first reads to the end of the file, because only the checksum
+    /// distinguishes an unknown format from corruption.
+    /// </summary>
     public TransferException Unknown(string what)
     {
         if (IsAppendOnly)
@@ -188,7 +193,7 @@ sealed class RdbInput(Stream stream)
     }
 }
 
-/// <summary>Some strings, by their unpacked lengths.</summary>
+/// <summary>The count, total length and maximum length of some strings, uncompressed.</summary>
 readonly record struct StringSizes(long Count, long Bytes, long Longest)
 {
     public StringSizes With(long length) => new(Count + 1, Bytes + length, Math.Max(Longest, length));

@@ -1,11 +1,13 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>Writes a value as RESTORE takes it, without the footer, in a type that the target knows.</summary>
+/// <summary>
+/// Writes a value as a RESTORE payload without the footer, converted to a type that the target supports.
+/// </summary>
 static class RdbPayloads
 {
     const long NoExpiryInValkey = -1;
 
-    /// <returns>The id of the value's module; null for a built-in type.</returns>
+    /// <returns>The ID of the value's module, or null for a built-in type.</returns>
     public static ulong? Copy(RdbValue value, RdbVersion target, Stream to)
     {
         var written = ChooseType(value.Type, target);
@@ -21,7 +23,7 @@ static class RdbPayloads
             _ => "there are hash fields with TTLs, which these servers lack: use Redis 7.4, Valkey 9 or later",
         });
 
-    /// <summary>As <see cref="Copy"/>, without the byte of the type.</summary>
+    /// <summary>Like <see cref="Copy"/>, but without the type byte.</summary>
     public static ulong? CopyAs(RdbValue value, RdbType written, Stream to)
     {
         var (input, type) = value;
@@ -59,7 +61,7 @@ static class RdbPayloads
         return module;
     }
 
-    /// <summary>A hash has three entries for each field: its name, its value, and its expiry or zero.</summary>
+    /// <summary>Expands a listpack set or hash. A hash has three entries per field: name, value, expiry or 0.</summary>
     static void ExpandListpack(RdbInput input, RdbType type, Stream to)
     {
         var hasTtls = type != RdbType.SetListpack;
@@ -82,7 +84,10 @@ static class RdbPayloads
         }
     }
 
-    /// <summary>Redis counts a field's expiry from the earliest one, plus 1, and writes it before the field.</summary>
+    /// <summary>
+    /// Converts a hash with field TTLs to Valkey's format. Redis writes each expiry before its field, as the distance
+    /// from the earliest expiry plus 1.
+    /// </summary>
     static void HashForValkey(RdbInput input, RdbType type, Stream to)
     {
         input.Echo = null;

@@ -1,11 +1,9 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>
-/// Goes through the keys of an RDB file. After each key, the caller reads or skips the value in <see cref="Input"/>.
-/// </summary>
+/// <summary>Iterates over an RDB file's keys. The caller must read or skip each value in <see cref="Input"/>.</summary>
 sealed class RdbReader : IDisposable
 {
-    /// <summary><c>redis-cli --rdb -</c> leaves the mark of the transfer's end behind the file.</summary>
+    /// <summary>The length of the EOF marker that <c>redis-cli --rdb -</c> leaves after the file.</summary>
     const int MarkLength = 40;
 
     readonly MemoryStream _key = new();
@@ -43,7 +41,7 @@ sealed class RdbReader : IDisposable
 
     public RdbInput Input { get; }
 
-    /// <summary>The place of the key in the file, from 1.</summary>
+    /// <summary>The one-based index of the current key in the file.</summary>
     public long Number { get; private set; }
 
     public ReadOnlySpan<byte> Key => _key.Written();
@@ -56,25 +54,25 @@ sealed class RdbReader : IDisposable
 
     public ulong Database { get; private set; }
 
-    /// <summary>What the server used when it wrote the file; null in old files.</summary>
+    /// <summary>The server's memory usage when it wrote the file. Null in old files.</summary>
     public long? UsedMemory { get; private set; }
 
-    /// <summary>The database in which the replication stream goes on after this file.</summary>
+    /// <summary>The database that the replication stream has selected after this file.</summary>
     public int StreamDatabase { get; private set; }
 
-    /// <summary>Gets the source of each function library.</summary>
+    /// <summary>Called with the source code of each function library.</summary>
     public Action<byte[]>? OnFunction { get; set; }
 
-    /// <summary>Gets the id of each module that has saved data outside of keys.</summary>
+    /// <summary>Called with the ID of each module that has saved non-key data.</summary>
     public Action<ulong>? OnModuleData { get; set; }
 
-    /// <summary>Is called after each record that belongs to no key.</summary>
+    /// <summary>Called after each record that does not belong to a key.</summary>
     public Action? OnKeylessRecord { get; set; }
 
-    /// <summary>Tells this file from others, once all keys are read.</summary>
+    /// <summary>The computed checksum, which identifies this file. Set once all keys are read.</summary>
     public ulong Checksum { get; private set; }
 
-    /// <summary>False at the end of the file, whose checksum is right then.</summary>
+    /// <summary>Advances to the next key. At the end of the file, verifies the checksum and returns false.</summary>
     public bool NextKey()
     {
         Times = default;
@@ -102,7 +100,9 @@ sealed class RdbReader : IDisposable
         return true;
     }
 
-    /// <summary>Reads only the properties that begin a file of any format. No key can be read afterwards.</summary>
+    /// <summary>
+    /// Reads only the leading aux fields, which works for any RDB version. No key can be read after it.
+    /// </summary>
     public RdbOrigin ReadOrigin()
     {
         while ((Opcode)Input.ReadByte() == Opcode.Property)
@@ -205,12 +205,12 @@ sealed class RdbReader : IDisposable
     }
 }
 
-/// <param name="IsAofPreamble">What servers before 7.0 say, whose commands follow in the same file.</param>
-/// <param name="History">The replication id, which a master shares with its replicas; null without replicas.</param>
+/// <param name="IsAofPreamble">Set by servers before 7.0, whose AOF commands follow in the same file.</param>
+/// <param name="History">The replication ID that a master shares with its replicas, or null without replicas.</param>
 readonly record struct RdbOrigin(
     bool IsAofBase, bool IsAofPreamble, string? History, long Offset, DateTimeOffset? SavedAt);
 
-/// <summary>A value that the input has next.</summary>
+/// <summary>A value that has not been read yet, at the input's current position.</summary>
 readonly record struct RdbValue(RdbInput Input, RdbType Type)
 {
     public bool IsStream =>
@@ -220,5 +220,5 @@ readonly record struct RdbValue(RdbInput Input, RdbType Type)
         Type is (>= RdbType.EarlyHashWithTtls and <= RdbType.HashListpackWithTtls) or RdbType.ValkeyHashWithTtls;
 }
 
-/// <summary>When a key expires, in milliseconds since 1970, and what eviction knows of its use.</summary>
+/// <summary>A key's expiry in Unix milliseconds, and its LRU idle time or LFU frequency.</summary>
 readonly record struct KeyTimes(long? Expiry, long? IdleSeconds = null, long? Frequency = null);

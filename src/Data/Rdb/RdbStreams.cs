@@ -1,6 +1,8 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>Reads a stream. Each version only adds fields, so an older one is the echo without those fields.</summary>
+/// <summary>
+/// Reads stream values. Each version only adds fields, so omitting them from the echo downgrades one.
+/// </summary>
 static class RdbStreams
 {
     const int IdLength = 16;
@@ -54,7 +56,7 @@ static class RdbStreams
         }
     }
 
-    /// <summary>What XADD with IDMP remembers for some minutes.</summary>
+    /// <summary>Skips the deduplication state that XADD with IDMP keeps for some minutes.</summary>
     public static void SkipProducers(RdbInput input)
     {
         input.SkipNumbers(2);

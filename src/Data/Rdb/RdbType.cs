@@ -24,7 +24,7 @@ enum RdbType
     SetListpack = 20,
     Stream3 = 21,
 
-    /// <summary>Release candidates of Redis 7.4 wrote these two, which lack the earliest expiry.</summary>
+    /// <summary>This and the next type, from Redis 7.4 release candidates, lack the earliest expiry.</summary>
     EarlyHashWithTtls = 22,
     EarlyHashListpackWithTtls = 23,
     HashWithTtls = 24,
@@ -33,28 +33,28 @@ enum RdbType
     Stream5 = 27,
     Array = 28,
 
-    /// <summary>See <see cref="HashTemplates"/>. RESTORE refuses the two that have only a template's number.</summary>
+    /// <summary>See <see cref="HashTemplates"/>. RESTORE rejects the two types that refer to one by number.</summary>
     TemplateListpack = 29,
     TemplateListpackByNumber = 30,
     TemplateArray = 31,
     TemplateArrayByNumber = 32,
 
-    /// <summary>From 22 on, Valkey gives the numbers other meanings than Redis does.</summary>
+    /// <summary>From 22 on, type numbers have different meanings in Valkey and in Redis.</summary>
     ValkeyHashWithTtls = 256 + 22,
     ValkeyPathHash = 256 + 23,
 }
 
-/// <summary>The version of the format that a file has, or that a server writes.</summary>
+/// <summary>The RDB format version of a file, or the one that a server writes.</summary>
 readonly record struct RdbVersion(int Number)
 {
     public const int HeaderLength = 9;
 
-    /// <summary>Valkey 9 counts from 80. Earlier versions of Valkey have version 11, as Redis 7.2 does.</summary>
+    /// <summary>Whether this is Valkey 9's numbering, from 80. Earlier Valkey uses 11, like Redis 7.2.</summary>
     public bool IsValkey => Number >= 80;
 
     public bool HasTemplates => Knows(RdbType.TemplateArray);
 
-    /// <summary>Null unless the bytes begin as an RDB file does.</summary>
+    /// <summary>Parses an RDB header. Returns null if the bytes do not start with one.</summary>
     public static RdbVersion? Of(ReadOnlySpan<byte> start)
     {
         var header = start[..Math.Min(start.Length, HeaderLength)];
@@ -64,11 +64,11 @@ readonly record struct RdbVersion(int Number)
             : null;
     }
 
-    /// <summary>Null for a type that this reader does not know.</summary>
+    /// <summary>Maps a type byte to its type. Returns null for a type that this reader does not know.</summary>
     public RdbType? TypeOf(byte code) =>
         (RdbType)(IsValkey && code >= 22 ? 256 + code : code) is var type && Enum.IsDefined(type) ? type : null;
 
-    /// <summary>The type in which a server of this version can hold a value; null if there is none.</summary>
+    /// <summary>Returns the closest type that a server of this version supports, or null if there is none.</summary>
     public RdbType? Nearest(RdbType type) => Knows(type) ? type : type switch
     {
         RdbType.SetListpack => RdbType.Set,

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>Finds the end of a value, without decoding it.</summary>
+/// <summary>Skips RDB values without decoding them.</summary>
 static class RdbValues
 {
     public static void Skip(RdbInput input, RdbType type)
@@ -65,7 +65,7 @@ static class RdbValues
         return id;
     }
 
-    /// <summary>Such as <c>ReJSON-RL</c>: nine characters of six bits, before ten bits of version.</summary>
+    /// <summary>Decodes a name such as <c>ReJSON-RL</c>: nine 6-bit characters, then a 10-bit version.</summary>
     public static string NameOfModule(ulong id) => string.Concat(Enumerable.Range(0, 9).Select(index =>
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"[(int)(id >> (58 - (6 * index))) & 63]));
 

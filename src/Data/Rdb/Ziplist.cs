@@ -1,13 +1,13 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>The packed list of Redis 6, which the <see cref="Listpack"/> has replaced.</summary>
+/// <summary>Decodes a ziplist, the compact encoding of Redis 6 that the <see cref="Listpack"/> replaced.</summary>
 static class Ziplist
 {
     const int HeaderLength = 10;
     const byte End = 0xff;
     const byte LongPrevious = 0xfe;
 
-    /// <summary>The entries, with integers as text.</summary>
+    /// <summary>Enumerates the entries, with integers converted to text.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Entries(byte[] list)
     {
         for (var at = HeaderLength; list[at] != End;)

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Replays;
 
-/// <summary>What a replay does with each command. Names are in capitals.</summary>
+/// <summary>Classifies commands by how a replay must handle them. Names must be uppercase.</summary>
 static class AofCommands
 {
     public enum Kind
@@ -13,20 +13,22 @@ static class AofCommands
         Idle,
         DefinesIndex,
 
-        /// <summary>A server without cluster mode would ignore it.</summary>
+        /// <summary>Deletes the keys of slots. A server without cluster mode would ignore it.</summary>
         EmptiesSlots,
         LiftsFieldTtls,
 
-        /// <summary>May name a producer, which a server remembers by its own clock.</summary>
+        /// <summary>XADD, which may name a producer. A server deduplicates those entries by its own clock.</summary>
         AddsToStream,
 
-        /// <summary>Takes the server's clock unless it names a time.</summary>
+        /// <summary>Adds a time series sample at the server's current time, unless it specifies a timestamp.</summary>
         AddsSample,
 
-        /// <summary>Only old append-only files have these. A master replicates a script's effects.</summary>
+        /// <summary>
+        /// Runs a script. Only old append-only files have these, as masters now replicate the effects.
+        /// </summary>
         RunsScript,
 
-        /// <summary>Reaches the network, files or the server itself. No server logs such a command.</summary>
+        /// <summary>Accesses the network, files or the server's own state. No server writes it to an AOF.</summary>
         Forbidden,
     }
 
@@ -56,15 +58,15 @@ static class AofCommands
 
     public static bool Is(ReadOnlySpan<byte> word, string name) => Ascii.EqualsIgnoreCase(word, name);
 
-    /// <summary>Whether two neighbouring words give a sample its time.</summary>
+    /// <summary>Whether two adjacent arguments specify an explicit timestamp for a sample.</summary>
     public static bool IsTime(ReadOnlySpan<byte> option, ReadOnlySpan<byte> value) =>
         Is(option, "TIMESTAMP") && value is not [(byte)'*'];
 
     public static bool NamesProducer(ReadOnlySpan<byte> word) => Is(word, "IDMP") || Is(word, "IDMPAUTO");
 
     /// <summary>
-    /// CLUSTERSET gives a module the addresses of other servers. The keys that the drop of an index deletes are
-    /// replicated by themselves.
+    /// Classifies a module command. CLUSTERSET is forbidden because it gives a module the addresses of other servers.
+    /// Dropping an index can be skipped, because the keys that it deletes are replicated separately.
     /// </summary>
     static Kind KindInModule(ReadOnlySpan<char> name) =>
         name.Contains(".CLUSTERSET", StringComparison.Ordinal) ? Kind.Forbidden

@@ -3,8 +3,8 @@ using Slotwise.Data.Rdb;
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// The commands of an append-only file. It is stricter than a server, so that both see the same commands. It reads
-/// through the buffer that has read the file's preamble.
+/// Parses the commands of an append-only file. It is stricter than a server, so that both see the same commands. It
+/// shares its buffer with the reader of the file's RDB preamble.
 /// </summary>
 sealed class AofInput(RdbInput input)
 {
@@ -13,21 +13,21 @@ sealed class AofInput(RdbInput input)
     const int Piece = 16 << 10;
     const string Repair = "Copy it again, or drop its end: run redis-check-aof --fix on a copy";
 
-    /// <summary>Where the current command begins.</summary>
+    /// <summary>The file position at which the current command begins.</summary>
     public long Start { get; private set; }
 
     public static TransferException CutShort(string inWhat, long at) =>
         new(Failure.BadFile, $"the append-only file is cut short, in the {inWhat} at byte {at:N0}. {Repair}");
 
-    /// <summary>Skips annotations, such as timestamps.</summary>
-    /// <returns>How many words the command has; null at the end of the file.</returns>
+    /// <summary>Advances to the next command, skipping AOF annotations such as timestamps.</summary>
+    /// <returns>The command's number of words, including its name, or null at the end of the file.</returns>
     public int? NextCommand()
     {
         for (Start = input.Position; input.Peek(1) is [(byte)'#']; Start = input.Position)
         {
             while (Take(1)[0] != '\n')
             {
-                // The rest of the line.
+                // Skip the rest of the line.
             }
         }
 
@@ -36,7 +36,7 @@ sealed class AofInput(RdbInput input)
             : throw Damaged();
     }
 
-    /// <summary>Reads the name of a command, in capitals. A server would end a name at a zero byte.</summary>
+    /// <summary>Reads a command name as uppercase. It rejects a zero byte, where a server would truncate it.</summary>
     public Span<char> ReadWord(Span<char> buffer)
     {
         var length = ReadLength(RespType.BulkString);
@@ -51,10 +51,10 @@ sealed class AofInput(RdbInput input)
     }
 
     /// <summary>
-    /// Passes on, in one piece, the next commands that are ordinary and whole in the buffer. Nearly all are, and
-    /// reading them word by word would take a quarter of the time that a server needs to run them.
+    /// Copies, in one write, the next buffered commands that are complete and need no rewriting. Nearly all commands
+    /// qualify, and parsing them word by word would take a quarter of the time that a server needs to run them.
     /// </summary>
-    /// <returns>How many commands that were.</returns>
+    /// <returns>The number of commands copied.</returns>
     public int CopyOrdinary(Stream to, Span<char> buffer)
     {
         var rest = input.Buffered;
@@ -68,7 +68,7 @@ sealed class AofInput(RdbInput input)
         return count;
     }
 
-    /// <summary>Holds an argument in memory.</summary>
+    /// <summary>Reads an argument into memory.</summary>
     public byte[] ReadArgument()
     {
         var length = ReadLength(RespType.BulkString);
@@ -84,7 +84,7 @@ sealed class AofInput(RdbInput input)
         return argument;
     }
 
-    /// <summary>Passes arguments on as they stand in the file.</summary>
+    /// <summary>Copies arguments unchanged, or skips them if there is no destination.</summary>
     public void CopyArguments(int count, Stream? to)
     {
         input.Echo = to;
@@ -101,7 +101,7 @@ sealed class AofInput(RdbInput input)
         input.Echo = null;
     }
 
-    /// <summary>Empty for bytes that are no name.</summary>
+    /// <summary>Converts a command name to uppercase. Returns an empty span if the name is invalid.</summary>
     static Span<char> ToName(ReadOnlySpan<byte> word, Span<char> buffer)
     {
         if (word.Length > LongestWord || word.ContainsAnyExceptInRange((byte)'!', (byte)'~'))
@@ -113,7 +113,7 @@ sealed class AofInput(RdbInput input)
         return buffer[..written];
     }
 
-    /// <returns>The length of the first command; 0 unless it is whole, valid and ordinary.</returns>
+    /// <returns>The length of the first command, or 0 unless it is complete, valid and ordinary.</returns>
     static int MeasureOrdinary(ReadOnlySpan<byte> bytes, Span<char> buffer)
     {
         if (!RespLine.TryRead(bytes, RespLine.LongestWithCount, out var head)

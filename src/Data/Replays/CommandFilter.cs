@@ -4,42 +4,42 @@ using static Slotwise.Data.Replays.AofCommands;
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// Checks every command on its way to a temporary server. It rewrites those that would have another effect now than
-/// they had then.
+/// Validates every command that is sent to a temporary server, and rewrites those that would have a different effect in
+/// a replay than they originally had.
 /// </summary>
 sealed class CommandFilter(Stream to)
 {
-    /// <summary>The latest expiry that Redis takes for a field.</summary>
+    /// <summary>The latest expiry time that Redis accepts for a hash field.</summary>
     const string Distant = "70368744177663";
 
-    /// <summary>Lua passes no more arguments on.</summary>
+    /// <summary>The limit on the arguments of a traced command, because Lua cannot pass on more.</summary>
     const int MostTraced = 7000;
 
     static readonly byte[] Tracer = ReadTracer();
 
-    /// <summary>Where the transaction begins that has not ended yet.</summary>
+    /// <summary>The position at which the currently open transaction begins, or null.</summary>
     long? _transaction;
 
     /// <summary>
-    /// Whether the commands are a master's stream, which has no scripts. Its transactions are opened up, so that an
-    /// error names its own command.
+    /// Whether the commands are a replication stream, which must not contain scripts. MULTI and EXEC are removed from
+    /// it, so that an error names the command that failed.
     /// </summary>
     public bool IsStream { get; init; }
 
-    /// <summary>These commands run in a script that logs the key of each failure.</summary>
+    /// <summary>The commands to wrap in a script that logs the key of each failure.</summary>
     public IReadOnlyCollection<string> Traced { get; init; } = [];
 
-    /// <summary>Is called before a command that only a server in cluster mode carries out.</summary>
+    /// <summary>Called before a command that a server only executes in cluster mode.</summary>
     public Action OnEmptiedSlots { get; init; } = () => { };
 
-    /// <summary>Gets the name and the key of each command that takes the time of its replay.</summary>
+    /// <summary>Called with the name and key of each command whose result depends on the time of its replay.</summary>
     public Action<string, byte[]> OnUntimed { get; init; } = (_, _) => { };
 
-    /// <summary>The modules whose data outside of keys was left out.</summary>
+    /// <summary>The modules whose non-key data was skipped.</summary>
     public SortedSet<string> ModuleData { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Passes on all that is left of the input.</summary>
-    /// <returns>How many commands that was.</returns>
+    /// <summary>Filters and forwards all remaining commands of the input.</summary>
+    /// <returns>The number of commands read.</returns>
     public long Add(RdbInput input)
     {
         var commands = new AofInput(input);
@@ -129,7 +129,10 @@ sealed class CommandFilter(Stream to)
         commands.CopyArguments(arguments, to);
     }
 
-    /// <summary>Redis ignores HPERSIST once the field's TTL has passed, also while it loads and as a replica.</summary>
+    /// <summary>
+    /// Extends the fields' TTL before HPERSIST. Redis ignores HPERSIST on an expired field, even while it loads a file
+    /// or is a replica.
+    /// </summary>
     void AddPersist(List<byte[]> arguments)
     {
         Write("HPEXPIREAT", [arguments[0], Encoding.ASCII.GetBytes(Distant), .. arguments.Skip(1)]);
@@ -137,8 +140,8 @@ sealed class CommandFilter(Stream to)
     }
 
     /// <summary>
-    /// A server ignores an entry that its producer has sent before, until it forgets the first. A replay is too quick
-    /// for that. But the master has told which entries it added: only those have an id.
+    /// Removes the IDMP options from XADD. A server ignores a producer's duplicate entry until it has forgotten the
+    /// first, which a replay is too fast for. Instead, only entries to which the master assigned an ID are added.
     /// </summary>
     void AddEntry(AofInput commands, int arguments)
     {
@@ -183,12 +186,12 @@ sealed class CommandFilter(Stream to)
             commands.CopyArguments(count, to: null);
         }
 
-        // The key may have any name.
+        // The key is excluded, because it may have the same name as an option.
         bool TakesNumber(byte[] word) => word != head[0]
             && (word is [(byte)'=' or (byte)'~'] || Is(word, "MAXLEN") || Is(word, "MINID") || Is(word, "LIMIT"));
     }
 
-    /// <summary>RedisTimeSeries 8.0 to 8.8 replicates these commands without the time that it has given them.</summary>
+    /// <summary>Reports a sample without a timestamp, which RedisTimeSeries 8.0 to 8.8 does not replicate.</summary>
     void AddSample(string name, List<byte[]> arguments)
     {
         if (!arguments.Skip(2).Zip(arguments.Skip(3)).Any(pair => IsTime(pair.First, pair.Second)))

@@ -1,9 +1,9 @@
 namespace Slotwise.Data.Replays;
 
-/// <summary>Collects the chosen keys to which a replay may have given another value than they had.</summary>
+/// <summary>Collects the selected keys whose replayed value may differ from the original.</summary>
 sealed class DoubtfulKeys(KeyChoice choice)
 {
-    /// <summary>For each cause.</summary>
+    /// <summary>The maximum number of keys that are recorded per cause.</summary>
     const int Most = 10_000;
 
     const int LongestName = 200;
@@ -14,7 +14,7 @@ sealed class DoubtfulKeys(KeyChoice choice)
 
     public static string DescribeUntimed(string command) => $"{command} is replicated without its time";
 
-    /// <summary>Joins those of several shards.</summary>
+    /// <summary>Merges the lists of several shards by cause.</summary>
     public static IReadOnlyList<KeyDoubt> Join(IEnumerable<KeyDoubt> doubts) =>
     [
         .. from doubt in doubts
@@ -49,5 +49,5 @@ sealed class DoubtfulKeys(KeyChoice choice)
     }
 }
 
-/// <param name="Keys">In quotes, and at most 10,000.</param>
+/// <param name="Keys">The quoted key names, at most 10,000.</param>
 public sealed record KeyDoubt(string Cause, IReadOnlyList<string> Keys);

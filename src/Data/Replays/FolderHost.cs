@@ -1,14 +1,14 @@
 namespace Slotwise.Data.Replays;
 
-/// <summary>A host whose folder this process can reach.</summary>
+/// <summary>A replay host whose working directory this process can access directly.</summary>
 public abstract class FolderHost : IReplayHost
 {
     public abstract string Name { get; }
 
     public string Folder { get; private set; } = "";
 
-    /// <summary>A host of the same kind, whose server can run at the same time.</summary>
-    /// <param name="lane">From 0. Hosts with the same number share a folder.</param>
+    /// <summary>Returns a host of the same kind whose server can run in parallel with those of other lanes.</summary>
+    /// <param name="lane">The zero-based lane. Hosts with the same lane share a folder.</param>
     public abstract FolderHost For(int lane);
 
     public void Enter(CancellationToken token) => Folder = CreateFolder().FullName;
@@ -24,7 +24,7 @@ public abstract class FolderHost : IReplayHost
     public FileStream Take(string name, CancellationToken token) =>
         new(Path.Combine(Folder, name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
 
-    /// <summary>The folder moves first, as loader.sh may be making a file in it.</summary>
+    /// <summary>Deletes the folder. It is renamed first, because loader.sh may be creating a file in it.</summary>
     public void Leave()
     {
         var away = Path.Combine(Path.GetDirectoryName(Folder)!, $"left-{Guid.NewGuid():N}");

@@ -1,21 +1,21 @@
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// A folder in which a server can be run. Calls block, and fail with an <see cref="IOException"/> whose message has
-/// the remedy.
+/// Runs a temporary server in a working directory. Calls block, and throw an <see cref="IOException"/> whose message
+/// includes the remedy.
 /// </summary>
 public interface IReplayHost
 {
-    /// <summary>The server's only argument. loader.sh knows this name and the next one too.</summary>
+    /// <summary>The config file, which is the server's only argument. loader.sh has the same name hardcoded.</summary>
     const string Settings = "replay.conf";
 
-    /// <summary>Gets what the server prints.</summary>
+    /// <summary>The file that receives the server's output. loader.sh has the same name hardcoded.</summary>
     const string Log = "log";
 
-    /// <summary>For messages.</summary>
+    /// <summary>The host's name in messages.</summary>
     string Name { get; }
 
-    /// <summary>Begins with an empty folder.</summary>
+    /// <summary>Creates an empty working directory.</summary>
     void Enter(CancellationToken token);
 
     void Write(string name, Action<Stream> write, CancellationToken token);
@@ -23,9 +23,9 @@ public interface IReplayHost
     /// <returns>The server's exit code.</returns>
     int Run(CancellationToken token);
 
-    /// <summary>The file stays readable after <see cref="Leave"/>.</summary>
+    /// <summary>Opens a file in the working directory. It stays readable after <see cref="Leave"/>.</summary>
     FileStream Take(string name, CancellationToken token);
 
-    /// <summary>The folder is needed no more.</summary>
+    /// <summary>Releases the working directory.</summary>
     void Leave();
 }

@@ -3,12 +3,12 @@ using System.Diagnostics;
 
 namespace Slotwise.Data.Replays;
 
-/// <summary>Runs a server of this machine, in a folder that only its user can enter.</summary>
+/// <summary>Runs a server as a local child process, in a folder that only the current user can access.</summary>
 public sealed class ProcessHost(string program) : FolderHost
 {
     static readonly string[] Programs = ["valkey-server", "redis-server"];
 
-    /// <summary>Other variables may hold the credentials of a store.</summary>
+    /// <summary>The only environment variables that the server inherits. Others may hold store credentials.</summary>
     static readonly string[] PassedVariables = ["PATH", "LD_LIBRARY_PATH"];
 
     public override string Name => program;

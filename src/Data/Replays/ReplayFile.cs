@@ -10,7 +10,7 @@ sealed class ReplayFile
     readonly CommandFilter _commands;
     bool _hasParts;
 
-    /// <param name="version">The server's.</param>
+    /// <param name="version">The server's RDB version.</param>
     public ReplayFile(Stream to, RdbVersion version)
     {
         _to = to;
@@ -29,11 +29,11 @@ sealed class ReplayFile
 
     public DoubtfulKeys Doubts { get; } = new(KeyChoice.None);
 
-    /// <summary>Of all that was added.</summary>
+    /// <summary>The combined checksum of all parts that were added.</summary>
     public ulong Checksum { get; private set; }
 
-    /// <summary>Adds commands that begin in database 0. The first part may have an RDB file before those.</summary>
-    /// <returns>How many commands the part has.</returns>
+    /// <summary>Appends a part, whose commands start in database 0. The first may have an RDB preamble.</summary>
+    /// <returns>The number of commands in the part.</returns>
     public long Add(Stream part)
     {
         var input = new RdbInput(part) { IsAppendOnly = true };
@@ -51,7 +51,9 @@ sealed class ReplayFile
         return count;
     }
 
-    /// <summary>The server saves and ends while it still loads. So no key expires, and it never serves.</summary>
+    /// <summary>
+    /// Makes the server save and exit while still loading, so no key expires and no client is served.
+    /// </summary>
     public void End()
     {
         _to.WriteCommand("SAVE");

@@ -5,14 +5,16 @@ using Polly.Retry;
 
 namespace Slotwise.Data.Replays;
 
-/// <summary>Tries one host after the other, as a server may be too old for a file, or lack a module.</summary>
+/// <summary>Tries the replay hosts in turn, because a server may be too old for a file or lack a module.</summary>
 static class ReplayHosts
 {
     public static readonly TimeSpan EndsWithin = TimeSpan.FromHours(6);
 
     const int MostPorts = 3;
 
-    /// <summary>A port that was free here may be taken where the server starts. Each run chooses new ports.</summary>
+    /// <summary>
+    /// Retries with new ports, because a port that was free here may be taken where the server starts.
+    /// </summary>
     static readonly ResiliencePipeline PortRetry = new ResiliencePipelineBuilder()
         .AddRetry(new RetryStrategyOptions
         {
@@ -22,8 +24,8 @@ static class ReplayHosts
         })
         .Build();
 
-    /// <param name="name">What is replayed, for the message.</param>
-    /// <param name="remedy">What else helps, for the message.</param>
+    /// <param name="name">What is replayed, for the error message.</param>
+    /// <param name="remedy">An alternative remedy, for the error message.</param>
     public static T TryEach<THost, T>(
         IEnumerable<THost> hosts,
         string name,

@@ -1,7 +1,7 @@
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// Judges a replay by the server's log. A server that loads or replicates skips the commands that fail.
+/// Finds replay errors in the server's log. A server that loads a file or replicates skips the commands that fail.
 /// </summary>
 sealed class ReplayLog
 {
@@ -23,10 +23,10 @@ sealed class ReplayLog
 
     string? _cause;
 
-    /// <summary>By the command's name in capitals.</summary>
+    /// <summary>The failed commands, by uppercase name.</summary>
     public SortedDictionary<string, FailedCommand> Failures { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Gets the command and the key of each failure that trace.lua has logged.</summary>
+    /// <summary>Called with the command and the key of each failure that trace.lua has logged.</summary>
     public Action<string, byte[]> OnTraced { get; init; } = (_, _) => { };
 
     public bool HasSaved { get; private set; }
@@ -61,7 +61,7 @@ sealed class ReplayLog
         }
     }
 
-    /// <param name="isOfModule">A master also replicates the commands of some modules that have failed.</param>
+    /// <param name="isOfModule">Identifies module commands, which a master may replicate even if they failed.</param>
     /// <returns>A warning for each command that was skipped.</returns>
     /// <exception cref="IOException">Writes may be missing from the server's keys.</exception>
     public List<string> Judge(Func<string, bool> isOfModule) =>
@@ -72,8 +72,8 @@ sealed class ReplayLog
                : $"the server skipped {Plural.Grouped(one.Value.Count, "command")}, first {one.Value.First}",
     ];
 
-    /// <summary>Why the server has failed.</summary>
-    /// <param name="exitCode">Null if it still runs.</param>
+    /// <summary>Creates an exception that explains why the server failed.</summary>
+    /// <param name="exitCode">The exit code, or null if the server is still running.</param>
     public IOException Explain(int? exitCode, string? otherwise = null) => new(exitCode switch
     {
         Killed =>
@@ -83,15 +83,15 @@ sealed class ReplayLog
     });
 
     /// <summary>
-    /// Every released server skips these: what does not fit its key, and the functions of Redis 7.0's candidates. Other
-    /// errors may come from this server's version.
+    /// Whether every released server would fail the same way: the command does not fit its key, or uses the function
+    /// syntax of Redis 7.0's release candidates. Other errors may be caused by this server's version.
     /// </summary>
     static bool IsSkippedEverywhere(string error) => HasAny(error, ErrorsOfKeys)
         || (HasAny(error, ["'function|"]) && HasAny(error, ["Pre-GA", "Unknown option", "Library not found"]));
 
     static bool HasAny(string line, string[] words) => words.Any(word => line.Contains(word, StringComparison.Ordinal));
 
-    /// <summary>Valkey adds a command's arguments, which are the user's data.</summary>
+    /// <summary>Shortens a log line, and removes the command arguments that Valkey adds, which are user data.</summary>
     static string Quote(string text) =>
         string.Concat(text.Split(", with args")[0].Where(one => !char.IsControl(one)).Take(LongestQuote));
 
@@ -107,5 +107,5 @@ sealed class ReplayLog
     }
 }
 
-/// <param name="FirstGrave">The first error that the server which ran the command may not have had.</param>
+/// <param name="FirstGrave">The first error that may not have occurred on the original server.</param>
 sealed record FailedCommand(long Count, string First, string? FirstGrave);

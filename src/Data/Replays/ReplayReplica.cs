@@ -5,14 +5,14 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// A temporary server that takes a base and a stream from its master. Only then does it treat every key and field as
-/// alive until the stream deletes it. A server that loads a file takes a field for absent whose TTL has passed.
+/// Controls a temporary server that receives a base and a stream as a replica. Only a replica keeps every key and hash
+/// field until the stream deletes it. A server that loads a file treats an expired field as absent.
 /// </summary>
 sealed class ReplayReplica(StandInMaster master, Server control, CancellationToken token)
 {
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(10);
 
-    /// <returns>The settings of modules that this server knows, and keeps at another value.</returns>
+    /// <returns>The module settings that this server knows, but refused to change.</returns>
     public List<string> Apply(string settings)
     {
         var present = ReplaySettings.Ask.Read(Run(ReplaySettings.Ask));
@@ -25,10 +25,10 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         ];
     }
 
-    /// <param name="onModuleData">Gets each module whose data outside of keys is left out.</param>
+    /// <param name="onModuleData">Called for each module whose non-key data is skipped.</param>
     public void Load(RdbReader reader, Action<string> onModuleData)
     {
-        // Every payload ends with the server's version of the format, and a checksum.
+        // Every dump payload ends with the server's RDB version and a checksum.
         var payload = ServerCommands.FunctionDump.Read(Run(ServerCommands.FunctionDump));
         var version = new RdbVersion(BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10)));
         reader.OnModuleData = id => onModuleData(RdbValues.NameOfModule(id));
@@ -36,7 +36,7 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         Await(info => info.IsMasterLinkUp);
     }
 
-    /// <summary>For the commands of the master. <see cref="CatchUp"/> has to follow them.</summary>
+    /// <summary>Opens a writer for replicated commands. Call <see cref="CatchUp"/> after writing them.</summary>
     public ChunkWriter OpenStream() => new(256 << 10, chunk => master.Send(chunk));
 
     public void CatchUp(ChunkWriter stream)
@@ -49,8 +49,8 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         Run(new("COMMAND", "INFO", command)).Items is [{ Items: [_, _, var flags, ..] }]
         && flags.Items.ToArray().Any(flag => flag.AsText() == "module");
 
-    /// <summary>Keys whose TTL has passed stay, as a replica does not list them.</summary>
-    /// <returns>How many keys of the slots it has deleted.</returns>
+    /// <summary>Deletes the keys that are not selected. Expired keys remain, as a replica's SCAN skips them.</summary>
+    /// <returns>The number of deleted keys that are in the given slots.</returns>
     public long DeleteUnchosen(KeyChoice choice, SlotSet slots)
     {
         var database = $"{choice.SourceDatabase}";
@@ -72,14 +72,14 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
                 count += slots.Contains(SlotHash.Of(key)) ? 1 : 0;
             }
 
-            // A scan may give a key again while the table shrinks.
+            // Apply the deletions now, because SCAN may return a key again while the table shrinks.
             CatchUp(stream);
         }
 
         return count;
     }
 
-    /// <summary>The server's keys, also those whose TTL has passed.</summary>
+    /// <summary>Starts a snapshot of the server's keys, including expired ones.</summary>
     public Snapshot Copy()
     {
         var snapshot = Snapshot.PrepareAsync(control.ConnectAgainAsync(token).Await(), token).Await();
@@ -108,6 +108,6 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
 
     RespValue Run(RedisCommand command) => control.Check(command.Name, Send(command));
 
-    /// <summary>One command of the stream may take minutes.</summary>
+    /// <summary>Sends a command with a long timeout, because one replayed command may block for minutes.</summary>
     RespValue Send(RedisCommand command) => control.SendAsync([command], ReplayHosts.EndsWithin, token).Await()[0];
 }

@@ -2,9 +2,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Replays;
 
-/// <summary>
-/// Runs a temporary server as the replica of a <see cref="StandInMaster"/>, and watches it meanwhile.
-/// </summary>
+/// <summary>Runs and monitors a temporary server as the replica of a <see cref="StandInMaster"/>.</summary>
 sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 {
     const string Settings = """
@@ -37,7 +35,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 
     public bool HasClusterMode { get; init; }
 
-    /// <summary>A server that takes more is ended with an <see cref="OutgrownException"/>.</summary>
+    /// <summary>The memory limit. Exceeding it stops the server with an <see cref="OutgrownException"/>.</summary>
     public long? MostMemory { get; init; }
 
     /// <exception cref="IOException">The server has failed.</exception>
@@ -84,7 +82,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     T Use<T>(
         StandInMaster master, int port, Func<ReplayReplica, CancellationToken, T> use, CancellationTokenSource stop)
     {
-        // Only then is it certain that the port is this server's.
+        // Only after the server has connected is it certain that the port belongs to it.
         master.Accept(stop.Token);
         _address = new("the temporary server", new("127.0.0.1", port), new("default", master.Password), null);
         using var control = SystemPorts.Instance.Connect(_address, stop.Token);
@@ -134,7 +132,9 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         }
     }
 
-    /// <summary>A log may get a line for each command, so it is read and deleted as it grows.</summary>
+    /// <summary>
+    /// Enforces the memory limit, and reads and deletes the log, which may grow by a line per command.
+    /// </summary>
     void Watch(Server server, CancellationTokenSource stop, CancellationToken done)
     {
         while (true)
@@ -153,7 +153,8 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     }
 
     /// <summary>
-    /// The server opens its log for each line, and may still be writing one to the file that has moved.
+    /// Rotates the log, and reads the file from the previous rotation. The server reopens its log for each line, so it
+    /// may still be writing one to the file that was just renamed.
     /// </summary>
     void MoveLogOn()
     {
@@ -175,7 +176,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 
     IOException Explain(Exception error, Task running)
     {
-        // The link ends a moment before the host knows the exit code.
+        // The link closes shortly before the exit code is available.
         Task.WaitAny([running], TimeSpan.FromSeconds(2));
         if (running.Exception?.InnerException is IOException ofHost)
         {
@@ -211,5 +212,5 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     }
 }
 
-/// <summary>A server that ran beside others has used up its share of the memory.</summary>
+/// <summary>Thrown when a server that runs in parallel with others exceeds its share of the memory.</summary>
 sealed class OutgrownException : Exception;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Slotwise.Data.Replays;
 
-/// <summary>Has loader.sh run the server, in another container of a Job's pod. They share a volume.</summary>
+/// <summary>Runs the server through loader.sh in another container of the Job's pod, using a shared volume.</summary>
 public sealed class SidecarHost(string volume) : FolderHost
 {
     public const string FolderName = "replay";
@@ -12,10 +12,10 @@ public sealed class SidecarHost(string volume) : FolderHost
 
     public const string ExitCode = "exit-code";
 
-    /// <summary>The script makes this file several times a second, in the volume and in each further folder.</summary>
+    /// <summary>The file that the script creates several times a second, in the volume and each extra folder.</summary>
     const string Heartbeat = "alive";
 
-    /// <summary>Its image may still be on its way.</summary>
+    /// <summary>The start timeout. It is long because the container's image may still be being pulled.</summary>
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
     static readonly TimeSpan BeatsWithin = TimeSpan.FromMinutes(1);
 
@@ -52,7 +52,7 @@ public sealed class SidecarHost(string volume) : FolderHost
         return int.Parse(File.ReadAllText(exitCode), CultureInfo.InvariantCulture);
     }
 
-    /// <summary>A PVC may have the folder of a pod that was killed.</summary>
+    /// <summary>Creates an empty folder. On a PVC, it first deletes the one that a killed pod may have left.</summary>
     protected override DirectoryInfo CreateFolder()
     {
         var folder = Path.Combine(volume, Lane == 0 ? FolderName : $"{FolderName}-{Lane}");

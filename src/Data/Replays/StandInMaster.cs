@@ -5,7 +5,8 @@ using System.Security.Cryptography;
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// The master's end of a replication link on loopback. Calls block, and fail with an <see cref="IOException"/>.
+/// Emulates the master side of a replication link on loopback. Calls block, and throw an <see cref="IOException"/> on
+/// failure.
 /// </summary>
 sealed class StandInMaster : IDisposable
 {
@@ -16,22 +17,22 @@ sealed class StandInMaster : IDisposable
 
     readonly TcpListener _listener = Listen();
 
-    /// <summary>A replica in cluster mode dials its master's bus, and needs no answer.</summary>
+    /// <summary>A dummy cluster bus port. A replica in cluster mode connects to it, but needs no reply.</summary>
     readonly TcpListener _bus = Listen();
 
     Socket? _link;
 
-    /// <summary>Other users of this machine can reach the port, and must not get the keys.</summary>
+    /// <summary>A random password, because other local users can reach the port and must not get the keys.</summary>
     public string Password { get; } = RandomNumberGenerator.GetHexString(64);
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     public int BusPort => ((IPEndPoint)_bus.LocalEndpoint).Port;
 
-    /// <summary>The bytes that were sent after the base.</summary>
+    /// <summary>The replication offset: the number of bytes sent after the base.</summary>
     public long Offset { get; private set; }
 
-    /// <summary>Waits until a replica has given the password, and asks for a copy.</summary>
+    /// <summary>Waits until a replica has authenticated and sent PSYNC.</summary>
     public void Accept(CancellationToken token)
     {
         while (true)
@@ -63,7 +64,7 @@ sealed class StandInMaster : IDisposable
         Offset += commands.Length;
     }
 
-    /// <summary>A replica that cannot load its base hangs up, and would ask again.</summary>
+    /// <summary>Throws if the replica disconnected. It does so if it cannot load the base, and would retry.</summary>
     public void AssertLinked()
     {
         Span<byte> acknowledgements = stackalloc byte[4096];
@@ -73,7 +74,7 @@ sealed class StandInMaster : IDisposable
         }
     }
 
-    /// <summary>Also ends a call that blocks on another thread.</summary>
+    /// <summary>Closes the sockets, which also aborts a call that is blocked on another thread.</summary>
     public void Dispose()
     {
         _listener.Dispose();

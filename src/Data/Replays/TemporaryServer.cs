@@ -3,14 +3,14 @@ using Slotwise.Data.Rdb;
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// Turns an append-only file into an RDB file, by a real server that loads it. Sent as a client's commands, the file
-/// would lose the keys whose first TTL has passed.
+/// Converts an append-only file to an RDB file by loading it into a real server. Sending its commands as a client would
+/// lose the keys whose first TTL has passed.
 /// </summary>
 sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
 {
     /// <summary>
-    /// A server has to listen somewhere, so it gets a socket in its folder. Scripts could call MIGRATE. Servers before
-    /// 7.0 refuse appenddirname, and must: they would not end.
+    /// The server's configuration. It must listen somewhere, so it gets a Unix socket. MIGRATE is disabled because
+    /// scripts could call it. appenddirname deliberately fails on servers before 7.0, which would never exit.
     /// </summary>
     const string Settings = """
         port 0
@@ -34,7 +34,7 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
 
     readonly Dictionary<IReplayHost, RdbVersion> _versions = [];
 
-    /// <param name="name">The file's, for messages.</param>
+    /// <param name="name">The file's name in messages.</param>
     /// <param name="fill">Adds the parts. It is called again for each host that is tried.</param>
     public ReplayResult Replay(string name, Action<ReplayFile> fill, CancellationToken token)
     {
@@ -83,13 +83,13 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
     }
 
     /// <summary>
-    /// Such a server insists on a bus port. A script's CLUSTER MEET only notes an address: servers dial from a timer,
-    /// which does not run while they load.
+    /// Returns the settings for cluster mode, which requires a bus port. A script's CLUSTER MEET is harmless: it only
+    /// records an address, and the timer that connects to it does not run while the server loads.
     /// </summary>
     static string DescribeClusterMode() =>
         $"cluster-enabled yes\nbind 127.0.0.1\ncluster-port {ReplayHosts.FindFreePort()}";
 
-    /// <summary>An empty file shows that the server runs, and which format it has.</summary>
+    /// <summary>Replays an empty file, to check that the server runs and to learn its RDB version.</summary>
     RdbVersion FindVersion(IReplayHost host, CancellationToken token)
     {
         if (!_versions.TryGetValue(host, out var version))
@@ -105,7 +105,7 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
     }
 }
 
-/// <param name="Dump">A file without a name, which the caller closes. It also has the keys that have expired.</param>
-/// <param name="Checksum">Of the append-only file.</param>
+/// <param name="Dump">The RDB file, including expired keys. It is already unlinked, and the caller closes it.</param>
+/// <param name="Checksum">The checksum of the append-only file.</param>
 sealed record ReplayResult(
     FileStream Dump, ulong Checksum, IReadOnlyList<string> ModuleData, IReadOnlyList<string> Warnings);

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Streams;
 
-/// <summary>Cuts what is written into chunks of one size. Only the last one is shorter, and may be empty.</summary>
+/// <summary>Splits written data into chunks of a fixed size. Only the last one is shorter, and may be empty.</summary>
 sealed class ChunkWriter(int size, Action<ArraySegment<byte>> write) : OneWayStream(FileAccess.Write)
 {
     readonly byte[] _chunk = GC.AllocateUninitializedArray<byte>(size);
@@ -24,7 +24,7 @@ sealed class ChunkWriter(int size, Action<ArraySegment<byte>> write) : OneWayStr
     public void EndChunk() => write(new ArraySegment<byte>(_chunk, 0, Interlocked.Exchange(ref _filled, 0)));
 }
 
-/// <summary>Reads one chunk after the other. A chunk may reuse the memory of the one before it.</summary>
+/// <summary>Reads a sequence of chunks as a stream. A chunk may reuse the memory of the previous one.</summary>
 sealed class ChunkReader(IEnumerable<ReadOnlyMemory<byte>> chunks) : OneWayStream(FileAccess.Read)
 {
     readonly IEnumerator<ReadOnlyMemory<byte>> _chunks = chunks.GetEnumerator();

@@ -2,12 +2,10 @@ using System.Security.Cryptography;
 
 namespace Slotwise.Data.Streams;
 
-/// <summary>
-/// The user's secret, from which each file gets a key of its own. docs/contributing/formats.md has the format.
-/// </summary>
+/// <summary>The user's secret, from which a key is derived for each file. See docs/contributing/formats.md.</summary>
 public sealed class EncryptionKey
 {
-    /// <summary>For messages.</summary>
+    /// <summary>Where the user can provide the key, for error messages.</summary>
     public const string WhereToGive = "store.encryptionSecret, or --encryption-key-file";
 
     internal const int HeaderLength = 40;
@@ -19,10 +17,10 @@ public sealed class EncryptionKey
     readonly byte[] _secret;
     readonly Lock _lock = new();
 
-    /// <summary>Stretching is slow by design, so the files of one backup share it.</summary>
+    /// <summary>The cached PBKDF2 result. Deriving it is slow by design, so the files of a backup share it.</summary>
     (byte[] Salt, byte[] Key)? _stretched;
 
-    /// <param name="secret">Line breaks at its end do not count, as editors add them.</param>
+    /// <param name="secret">The secret. Trailing line breaks are ignored, because editors add them.</param>
     public EncryptionKey(ReadOnlySpan<byte> secret)
     {
         _secret = secret.TrimEnd("\r\n"u8).ToArray();

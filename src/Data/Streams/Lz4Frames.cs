@@ -34,7 +34,7 @@ static class Lz4Frames
         }
     }
 
-    /// <summary>The library reports a damaged block in many ways.</summary>
+    /// <summary>Reads a chunk, and maps the library's various exceptions for a corrupt block to one type.</summary>
     static int Read(LZ4DecoderStream plain, byte[] chunk)
     {
         try

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Streams;
 
-/// <summary>A stream that cannot seek. It overrides one of the two methods for spans.</summary>
+/// <summary>A non-seekable stream. A subclass overrides the span overload of either Read or Write.</summary>
 public abstract class OneWayStream(FileAccess direction) : Stream
 {
     public override bool CanRead => direction == FileAccess.Read;
@@ -32,13 +32,13 @@ public abstract class OneWayStream(FileAccess direction) : Stream
     public override void SetLength(long value) => throw new NotSupportedException();
 }
 
-/// <summary>Gives what is written to a function.</summary>
+/// <summary>A write-only stream that passes its data to a delegate.</summary>
 sealed class Sink(Action<ReadOnlySpan<byte>> write) : OneWayStream(FileAccess.Write)
 {
     public override void Write(ReadOnlySpan<byte> buffer) => write(buffer);
 }
 
-/// <summary>Gets what is read from a function.</summary>
+/// <summary>A read-only stream that gets its data from a delegate.</summary>
 sealed class Source(Func<Span<byte>, int> read) : OneWayStream(FileAccess.Read)
 {
     public override int Read(Span<byte> buffer) => buffer.IsEmpty ? 0 : read(buffer);

@@ -7,15 +7,15 @@ using static Slotwise.Data.Streams.EncryptionKey;
 
 namespace Slotwise.Data.Streams;
 
-/// <summary>Packs and encrypts files, and opens them by their first bytes.</summary>
+/// <summary>Compresses and encrypts files. When reading, it detects the format from the first bytes.</summary>
 static class Packing
 {
     const int BufferLength = 128 << 10;
 
-    /// <summary>Level 3 was slower on RDB files, and no smaller.</summary>
+    /// <summary>The zstd level. Level 3 was slower on RDB files, and its output no smaller.</summary>
     const int Level = 1;
 
-    /// <summary>32 MiB. A file's header must not decide how much memory a reader takes.</summary>
+    /// <summary>Limits the zstd window to 32 MiB, so that a file's header cannot dictate the memory use.</summary>
     const int LargestWindowLog = 25;
 
     public static void Pack(Stream plain, Stream packed, EncryptionKey? key)
@@ -40,7 +40,7 @@ static class Packing
         chunks.EndChunk();
     }
 
-    /// <summary>Reads a file that is plain, packed with gzip, zstd or lz4, or a backup's encrypted file.</summary>
+    /// <summary>Opens a file that is plain, compressed with gzip, zstd or lz4, or encrypted by Slotwise.</summary>
     public static Stream Unpack(Stream packed, EncryptionKey? key) => new ChunkReader(Open(packed, key));
 
     static void Compress(Stream plain, Stream packed)
@@ -48,7 +48,7 @@ static class Packing
         using var compressor = new Compressor(Level);
         compressor.SetParameter(ZSTD_cParameter.ZSTD_c_checksumFlag, 1);
 
-        // Closing writes the end of the frame, which must not follow a failure.
+        // No using statement: disposing writes the end of the frame, which must not happen after a failure.
         var output = new CompressionStream(packed, compressor);
         plain.CopyTo(output, BufferLength);
         output.Dispose();
@@ -68,7 +68,7 @@ static class Packing
             _ => whole,
         };
 
-        // A history has many small blocks.
+        // The buffer is pooled, because a history has many small blocks.
         var chunk = ArrayPool<byte>.Shared.Rent(BufferLength);
         try
         {

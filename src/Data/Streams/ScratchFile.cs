@@ -1,6 +1,8 @@
 namespace Slotwise.Data.Streams;
 
-/// <summary>A temporary file without a name, so that a killed process leaves nothing behind.</summary>
+/// <summary>
+/// Creates temporary files that are already unlinked, so that a killed process leaves nothing behind.
+/// </summary>
 public static class ScratchFile
 {
     public static FileStream Create()
