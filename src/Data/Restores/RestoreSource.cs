@@ -8,18 +8,18 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores;
 
-/// <summary>What <c>spec.restoreFrom</c> or a RedisRestore reads.</summary>
+/// <summary>The source that <c>spec.restoreFrom</c> or a RedisRestore specifies.</summary>
 public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
 {
-    /// <summary>The backup, or <c>latest</c>. Null for plain files and for a <see cref="Time"/>.</summary>
+    /// <summary>The backup ID, or <c>latest</c>. Null for plain files and for a <see cref="Time"/>.</summary>
     public string? Id { get; init; }
 
     public DateTimeOffset? Time { get; init; }
 
-    /// <summary>Whether <c>latest</c> may be a second of the history.</summary>
+    /// <summary>Whether <c>latest</c> may resolve to an archived second.</summary>
     public bool WantsNewestSecond { get; init; }
 
-    /// <summary>Whose latest backup is meant.</summary>
+    /// <summary>The cluster whose latest backup is restored.</summary>
     public string? Cluster { get; init; }
 
     public IReadOnlyList<string> Files { get; init; } = [];
@@ -31,10 +31,12 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
     /// <inheritdoc cref="MomentReplay.Restore"/>
     public string? RestoreId { get; init; }
 
-    /// <summary>One word that is the same whenever the same keys are read.</summary>
+    /// <summary>Returns a name without spaces that is stable for the same source data.</summary>
     internal static string NameOf(Manifest? backup, CheckedFiles files) => backup?.Id ?? $"files-{files.Checksum:x16}";
 
-    /// <summary>The operator answers the refusal with a Job that has a server.</summary>
+    /// <summary>
+    /// Replays a second. Without a replay host it throws, and the operator starts a Job that has one.
+    /// </summary>
     internal ReplayedMoment Replay(
         HistoryMoment moment, KeyChoice choice, TransferProgress progress, CancellationToken token)
     {
@@ -50,8 +52,8 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
             : replay.Run(token);
     }
 
-    /// <param name="input">The files can be read until it ends.</param>
-    /// <param name="backup">What <see cref="Id"/> has led to.</param>
+    /// <param name="input">Owns the files, which are readable until it is disposed.</param>
+    /// <param name="backup">The backup that <see cref="Id"/> resolved to.</param>
     internal IReadOnlyList<RdbFile> Open(InputFiles input, Manifest? backup, CancellationToken token)
     {
         if (backup is not null)

@@ -3,7 +3,7 @@ using Slotwise.Data.History.Reading;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>A backup, a second, or else plain files.</summary>
+/// <summary>The source chosen for a restore: a backup, an archived second, or plain files.</summary>
 public sealed record ChosenSource
 {
     public static ChosenSource Files { get; } = new();
@@ -14,7 +14,7 @@ public sealed record ChosenSource
 
     public PassedOver PassedOver { get; private init; } = PassedOver.Nothing;
 
-    /// <summary>Null for files.</summary>
+    /// <summary>The restore point, or null for plain files.</summary>
     internal RestorePoint? Point { get; private init; }
 
     internal static ChosenSource Of(Manifest backup) => new() { Backup = backup, Point = RestorePoint.Of(backup) };
@@ -24,7 +24,7 @@ public sealed record ChosenSource
     internal ChosenSource With(RestoreChoice choice) =>
         this with { Point = choice.Point, PassedOver = choice.PassedOver };
 
-    /// <summary>The time of its last write; null unless it is of a cluster with this name and namespace.</summary>
+    /// <summary>Returns the time of its last write, or null if it is not from a cluster with this name.</summary>
     internal DateTimeOffset? FindWrittenAt(string ns, string name) =>
         Point is { } point && point.Namespace == ns && point.Owner.Name == name ? point.WrittenAt : null;
 }

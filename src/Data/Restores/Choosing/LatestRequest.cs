@@ -3,28 +3,28 @@ using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Asks for the newest keys of a cluster: the id or time <c>latest</c>, or <c>before-loss</c>.</summary>
+/// <summary>A request for a cluster's newest data: the ID or time <c>latest</c>, or <c>before-loss</c>.</summary>
 public sealed record LatestRequest
 {
-    /// <summary>Whether a second of a history will do. Otherwise only a backup does.</summary>
+    /// <summary>Whether an archived second is acceptable. Otherwise only a backup is.</summary>
     public bool TakesSeconds { get; init; }
 
-    /// <summary>A name or a history's id; null if the store has one cluster.</summary>
+    /// <summary>A cluster name or history ID, or null if the store has only one cluster.</summary>
     public string? Cluster { get; init; }
 
-    /// <summary>Null for any.</summary>
+    /// <summary>The cluster's namespace, or null for any.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>The running cluster. Its own history excludes those of namesakes that ran beside it.</summary>
+    /// <summary>The running cluster. If it has a history, same-named clusters that overlapped it are ignored.</summary>
     public BackupOwner? Owner { get; init; }
 
-    /// <summary>Only what is older counts, and only the history of <see cref="Owner"/>.</summary>
+    /// <summary>When data was lost. If set, only older data counts, and only <see cref="Owner"/>'s history.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
     /// <summary>The keys that are to be restored.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
-    /// <summary>For commands that change no cluster.</summary>
+    /// <summary>Whether a source without keys is acceptable, as it is for commands that change no cluster.</summary>
     public bool AcceptsEmpty { get; init; }
 
     /// <summary>How the user can ask for a second, if there is a history and no backup.</summary>

@@ -4,12 +4,12 @@ using Slotwise.Data.History.Reading;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
-/// A cluster continues the earlier ones of its name and namespace. Clusters that ran side by side are rivals, and only
-/// the user can choose between them.
+/// Handles clusters that share a store. A cluster is the successor of earlier ones with its name and namespace.
+/// Clusters that ran at the same time are rivals, and only the user can choose between them.
 /// </summary>
 static class Namesakes
 {
-    /// <summary>Leaves out the rivals of a running cluster that has a history.</summary>
+    /// <summary>Removes the rivals of a running cluster, if that cluster has a history.</summary>
     public static StoreContents WithoutRivalsOf(BackupOwner own, StoreContents store) =>
         store.Histories.FirstOrDefault(history => history.Owner == own) is { } ours
             ? store with
@@ -19,7 +19,7 @@ static class Namesakes
             }
             : store;
 
-    /// <summary>A terminal does not know the lineage of a restored cluster.</summary>
+    /// <summary>Whether both are the same cluster. It ignores the lineage, which the CLI does not know.</summary>
     public static bool AreOne(BackupOwner one, BackupOwner other) =>
         one.Name == other.Name && one.CreatedAt == other.CreatedAt;
 

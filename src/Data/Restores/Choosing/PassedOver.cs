@@ -2,26 +2,30 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Names the backups and seconds that the user may have wanted instead. Each is null if none is.</summary>
-/// <param name="Fuller">Earlier ones that have over twice the keys, or that are held and have more.</param>
-/// <param name="Newer">One with writes that the chosen keys lack.</param>
-/// <param name="Undone">The same, where a restore has replaced those writes on purpose.</param>
+/// <summary>
+/// Describes the restore points that the user may have wanted instead. A text is null if there is none.
+/// </summary>
+/// <param name="Fuller">Earlier points with over twice as many keys, or held points with more keys.</param>
+/// <param name="Newer">A point with writes that the chosen one lacks.</param>
+/// <param name="Undone">A point with such writes that a restore has deliberately replaced.</param>
 public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
 {
     const int MostFuller = 3;
 
     public static PassedOver Nothing { get; } = new(null, null, null);
 
-    /// <summary>Describes a restore that came right after the chosen data, and whose effect it lacks.</summary>
+    /// <summary>
+    /// Describes a restore that ran right after the chosen point, so that the point lacks its effect.
+    /// </summary>
     public string? LackedRestore { get; private init; }
 
     /// <summary>Whether <see cref="Newer"/> names a backup, and not a history.</summary>
     public bool IsNewerABackup { get; private init; }
 
-    /// <summary>The id of the fullest, or else of the newer one; null if it is unknown.</summary>
+    /// <summary>The ID of the point with the most keys, or else of the newer one. Null if unknown.</summary>
     public string? SuggestedId { get; private init; }
 
-    /// <summary>These count even where the user has named the source.</summary>
+    /// <summary>Writes to later clusters. They are reported even if the user named the source explicitly.</summary>
     public SuccessorWrites? Successor { get; private init; }
 
     /// <param name="secondsRemedy">How the user can ask for a second.</param>
@@ -83,7 +87,7 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
             : $"{chosen} goes on from {chosen.Origin.Id}, and that is older than {other}";
     }
 
-    /// <summary>The newest that is much fuller, and those that are much fuller again.</summary>
+    /// <summary>Goes back in time, collecting each point with far more keys than the last. Fullest first.</summary>
     static List<RestorePoint> FindFuller(RestorePoint chosen, List<RestorePoint> others)
     {
         if (chosen.Keys is not { } most)

@@ -17,7 +17,7 @@ static class RestoreAdvice
         };
     }
 
-    /// <summary>Null unless the chosen data is what a restore had set out to replace.</summary>
+    /// <summary>Returns a warning if the chosen data is what an earlier restore was meant to replace.</summary>
     public static string? DescribeChosen(RestorePoint chosen, Timeline timeline, StoreContents store)
     {
         if (timeline.FindPinned(chosen) is not { } pinned || timeline.IsUndone(pinned.TakenAt) || WasTakenBack())

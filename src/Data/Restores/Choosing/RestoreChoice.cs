@@ -1,14 +1,17 @@
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>What <c>latest</c> means, for every command and resource, and what that passes over.</summary>
+/// <summary>
+/// Resolves <c>latest</c> for all commands and resources, and records the alternatives that it skipped.
+/// </summary>
 sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
 {
-    /// <summary>The time of a loss is reckoned from a server's uptime, in whole seconds.</summary>
+    /// <summary>The precision of the time of a loss, which is derived from a server's uptime in seconds.</summary>
     public static readonly TimeSpan LossKnownWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Takes the keys with the newest real write that no restore has undone. It reads nothing. It never settles for
-    /// older keys because newer ones are damaged, for a rival's keys, or for none where there were some.
+    /// Chooses the point with the newest client write that no restore has undone, without any I/O. It throws rather
+    /// than choose older data because newer data is damaged, a rival cluster's data, or an empty point after a full
+    /// one.
     /// </summary>
     public static RestoreChoice Choose(LatestRequest request, StoreContents contents)
     {
@@ -46,7 +49,7 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
             throw DescribeLack(request, store, points);
         }
 
-        // The last whole second and the mixed moment after it are one candidate.
+        // The last complete second and the mixed moment after it count as one candidate.
         chosen = points.Find(one => one.Mixed is not null && chosen.IsSecond && one.Owner == chosen.Owner
             && !timeline.IsUndone(one.At)) ?? chosen;
         if (chosen.IsSecond)
@@ -67,7 +70,10 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
         return choice;
     }
 
-    /// <summary>For a point that is settled: by its name, by half a restore, or before its keys were counted.</summary>
+    /// <summary>
+    /// Lists the alternatives to a point that is already fixed: named by the user, used by an interrupted restore, or
+    /// chosen before its key count was known.
+    /// </summary>
     public static RestoreChoice Review(RestorePoint point, LatestRequest request, StoreContents contents)
     {
         var store = Only(FindMeant(request, contents), point.Owner.Name, point.Namespace);
@@ -120,7 +126,7 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
         return new TransferException(Failure.NoSuchBackup, lack + remedy + besides);
     }
 
-    /// <summary>A schedule and an archiver go on after their cluster has lost all keys.</summary>
+    /// <summary>Rejects an emptied point, as backups and archiving continue after a cluster loses all keys.</summary>
     void RefuseEmpty(List<RestorePoint> points)
     {
         if (Point.Mixed is { EndsEmpty: true }

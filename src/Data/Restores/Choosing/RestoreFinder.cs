@@ -4,7 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Reads a store for <see cref="RestoreChoice"/>, and opens what that chooses or the user has named.</summary>
+/// <summary>Reads a store for <see cref="RestoreChoice"/>, and opens the chosen or explicitly named source.</summary>
 public sealed class RestoreFinder(IStore store, CancellationToken token)
 {
     readonly BackupCatalogue _backups = new(store, token);
@@ -19,13 +19,13 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
             return FindById(id).With(choice);
         }
 
-        // Only its segment has the keys of a second in the middle of a history.
+        // The ID and key count of a second in the middle of a history are only in its segment.
         var (owner, ns, at) = choice.Point;
         var found = FindAt(at, owner.Name, ns, owner);
         return found.With(RestoreChoice.Review(found.Point!, request, contents));
     }
 
-    /// <summary>A backup or a second.</summary>
+    /// <summary>Opens a backup or an archived second by its ID.</summary>
     public ChosenSource FindById(string id) => HistoryCatalogue.IsMomentId(id)
         ? ChosenSource.Of(_histories.FindById(id))
         : ChosenSource.Of(_backups.Find(id));
@@ -34,7 +34,7 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
     public ChosenSource FindAt(DateTimeOffset time, string? cluster, string? ns = null, BackupOwner? own = null) =>
         ChosenSource.Of(_histories.Find(time, cluster, ns, own));
 
-    /// <summary>Also compares the backup or second with the rest of the store.</summary>
+    /// <summary>Opens a backup or second, and compares it with the other restore points in the store.</summary>
     public ChosenSource Review(string id) => Review(FindById(id));
 
     /// <inheritdoc cref="Review(string)"/>
@@ -47,7 +47,7 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
         }
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {
-            // The credentials may reach this one backup only.
+            // The credentials may only grant access to this one backup.
             return found.With(new(found.Point, PassedOver.OfRefusal(found.Point, error)));
         }
     }

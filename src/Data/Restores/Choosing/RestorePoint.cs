@@ -4,34 +4,34 @@ using Slotwise.Data.History.Reading;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>A backup, or a second of a history, as far as choosing between them needs to know it.</summary>
+/// <summary>The facts about a backup or an archived second that are needed to choose between them.</summary>
 /// <param name="At">When the cluster had these keys.</param>
 sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset At)
 {
-    /// <summary>Null for a second whose id only its segment knows.</summary>
+    /// <summary>The ID, or null for a second whose segment has not been read.</summary>
     public string? Id { get; init; }
 
     public bool IsSecond { get; init; }
 
-    /// <summary>Null if unknown.</summary>
+    /// <summary>The number of keys, or null if unknown.</summary>
     public long? Keys { get; init; }
 
     /// <summary>See <see cref="Servers.WriteDigest"/>; null if unknown.</summary>
     public string? Writes { get; init; }
 
-    /// <summary>What its cluster was restored from; null if unknown, or if it was not.</summary>
+    /// <summary>What its cluster was restored from. Null if unknown, or if the cluster was not restored.</summary>
     public DataOrigin? Origin { get; init; }
 
-    /// <summary>Null unless its shards are of different moments.</summary>
+    /// <summary>The mixed moment, if its shards are from different times.</summary>
     public MixedMoment? Mixed { get; init; }
 
     /// <summary>The backups that retention held when this backup was made.</summary>
     public IReadOnlyList<string> Held { get; init; } = [];
 
-    /// <summary>Its last real write. A restored cluster that nobody has written to is as old as its source.</summary>
+    /// <summary>The time of its last client write. An unmodified restored cluster is as old as its source.</summary>
     public DateTimeOffset WrittenAt => IsCopy ? Origin!.WrittenAt : At;
 
-    /// <summary>The same, on average over all slots.</summary>
+    /// <summary>The time of the last write, averaged over all slots.</summary>
     public DateTimeOffset MeanWrittenAt => Mixed is null ? WrittenAt : HistoryTime.Of(Mixed.Mean);
 
     public bool IsPartialCopy => IsCopy && Origin!.IsPartial;
@@ -51,7 +51,9 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     public static RestorePoint Of(HistoryMoment moment) =>
         Of(moment.History, moment.At) with { Id = moment.Id, Keys = moment.Keys, Writes = moment.Second.Writes };
 
-    /// <summary>If nobody had written by the end of a history, nobody had in any of its seconds.</summary>
+    /// <summary>
+    /// Creates the point for a second. If the history ends unmodified, all its seconds are unmodified.
+    /// </summary>
     public static RestorePoint Of(ClusterHistory history, DateTimeOffset second) =>
         new(history.Owner, history.Namespace, second)
         {
@@ -60,7 +62,7 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
             Writes = history.NewestWrites == history.RestoredFrom?.Writes ? history.NewestWrites : null,
         };
 
-    /// <summary>The held seconds, the last whole one, and what is archived of some shards after that.</summary>
+    /// <summary>Lists a history's held seconds, its last complete second, and any mixed moment after that.</summary>
     public static IEnumerable<RestorePoint> AllKnownOf(ClusterHistory history)
     {
         foreach (var held in history.Outline.Held)

@@ -3,18 +3,18 @@ using Slotwise.Data.History.Reading;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>What a store has that a <see cref="LatestRequest"/> may mean.</summary>
-/// <param name="Place">For messages.</param>
-/// <param name="Backups">The oldest first.</param>
-/// <param name="Histories">In the order of their clusters' creation.</param>
+/// <summary>The backups and histories in a store that a <see cref="LatestRequest"/> may refer to.</summary>
+/// <param name="Place">The store's location, for messages.</param>
+/// <param name="Backups">The backups, oldest first.</param>
+/// <param name="Histories">The histories, ordered by their clusters' creation.</param>
 sealed record StoreContents(string Place, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
 {
-    /// <summary>Why histories or their last seconds may be missing here.</summary>
+    /// <summary>The error because of which histories or their last seconds may be missing here.</summary>
     public TransferException? HistoryDamage { get; init; }
 
     public IEnumerable<Manifest> Manifests => Backups.Select(backup => backup.Manifest).OfType<Manifest>();
 
-    /// <summary>A backup that cannot be read may be of any namespace.</summary>
+    /// <summary>Filters by cluster and namespace. An unreadable backup matches any namespace.</summary>
     public StoreContents Only(Func<BackupOwner, bool> isMeant, string? ns) => this with
     {
         Backups =

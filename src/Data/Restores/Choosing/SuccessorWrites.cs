@@ -1,13 +1,13 @@
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>What clients have written to later clusters than the one that has made a backup or second.</summary>
-/// <param name="Id">The newest backup or second with such writes.</param>
+/// <summary>Client writes to clusters that were created after the one that a backup or second is from.</summary>
+/// <param name="Id">The newest backup or second that has such writes.</param>
 /// <param name="WasNamedBefore">
-/// Whether one of those clusters named the same source, so that its manifest may be left over in Git.
+/// Whether one of those clusters named the same source, so the manifest may be a leftover in Git.
 /// </param>
 public sealed record SuccessorWrites(string Id, string Warning, bool WasNamedBefore)
 {
-    /// <summary>Null if there are none.</summary>
+    /// <summary>Finds such writes, or returns null if there are none.</summary>
     internal static SuccessorWrites? Find(RestorePoint chosen, List<RestorePoint> points, Timeline timeline)
     {
         var later = points.FindAll(point => point is { Id: not null, IsCopy: false }

@@ -4,9 +4,9 @@ using Slotwise.Data.History.Reading;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
-/// The backups and seconds of a cluster and its predecessors, and which of them users have undone. An exact restore
-/// undoes all since its source, and so does a new cluster whose source was named. An undo can be undone too. A restore
-/// of some keys counts only for a later restore of the same keys.
+/// Tracks which restore points of a cluster and its predecessors users have undone. An exact restore undoes everything
+/// since its source, and so does a new cluster with an explicitly named source. An undo can itself be undone. A partial
+/// restore only counts for a later restore of the same keys.
 /// </summary>
 sealed class Timeline
 {
@@ -14,10 +14,10 @@ sealed class Timeline
     readonly List<RestorePoint> _known;
     readonly List<Undo> _undos = [];
 
-    /// <summary>By the time at which their cluster was created.</summary>
+    /// <summary>What each restored cluster was restored from, by the cluster's creation time.</summary>
     readonly Dictionary<long, DataOrigin> _origins;
 
-    /// <param name="store">Of one name and namespace.</param>
+    /// <param name="store">The store's contents, filtered to one cluster name and namespace.</param>
     /// <param name="wanted">The keys that are to be restored now.</param>
     public Timeline(StoreContents store, KeyChoice wanted)
     {
@@ -28,7 +28,7 @@ sealed class Timeline
             .ToList();
         _origins = restored.ToDictionary(point => point.Owner.CreatedAt, point => point.Origin!);
 
-        // A restore that stopped halfway may have been replaced by its own pinned backup.
+        // A restore that stopped halfway may have been rolled back to its own pinned backup.
         var inPlace =
             from pinned in Pinned
             let backTo = FindUndoTarget(pinned, wanted)
@@ -49,21 +49,23 @@ sealed class Timeline
 
     IEnumerable<Manifest> Pinned => _store.Manifests.Where(backup => backup.BeforeRestore is not null);
 
-    /// <summary>Commit 7130f71f, whose manifests lack a digest, did not record what a restore went on to do.</summary>
+    /// <summary>
+    /// Whether the manifest is from commit 7130f71f, which recorded no digest and no restore outcome.
+    /// </summary>
     public static bool HasUnknownOutcome(Manifest pinned) =>
         pinned is { Writes: null, RestoresTo: null, ReplacedBy: null };
 
     public bool IsUndone(DateTimeOffset time) => _undos.Exists(undo => time > undo.BackTo && time <= undo.Until);
 
-    /// <summary>The last backup that an exact restore has made of the same data as a point, if any.</summary>
+    /// <summary>Returns the last pre-restore (pinned) backup that has the same data as the point, if any.</summary>
     public Manifest? FindPinned(RestorePoint point) => Pinned.LastOrDefault(pinned =>
         pinned.TakenAt == point.WrittenAt || (pinned.Writes is not null && pinned.Writes == point.Writes));
 
-    /// <summary>A backup from a terminal does not name the origin of its cluster, but other points may.</summary>
+    /// <summary>Fills in a missing origin from the cluster's other points. CLI backups do not record it.</summary>
     public RestorePoint WithOrigin(RestorePoint point) =>
         point with { Origin = point.Origin ?? _origins.GetValueOrDefault(point.Owner.CreatedAt) };
 
-    /// <summary>All known points up to a time, and each history's last second up to then that is not undone.</summary>
+    /// <summary>Lists the known points up to a time, plus each history's last second that is not undone.</summary>
     public List<RestorePoint> ListPoints(DateTimeOffset backupsBefore, DateTimeOffset secondsUntil)
     {
         var known = _known.FindAll(point => point.IsSecond ? point.At <= secondsUntil : point.At < backupsBefore);
@@ -87,8 +89,8 @@ sealed class Timeline
     }
 
     /// <summary>
-    /// The time to which a backup's restore has set the wanted keys back, or null if it has not replaced them all. A
-    /// restore of files or of another cluster's keys says nothing about earlier backups.
+    /// Returns the time to which a pinned backup's restore reverted the wanted keys, or null if it did not replace them
+    /// all. A restore from files or from another cluster does not undo earlier backups.
     /// </summary>
     static DateTimeOffset? FindUndoTarget(Manifest pinned, KeyChoice wanted)
     {
@@ -102,13 +104,16 @@ sealed class Timeline
         };
     }
 
-    /// <summary>Writes are closed before the pinned backup, so later seconds can have the same keys.</summary>
+    /// <summary>
+    /// Returns the last time with the pinned backup's data. Writes are blocked before that backup, so later seconds can
+    /// have the same data.
+    /// </summary>
     DateTimeOffset FindLastUnchanged(Manifest pinned)
     {
         var same = _known.Where(point => point.Writes is not null && point.Writes == pinned.Writes && point.IsSecond);
         return same.Select(point => point.At).Append(pinned.TakenAt).Max();
     }
 
-    /// <summary>The keys were replaced by those of <paramref name="BackTo"/>.</summary>
+    /// <summary>A period whose writes a restore replaced with the data from <paramref name="BackTo"/>.</summary>
     sealed record Undo(DateTimeOffset BackTo, DateTimeOffset Until);
 }

@@ -1,21 +1,21 @@
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>What a running cluster has of the keys of a source.</summary>
+/// <summary>Counts how many of a source's keys the running cluster already has.</summary>
 sealed class ChangeCount
 {
     readonly double[] _missingMemory = new double[SlotSet.SlotCount];
 
-    /// <summary>The keys that the cluster has too.</summary>
+    /// <summary>The number of source keys that also exist in the cluster.</summary>
     public long Present { get; set; }
 
-    /// <summary>Those of them that were compared, and are the same.</summary>
+    /// <summary>The number of those keys that were compared and are equal.</summary>
     public long Equal { get; set; }
 
-    /// <summary>The keys whose TTL in the source has passed, and that the cluster still has.</summary>
+    /// <summary>The number of keys that have expired in the source, but still exist in the cluster.</summary>
     public long Renewed { get; set; }
 
     public void AddMissingMemory(int slot, double bytes) => _missingMemory[slot] += bytes;
 
-    /// <summary>An estimate of what the other keys will take.</summary>
+    /// <summary>Estimates the memory that the missing keys of these slots will need.</summary>
     public double MissingMemoryOf(SlotSet slots) => slots.Sum(slot => _missingMemory[slot]);
 }

@@ -3,7 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>The keys of one running master that a restore is about.</summary>
+/// <summary>Counts, measures and deletes the keys on one running master that a restore has selected.</summary>
 sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 {
     const int MastersAtOnce = 16;
@@ -14,7 +14,7 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 
     public static bool AreAllButSpared(KeyChoice choice) => choice is { Patterns: [], Slots: null or { IsFull: true } };
 
-    /// <summary>Does the same on all masters, and adds the results.</summary>
+    /// <summary>Runs the same work on all masters, and sums the results.</summary>
     public static async Task<long> SumAsync(
         ConnectedCluster cluster, KeyChoice choice, Func<ChosenKeys, long> work, CancellationToken token)
     {
@@ -29,7 +29,7 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
     public long Count() =>
         choice.HasPatterns ? Scan().Sum(keys => (long)keys.Length) : shard.Master.CountKeys(Slots, token);
 
-    /// <summary>Fails unless the files fit once these keys are gone.</summary>
+    /// <summary>Throws unless the files fit into memory once the selected keys are deleted.</summary>
     /// <returns>The memory that the master needs for the files.</returns>
     public long AssertRoomFor(CheckedFiles files)
     {
@@ -39,10 +39,12 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
         return needed;
     }
 
-    /// <summary>Key by key, as FLUSHALL would drop search indexes too. It waits until the memory is free.</summary>
+    /// <summary>
+    /// Deletes key by key, as FLUSHALL would also drop search indexes, and waits until memory is freed.
+    /// </summary>
     public long Delete()
     {
-        // Half a large value of an earlier attempt fits no pattern, and would take the room of the whole.
+        // Also delete partial large values from earlier attempts. They match no pattern, but use needed memory.
         var deleted = AskEach(Scan(withDrafts: true), key => new("UNLINK", key));
         var ports = shard.Master.Ports;
         var end = ports.Now + FreesWithin;

@@ -4,8 +4,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// What surrounds one attempt of an exact restore. Marks and deletions go through these connections, which the next
-/// attempt ends. So of two pods, only one can take the marks away, and none deletes a key without them.
+/// Guards one attempt of an exact restore. Markers and deletions go through these connections, which the next attempt
+/// kills. So if two pods run, only one can remove the markers, and neither deletes a key without them.
 /// </summary>
 sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
 {
@@ -35,8 +35,8 @@ sealed class ExactGuard(ConnectedCluster cluster, CancellationToken token)
     }
 
     /// <summary>
-    /// Rights are checked when a command begins. So a blocked client (b) would still take restored elements, and a
-    /// standby (S) would copy half a restore.
+    /// Kills blocked clients (flag b) and standbys (flag S). ACLs are only checked when a command starts, so a blocked
+    /// client would still pop restored elements, and a standby would replicate a partial restore.
     /// </summary>
     async Task EndWaitingClientsAsync(Server server)
     {

@@ -7,7 +7,7 @@ using Slotwise.Data.Restores.Writing;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>A second, a backup, or else plain files.</summary>
+/// <summary>Opens the chosen source of a restore: an archived second, a backup, or plain files.</summary>
 sealed class FoundSource(RestoreSource source, ChosenSource chosen) : IDisposable
 {
     ReplayedMoment? _replayed;
@@ -19,7 +19,7 @@ sealed class FoundSource(RestoreSource source, ChosenSource chosen) : IDisposabl
 
     Manifest? Backup => chosen.Backup;
 
-    /// <summary>The files that may have chosen keys. They can be read until this object ends.</summary>
+    /// <summary>Opens the files that may have selected keys. They are readable until this object is disposed.</summary>
     public IReadOnlyList<RdbFile> Open(KeyChoice choice, TransferProgress progress, CancellationToken token)
     {
         if (Moment is not null)
@@ -37,7 +37,7 @@ sealed class FoundSource(RestoreSource source, ChosenSource chosen) : IDisposabl
     /// <inheritdoc cref="ReplayedMoment.Discard"/>
     public void Discard() => _replayed?.Discard();
 
-    /// <param name="isOfAll">Whether all keys go back to the source, apart from spared ones.</param>
+    /// <param name="isOfAll">Whether all keys are reverted to the source, apart from excluded ones.</param>
     public CheckedSource Complete(CheckedFiles files, bool isOfAll)
     {
         List<string> warnings = [.. chosen.PassedOver.Describe(SourceSearch.SecondsRemedy)];
@@ -54,7 +54,7 @@ sealed class FoundSource(RestoreSource source, ChosenSource chosen) : IDisposabl
     }
 }
 
-/// <summary>A source that was read to its end.</summary>
+/// <summary>A source whose files were read and validated completely.</summary>
 /// <param name="Name">See <see cref="RestoreGrant.Source"/>.</param>
 sealed record CheckedSource(
     string Name, CheckedFiles Files, RestoredFunctions Functions, IReadOnlyList<string> Warnings);

@@ -4,7 +4,9 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>Finds out what a restore would do to the running cluster, and whether the keys fit.</summary>
+/// <summary>
+/// Previews what a restore would change in the running cluster, and checks that the keys fit in memory.
+/// </summary>
 sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
 {
     const int LongestWarning = 1000;
@@ -17,7 +19,7 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         await using var cluster = await link.ConnectAsync(token);
         foreach (var shard in needsBackup ? cluster.Shards : [])
         {
-            // Fails if no server has the memory to fork.
+            // Throws if no server has enough memory to fork.
             CopySources.Choose(shard);
         }
 
@@ -33,7 +35,7 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         };
     }
 
-    /// <summary>Before the first change, as clients have written since the preview.</summary>
+    /// <summary>Checks the memory again before the first change, as clients have written since the preview.</summary>
     public async Task AssertRoomAsync()
     {
         await using var cluster = await link.ConnectAsync(token);
@@ -41,8 +43,8 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
     }
 
     /// <summary>
-    /// Which keys are missing matters only where not all fit. A sample of them could overlook the one large value
-    /// that makes a master evict.
+    /// Checks that the keys fit. Only if not all of them fit does it count the missing ones. It checks every key,
+    /// because a sample could miss the one large value that makes a master evict.
     /// </summary>
     async Task AssertRoomAsync(ConnectedCluster cluster, ChangeCount? count)
     {

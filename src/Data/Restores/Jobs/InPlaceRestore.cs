@@ -7,8 +7,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// The Job of a RedisRestore. It opens its source once, and goes from stage to stage as the operator grants them. A
-/// later pod reads the same source, and repeats the stage that was interrupted.
+/// Runs the Job of a RedisRestore. It opens its source once, and advances through the stages as the operator grants
+/// them. A replacement pod reads the same source, and repeats the interrupted stage.
 /// </summary>
 public sealed class InPlaceRestore(ServerList servers, RestoreSource source, string run)
 {
@@ -17,10 +17,10 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
 
     public bool IsExact { get; init; }
 
-    /// <summary>Made before an exact restore changes a key. A dry run has none.</summary>
+    /// <summary>The backup to take before an exact restore changes a key. Null for a dry run.</summary>
     public Backup? Undo { get; init; }
 
-    /// <summary>Whether the operator ends the Job after the check.</summary>
+    /// <summary>Whether the operator stops the Job after the check.</summary>
     public bool IsDryRun { get; init; }
 
     public KeyChoice Choice { get; init; } = KeyChoice.None;
@@ -29,23 +29,23 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
 
     public Loader? Loader { get; init; }
 
-    /// <summary>Where the latest backup has to be from; null for anywhere.</summary>
+    /// <summary>The namespace that the latest backup must be from, or null for any.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>This cluster, if its own history is meant.</summary>
+    /// <summary>This cluster, if the restore refers to its own history.</summary>
     public BackupOwner? Owner { get; init; }
 
-    /// <summary>The latest backup has to be older; null for any.</summary>
+    /// <summary>The time that the latest backup must precede, or null for no limit.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
-    /// <summary>Gets the source's warnings with their keys' names, which the preview lacks.</summary>
+    /// <summary>Logs the source's warnings, including the key names that the preview omits.</summary>
     public Func<IEnumerable<string>, Task> LogAsync { get; init; } = _ => Task.CompletedTask;
 
     public TransferProgress Progress { get; } = new();
 
     bool IsOfAll => IsExact && ChosenKeys.AreAllButSpared(Choice);
 
-    /// <param name="describe">Words for the status.</param>
+    /// <param name="describe">Formats the progress for the status.</param>
     public async Task<ImportResult> RunAsync(Func<TransferProgress, string> describe, CancellationToken token)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
@@ -83,8 +83,8 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             when (error is { MayPass: false, Reason: not (Failure.ClusterUnavailable or Failure.ServerRefused) }
                 && !_mayWrite && grant.Stage < RestoreStage.Writing)
         {
-            // The operator ends this run, unless it writes, or rests: a late approval starts another Job, and the
-            // servers refuse this one as soon as the operator has taken its rights.
+            // The operator will fail this run, so discard its files. Keep them if the run is writing or only paused:
+            // servers reject this Job once its ACL rights are revoked, but a late approval starts another.
             found.Discard();
             throw;
         }
@@ -148,7 +148,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         return await writer.AddAsync();
     }
 
-    /// <summary>Each attempt has its own, as evictions count from an import's first write.</summary>
+    /// <summary>Creates an import for each attempt, because evictions are counted from its first write.</summary>
     Import NewImport() => new(servers)
     {
         Choice = Choice,

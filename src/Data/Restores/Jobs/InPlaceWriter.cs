@@ -3,7 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>One attempt to bring the keys into the running cluster. It can follow any interrupted attempt.</summary>
+/// <summary>One attempt to write the keys to the running cluster. It is safe after any interrupted attempt.</summary>
 sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
 {
     public async Task<ImportResult> AddAsync()
@@ -13,7 +13,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         var leftOut = cluster.Masters.SelectMany(master => source.Functions.AddTo(master, token)).Distinct().ToList();
         var result = await import.WriteAsync(cluster, source.Files, token);
 
-        // The cluster may have renewed these keys, so they need not have expired.
+        // The cluster may have renewed these keys' TTLs, so they are not reported as expired.
         string[] outdated = result.Expired > 0
             ? [$"the source has {Plural.Grouped(result.Expired, "more key")} whose TTL of that time has passed"]
             : [];
@@ -25,8 +25,10 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         };
     }
 
-    /// <summary>Deletes first, so that old and new keys never need memory together.</summary>
-    /// <param name="onBegun">Is called once the keys count as replaced. It may return a warning.</param>
+    /// <summary>
+    /// Replaces the selected keys. It deletes first, so old and new keys are never in memory together.
+    /// </summary>
+    /// <param name="onBegun">Called once the keys count as replaced. It may return a warning.</param>
     public async Task<ImportResult> ReplaceAsync(Func<string?> onBegun)
     {
         await using var cluster = await link.ConnectAsync(token);

@@ -5,27 +5,29 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>Looks the keys of one file up in a running cluster, a portion at a time, and adds to a count.</summary>
+/// <summary>Looks up one file's keys in a running cluster, in batches, and counts the results.</summary>
 sealed class KeyLookup(
     ConnectedCluster cluster, Survey survey, Target target, ChangeCount count, CancellationToken token) : IDisposable
 {
     const int Portion = 1000;
 
-    /// <summary>DUMP of a larger value would hold the server's clients up, so that value counts as different.</summary>
+    /// <summary>A larger value counts as different, because its DUMP would block the server's clients.</summary>
     const int LargestCompared = 8 << 20;
 
     readonly List<(byte[] Name, int Slot, long Size, KeyState? State)> _pending = [];
     readonly List<byte[]> _expired = [];
     readonly (long All, long Missing)[] _sizes = new (long, long)[SlotSet.SlotCount];
 
-    /// <summary>Each of these masters is asked for every portion, and most files have the keys of one.</summary>
+    /// <summary>
+    /// Reads live values from only the masters of this file's slots, since each is queried per batch.
+    /// </summary>
     readonly Side _live = new(
         () => from shard in cluster.Shards
               where survey.Memory.Keys.Any(shard.Node.Slots.Contains)
               select (shard.Master.Address, shard.Node.Slots),
         token);
 
-    /// <summary>Whether values and expiry times matter.</summary>
+    /// <summary>Whether values and expiry times are compared.</summary>
     public bool Compares { get; init; }
 
     public void Run(Loader? loader, TransferProgress progress)
@@ -150,7 +152,7 @@ sealed class KeyLookup(
         }
         catch (TransferException error) when (error.Reason == Failure.UnknownFormat)
         {
-            // A value of a newer type ends the comparison of its portion.
+            // A value of a newer, unknown type aborts the comparison of its batch.
             _live.Dispose();
             return 0;
         }

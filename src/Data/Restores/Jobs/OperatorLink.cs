@@ -9,22 +9,22 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
 {
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Longer than the operator waits for an approval.</summary>
+    /// <summary>The timeout for a grant, which is longer than the operator waits for an approval.</summary>
     static readonly TimeSpan GrantedWithin = TimeSpan.FromHours(2);
 
     public RestoreSignal Signal { get; set; } = new(run);
 
-    /// <summary>Until it is cancelled, and through failovers.</summary>
+    /// <summary>Sends the signal repeatedly until cancelled, reconnecting after failovers.</summary>
     public async Task KeepSignallingAsync(Func<string> describeProgress, CancellationToken token)
     {
         var pipeline = new ResiliencePipelineBuilder()
             .AddRetry(new RetryStrategyOptions
             {
-                // The work itself reports what is wrong with the cluster.
+                // Errors are ignored here, because the restore itself reports problems with the cluster.
                 ShouldHandle = new PredicateBuilder().Handle<TransferException>(),
                 MaxRetryAttempts = int.MaxValue,
 
-                // The ports own the clock, so they do the waiting.
+                // The delay goes through the ports, because they own the clock.
                 Delay = TimeSpan.Zero,
                 OnRetry = _ => new(ports.DelayAsync(LooksEvery, token)),
             })
@@ -35,7 +35,7 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
     public Task<ConnectedCluster> ConnectAsync(CancellationToken token) =>
         ConnectedCluster.OpenAsync(servers, ports, new TransferProgress(), token);
 
-    /// <summary>Waits on connections of its own.</summary>
+    /// <summary>Waits for a stage, using separate connections.</summary>
     public async Task<RestoreGrant> AwaitAsync(RestoreStage stage, bool onReplicas, CancellationToken token)
     {
         await using var cluster = await ConnectAsync(token);
@@ -43,7 +43,7 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
     }
 
     /// <summary>Waits until every master grants at least that stage.</summary>
-    /// <param name="onReplicas">Whether the work needs its rights there too. They may arrive later.</param>
+    /// <param name="onReplicas">Whether to also wait for the replicas, which may get the rights later.</param>
     public async Task<RestoreGrant> AwaitAsync(
         ConnectedCluster cluster, RestoreStage stage, bool onReplicas, CancellationToken token)
     {
@@ -59,7 +59,7 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
         return grants.MaxBy(grant => grant.Stage)!;
     }
 
-    /// <summary>Signals over one connection, until that fails or its master changes.</summary>
+    /// <summary>Sends the signal over one connection, until that fails or the shard's master changes.</summary>
     async ValueTask SignalAsync(Func<string> describeProgress, CancellationToken token)
     {
         await using var cluster = await ConnectAsync(token);

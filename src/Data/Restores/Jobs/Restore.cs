@@ -10,31 +10,31 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Fills a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until after the
-/// last. So keys without a mark are never written to, and half a restore goes on only with its own source.
+/// Restores into a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until
+/// after the last. So a cluster with keys but no marker is left alone, and a partial restore keeps its source.
 /// </summary>
 public sealed class Restore(Import import, RestoreSource origin)
 {
-    /// <summary>Begins the source in a mark where the user has named the backup or the second.</summary>
+    /// <summary>The prefix of the source in a marker if the user named the backup or second explicitly.</summary>
     const string ById = "id=";
 
-    /// <summary>Follows the source in a mark where only some of its keys are chosen.</summary>
+    /// <summary>Follows the source in a marker if only some of its keys are selected.</summary>
     const string WithChoice = "+choice-";
 
     const string StartEmpty = "spec.restoreFrom.startEmptyIfNoBackup";
 
     /// <summary>
-    /// The source that this process has begun to write. A master may fail while the marks are removed.
+    /// The source that this process has started to write, in case a master fails while the markers are being removed.
     /// </summary>
     string? _begun;
 
     /// <summary>The digest of the masters' write counters after the last key.</summary>
     string? _writes;
 
-    /// <summary>What the id or the time has led to.</summary>
+    /// <summary>The source that the ID or time resolved to.</summary>
     public ChosenSource Chosen { get; private set; } = ChosenSource.Files;
 
-    /// <summary>The cluster's name, if it may stay empty where the store has no backup.</summary>
+    /// <summary>The cluster's name, if it may start empty when the store has no backup.</summary>
     public string? MayStartEmptyAs { get; init; }
 
     public bool HasStartedEmpty { get; private set; }
@@ -47,10 +47,15 @@ public sealed class Restore(Import import, RestoreSource origin)
 
     string? Cluster => origin.Cluster;
 
-    /// <summary>A manifest that is left over from an earlier recovery says nothing of the writes since.</summary>
+    /// <summary>
+    /// Whether the user deliberately discards later writes. A manifest left over from an earlier recovery does not
+    /// imply that.
+    /// </summary>
     bool GivesUpLaterWrites => IsNamed && Chosen.PassedOver.Successor is not { WasNamedBefore: true };
 
-    /// <summary>Null unless the keys came from an earlier cluster with this name and namespace.</summary>
+    /// <summary>
+    /// Returns the data's origin, or null unless it is an earlier cluster of this name and namespace.
+    /// </summary>
     public DataOrigin? FindOrigin(string ns, string name) =>
         Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
             ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, GivesUpLaterWrites, _writes)
@@ -109,7 +114,9 @@ public sealed class Restore(Import import, RestoreSource origin)
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
 
-    /// <summary>Half a restore must not go on with another database, or other patterns.</summary>
+    /// <summary>
+    /// Returns a digest of the database and patterns, so a partial restore cannot resume with others.
+    /// </summary>
     string DescribeChoice()
     {
         var choice = import.Choice;
@@ -117,7 +124,9 @@ public sealed class Restore(Import import, RestoreSource origin)
         return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
 
-    /// <summary>Half a restore keeps its source, though the store grows, unless the user asks for another.</summary>
+    /// <summary>
+    /// Chooses the source. A partial restore keeps its own despite newer backups, unless the user names another.
+    /// </summary>
     /// <returns>Null if the cluster starts empty.</returns>
     ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
     {
@@ -157,7 +166,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         }
         catch (TransferException error) when (error.Reason == Failure.NoSuchBackup && isUntouched)
         {
-            // The cluster's own backups count too, as the other name may be mistyped.
+            // Also search for the cluster's own backups, because the source cluster's name may be mistyped.
             var trace = StoreTraces.Find(Store, Cluster, token)
                 ?? (MayStartEmptyAs is null ? null : StoreTraces.Find(Store, MayStartEmptyAs, token));
             var hint = (MayStartEmptyAs, trace) switch
@@ -171,7 +180,7 @@ public sealed class Restore(Import import, RestoreSource origin)
             return hint is null ? null : throw new TransferException(error.Reason, error.Message + hint, error);
         }
 
-        // On its first day, a cluster would get the keys of its neighbour in the store.
+        // Without this check, a first install would get the keys of another cluster that shares the store.
         var name = latest.Point!.Owner.Name;
         return Cluster is not null || name == (MayStartEmptyAs ?? name) ? latest : throw new TransferException(
             Failure.NoSuchBackup,
@@ -179,7 +188,7 @@ public sealed class Restore(Import import, RestoreSource origin)
             + $"spec.restoreFrom.cluster to {name} to restore its keys, or to {MayStartEmptyAs} to start empty");
     }
 
-    /// <summary>Whether there are keys, and the source of a restore that has begun.</summary>
+    /// <summary>Returns whether the cluster has keys, and the source of any restore that has started.</summary>
     async Task<(bool HasKeys, string? Source)> LookAsync(CancellationToken token)
     {
         await using var cluster =
@@ -198,7 +207,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         var (writing, progress) = (import.WriteAsync(cluster, files, token), import.Progress);
         while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
         {
-            // Only a report: if the master is in trouble, the writing fails.
+            // This only reports progress, so errors are ignored. If the master fails, the import fails too.
             var left = (long)(progress.TimeLeft?.TotalSeconds ?? 0);
             var now = mark with { Keys = progress.Keys, Bytes = progress.Bytes, SecondsLeft = left };
             await Task.WhenAny(cluster.Shards[0].Master.RunAsync(now.Write, token));

@@ -3,12 +3,16 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>The function libraries of a source. One that a server refuses must not keep a cluster closed.</summary>
-/// <param name="codes">Each byte as one character.</param>
-/// <param name="areAll">Whether the cluster keeps no other library.</param>
+/// <summary>
+/// Restores a source's function libraries. One that a server rejects must not keep the cluster blocked.
+/// </summary>
+/// <param name="codes">The libraries' source code, decoded as Latin-1.</param>
+/// <param name="areAll">Whether all other libraries are deleted from the cluster.</param>
 sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
 {
-    /// <summary>Takes them out of the files, so that the import loads none. Patterns choose no library.</summary>
+    /// <summary>
+    /// Takes the libraries from the files, so the import loads none. With key patterns, it drops them.
+    /// </summary>
     public static RestoredFunctions TakeFrom(CheckedFiles files, bool areAll)
     {
         var found = files.Surveys.SelectMany(survey => survey.Functions)
@@ -20,8 +24,8 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
         return new(files.Target.Choice.Patterns.Count > 0 ? [] : found, areAll);
     }
 
-    /// <summary>Adds those whose names the master lacks.</summary>
-    /// <returns>A warning for each that stays out.</returns>
+    /// <summary>Loads the libraries whose names do not exist on the master.</summary>
+    /// <returns>A warning for each library that was not loaded.</returns>
     public List<string> AddTo(Server master, CancellationToken token) =>
     [
         .. from code in codes.Except(Libraries.Read(master, token).Codes.Values)
@@ -30,7 +34,7 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
            select Warn(master, reply.ErrorText),
     ];
 
-    /// <summary>The names of the master's libraries that have to go.</summary>
+    /// <summary>Returns the names of the master's libraries that must be deleted.</summary>
     public IEnumerable<string> FindSurplus(Server master, CancellationToken token) =>
         from library in areAll ? Libraries.Read(master, token).OfUsers : []
         where !codes.Contains(library.Value)

@@ -4,7 +4,7 @@ using Slotwise.Data.Restores.Choosing;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>Finds the backup or the second that a RedisRestore means.</summary>
+/// <summary>Finds the backup or archived second that a RedisRestore refers to.</summary>
 sealed class SourceSearch(RestoreSource source, CancellationToken token)
 {
     public const string SecondsRemedy = "for those, name a time";
@@ -22,7 +22,7 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
 
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
-    /// <param name="earlier">What an earlier pod has found; empty for the first.</param>
+    /// <param name="earlier">The ID that an earlier pod resolved, or empty for the first pod.</param>
     public ChosenSource Find(string earlier) => source switch
     {
         { Id: null, Time: null } => ChosenSource.Files,
@@ -41,7 +41,7 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
         }),
     };
 
-    /// <summary>Whether the store knows an earlier cluster with the name of the one that has made a source.</summary>
+    /// <summary>Whether the store has an earlier cluster with the same name as the source's cluster.</summary>
     public bool HasPredecessor(string id)
     {
         if ((BackupId.Parse(id)?.Owner ?? HistoryNames.ParseMoment(id)?.Owner) is not { } maker)

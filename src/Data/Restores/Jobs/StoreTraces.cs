@@ -5,14 +5,14 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>Tells a store that was never used from one whose backups cannot be found.</summary>
+/// <summary>Distinguishes a store that was never used from one whose backups cannot be found.</summary>
 static class StoreTraces
 {
     /// <summary>
-    /// A file that may be of a backup or a history, however damaged, renamed, packed or deep in the store that is.
-    /// Null only if the whole store was listed.
+    /// Returns any file that may belong to a backup or history, even if damaged, renamed, compressed or in a subfolder.
+    /// Returns null only after listing the entire store.
     /// </summary>
-    /// <param name="cluster">The backups of other clusters do not count; null if all count.</param>
+    /// <param name="cluster">The cluster whose files count, or null for all.</param>
     public static string? Find(IStore store, string? cluster, CancellationToken token)
     {
         var traces =

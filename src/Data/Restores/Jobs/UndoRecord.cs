@@ -11,7 +11,9 @@ namespace Slotwise.Data.Restores.Jobs;
 /// </summary>
 static class UndoRecord
 {
-    /// <param name="undo">A later pod has not made the backup, and a restore over half another makes none.</param>
+    /// <param name="undo">
+    /// Locates the pinned backup in the store, since an earlier pod or an earlier partial restore may have made it.
+    /// </param>
     /// <returns>A warning, or null.</returns>
     public static string? Write(Backup undo, ChosenSource source, KeyChoice choice, CancellationToken token)
     {
@@ -47,7 +49,7 @@ static class UndoRecord
             HasExcept = choice.Except is not [],
         };
 
-        // Commit efe4e315 reads only RestoresTo, and takes it for a restore of all keys.
+        // Commit efe4e315 reads only RestoresTo, and interprets it as a restore of all keys.
         return pinned with
         {
             ReplacedBy = replacement,

@@ -2,13 +2,16 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>An append-only file has no replication offset, but a master and its replica log the same bytes.</summary>
+/// <summary>
+/// Orders append-only files by their last bytes. They have no replication offset, but a master and its replica log the
+/// same bytes.
+/// </summary>
 static class AofTail
 {
-    /// <summary>Several commands, so that a heartbeat alone is no evidence.</summary>
+    /// <summary>The tail length. It spans several commands, so that a heartbeat alone cannot match.</summary>
     const int Length = 1024;
 
-    /// <summary>Whether one file has the other's last commands exactly once, and more after those.</summary>
+    /// <summary>Whether one file contains the other's last commands exactly once, followed by more.</summary>
     public static bool Continues(IReadOnlyList<RdbFile> ahead, IReadOnlyList<RdbFile> behind, CancellationToken token)
     {
         if (ahead is [] || Scan(behind.TakeLast(1), _ => { }, token) is not { Length: Length } tail)
@@ -21,11 +24,11 @@ static class AofTail
         return found == 1 && !ownTail.AsSpan().SequenceEqual(tail);
     }
 
-    /// <returns>0, 1, or 2 for several.</returns>
+    /// <returns>The number of matches: 0, 1, or 2 for several.</returns>
     static int CountIn(ReadOnlySpan<byte> window, byte[] tail) =>
         window.IndexOf(tail) is >= 0 and var at ? window.LastIndexOf(tail) == at ? 1 : 2 : 0;
 
-    /// <param name="look">Gets windows that overlap by one byte less than a tail has.</param>
+    /// <param name="look">Called with windows that overlap by the tail length minus one.</param>
     /// <returns>The tail.</returns>
     static byte[] Scan(IEnumerable<RdbFile> parts, Action<ReadOnlySpan<byte>> look, CancellationToken token)
     {

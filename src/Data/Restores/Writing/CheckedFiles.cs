@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>The files of an import, after each was read once.</summary>
+/// <summary>The files of an import, after each was read and validated.</summary>
 sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
 {
     /// <summary>See <see cref="FileChoice.Warnings"/>.</summary>
@@ -13,7 +13,7 @@ sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
 
     public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
 
-    /// <summary>Tells these files from others.</summary>
+    /// <summary>A combined checksum that identifies these files.</summary>
     public ulong Checksum =>
         Surveys.Aggregate(0UL, (all, one) => (all * 31) + (one.File.Provenance.Checksum ?? one.Checksum));
 
@@ -24,7 +24,7 @@ sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
 
     public bool HaveKeysIn(SlotSet slots) => Surveys.Any(survey => survey.Memory.Keys.Any(slots.Contains));
 
-    /// <summary>In what the cluster may differ from the servers that wrote the files.</summary>
+    /// <summary>Lists the ways in which the cluster may differ from the servers that wrote the files.</summary>
     public IEnumerable<string> Warn(bool replaces) =>
     [
         .. from later in Surveys

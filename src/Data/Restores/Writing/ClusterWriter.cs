@@ -3,7 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>Brings the keys of one file to the owners of their slots.</summary>
+/// <summary>Writes the keys of one file to the masters that own their slots.</summary>
 sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replaces, CancellationToken token)
     : IDisposable
 {
@@ -14,10 +14,10 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     readonly MemoryStream _payload = new();
     long _pingedAt = Environment.TickCount64;
 
-    /// <summary>Connects at the first key: most files have keys for a few of the masters.</summary>
+    /// <summary>Returns a slot's writer. It connects lazily, as most files have keys for only a few masters.</summary>
     public KeyWriter For(int slot)
     {
-        // A file in the order of slots leaves writers idle, and a server with the directive timeout would close those.
+        // A file in slot order leaves writers idle, and a server with the timeout setting would disconnect them.
         if (Environment.TickCount64 - _pingedAt > 1000)
         {
             _writers.ForEach(writer => writer.Ping());
@@ -46,10 +46,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         return reader.Checksum == survey.Checksum ? Finish() : throw Changed();
     }
 
-    /// <summary>
-    /// Has a server load one value of each module's type. With an expiry in the past, no key appears.
-    /// </summary>
-    /// <returns>The first type that the server refuses; null if it takes all.</returns>
+    /// <summary>Test-loads one value of each module type. The expiry is in the past, so no key is created.</summary>
+    /// <returns>The first type that the server rejects, or null if it accepts all.</returns>
     public string? FindRefusedModule(Survey survey, RdbReader reader, bool ignoresMemory)
     {
         var key = Encoding.ASCII.GetBytes($"{Probe}{Guid.NewGuid():N}");
@@ -77,9 +75,9 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     }
 
     /// <summary>
-    /// Has servers load each stream that is not large, as they check more of it than the reader does. No key appears.
+    /// Test-loads all but large streams, as servers validate more than the reader. It creates no key.
     /// </summary>
-    /// <returns>The refusal of a stream; null if there is none, or if the servers cannot be asked.</returns>
+    /// <returns>The error for a rejected stream. Null if there is none, or if the servers cannot be queried.</returns>
     public TransferException? FindRefusedStream(Survey survey, RdbReader reader)
     {
         var refusal = TransferException.Catch(() =>
@@ -149,7 +147,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         }
     }
 
-    /// <summary>Bytes beyond the announced length would be taken for commands.</summary>
+    /// <summary>Streams a payload and enforces its announced length, as extra bytes would run as commands.</summary>
     void WriteLongPayload(KeyWriter writer, RdbReader reader, long left)
     {
         using var payload = new Sink(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));

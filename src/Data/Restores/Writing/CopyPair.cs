@@ -5,13 +5,13 @@ using Slotwise.Data.Rdb;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>Finds out whether two files are copies of the same keys, and which is newer.</summary>
+/// <summary>Determines whether two files are copies of the same keys, and which one is newer.</summary>
 sealed class CopyPair(Survey first, Survey second, Target target, CancellationToken token)
 {
-    /// <summary>A zip's times have steps of two seconds, and copying a small folder sets all times at once.</summary>
+    /// <summary>The tolerance for file times. Zip rounds to 2 s, and copying a small folder sets all at once.</summary>
     static readonly TimeSpan ClearlyLater = TimeSpan.FromSeconds(2);
 
-    /// <summary>A master is ahead of its replica only if both were copied at about the same time.</summary>
+    /// <summary>A master's file is assumed to be ahead of its replica's only if copied within this time.</summary>
     static readonly TimeSpan OneOccasion = TimeSpan.FromHours(1);
 
     readonly Provenance _first = first.File.Provenance;
@@ -23,7 +23,7 @@ sealed class CopyPair(Survey first, Survey second, Target target, CancellationTo
 
     bool IsOfOneShard => _first.Shard is { Slots.IsEmpty: false } shard && shard.Slots == _second.Shard?.Slots;
 
-    /// <summary>For files that share keys. The best evidence comes first.</summary>
+    /// <summary>Picks the newer of two files that share keys, trying the strongest evidence first.</summary>
     /// <returns>Null unless they are copies.</returns>
     public (Survey Newer, Survey Older, string Why)? Judge()
     {
@@ -54,7 +54,7 @@ sealed class CopyPair(Survey first, Survey second, Target target, CancellationTo
         return MayBeLeftOut(isFirst: true) && MayBeLeftOut(isFirst: false) ? JudgeByCircumstances() : null;
     }
 
-    /// <summary>An application may write a few keys to each of its masters.</summary>
+    /// <summary>Whether a file is mostly a duplicate. An application may write a few keys to all its masters.</summary>
     bool MayBeLeftOut(bool isFirst) =>
         IsOfOneShard || (isFirst ? first.Sketch.IsMostlyIn(second.Sketch) : second.Sketch.IsMostlyIn(first.Sketch));
 

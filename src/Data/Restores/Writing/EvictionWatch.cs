@@ -3,7 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>Notices masters that evict keys during an import, over all of its attempts.</summary>
+/// <summary>Detects masters that evict keys during an import, across all of its attempts.</summary>
 sealed class EvictionWatch
 {
     const string Evicted = "evicted_keys";
@@ -16,7 +16,7 @@ sealed class EvictionWatch
         _firstByRun.GetOrAdd($"{master.Info.RunId}", master.Info[Evicted])
             != (await master.AskAsync(ServerCommands.Info("stats"), token))[Evicted];
 
-    /// <summary>Stops the work at the first eviction, as the memory of keys was only estimated.</summary>
+    /// <summary>Runs the work and aborts it at the first eviction, as the keys' memory was only estimated.</summary>
     public async Task<T> GuardAsync<T>(
         IReadOnlyList<Server> masters, Func<CancellationToken, Task<T>> start, CancellationToken token)
     {

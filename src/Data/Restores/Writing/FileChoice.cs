@@ -1,16 +1,16 @@
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>Chooses among the files that a user has named, by their origins and their keys.</summary>
+/// <summary>Decides which of the user's files to import, based on their origins and their keys.</summary>
 sealed class FileChoice(Target target, CancellationToken token)
 {
     public List<string> Warnings { get; } = [];
 
-    /// <summary>Warnings of missing shards and keys. They come first, as a Job's report is cut at its end.</summary>
+    /// <summary>Warnings about missing shards and keys. They come first, as a Job's report may be truncated.</summary>
     public List<string> Gaps { get; } = [];
 
     /// <summary>
-    /// Of a master and its replicas only the newest copy counts, as the others would bring deleted keys back. Files
-    /// without common keys all count: they may be parts of one dump, or have only its functions.
+    /// Keeps only the newest copy among a master and its replicas, because the others would bring deleted keys back.
+    /// Files without common keys are all kept: they may be parts of one dump, or contain only its functions.
     /// </summary>
     public Survey[] Choose(Survey[] surveys)
     {
@@ -34,7 +34,7 @@ sealed class FileChoice(Target target, CancellationToken token)
     }
 
     /// <summary>
-    /// The cluster gets one value of each key. The file with the larger values keeps its whole weight.
+    /// Counts shared keys only once, by reducing the memory estimate of the file with smaller values.
     /// </summary>
     static void CountSharedKeysOnce(Survey one, Survey other)
     {

@@ -4,8 +4,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>
-/// Brings RDB files into a running cluster. It keeps no note of its place: after an interruption it goes through the
-/// files again, and servers skip the keys that they have. That also repairs what a failover has lost.
+/// Imports RDB files into a running cluster. It does not checkpoint: after an interruption it reads the files again,
+/// and servers skip the keys that they already have. That also restores keys that a failover has lost.
 /// </summary>
 public sealed class Import(ServerList servers)
 {
@@ -14,12 +14,12 @@ public sealed class Import(ServerList servers)
 
     readonly EvictionWatch _evictions = new();
 
-    /// <summary>What the cluster had before the first write; null until then.</summary>
+    /// <summary>The cluster's key count before the first write, or null until then.</summary>
     long? _keysBefore;
 
     public bool Replaces { get; init; }
 
-    /// <summary>Whether keys are written though they may not fit.</summary>
+    /// <summary>Whether keys are written even if they may not fit in memory.</summary>
     public bool AllowsEviction { get; init; }
 
     public KeyChoice Choice { get; init; } = KeyChoice.None;
@@ -31,7 +31,7 @@ public sealed class Import(ServerList servers)
     /// <summary>Whether the caller is a RedisRestore, which checks the memory itself.</summary>
     internal bool IsInPlace { get; init; }
 
-    /// <summary>Whether the caller deletes the chosen keys first. A pattern may then match no key of a file.</summary>
+    /// <summary>Whether the caller deletes the selected keys first. A pattern then need not match any key.</summary>
     internal bool FollowsDeletion { get; init; }
 
     internal ServerList Servers => servers;
@@ -49,7 +49,7 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    /// <summary>What a run that has failed or was interrupted has left in the cluster.</summary>
+    /// <summary>Describes what a failed or interrupted import has left in the cluster.</summary>
     public async Task<string> DescribeRemainsAsync()
     {
         if (_keysBefore is not { } before)
@@ -69,7 +69,7 @@ public sealed class Import(ServerList servers)
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // Listing the servers may fail in ways of Kubernetes too.
+            // Listing the servers may also throw Kubernetes errors.
             return $"the import is incomplete, and the cluster does not tell how many keys were written. {Remedy}";
         }
     }
@@ -131,7 +131,7 @@ public sealed class Import(ServerList servers)
             .ToList();
         await Task.WhenAll(cluster.Shards.Select(shard => LoadFunctionsAsync(shard.Master, functions, token)));
 
-        // Where files may have the same key, their order decides.
+        // Files that may share a key are written sequentially, because their order decides which value wins.
         var slots = new HashSet<int>();
         var areApart = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
         var writing = _evictions.GuardAsync(
@@ -144,7 +144,7 @@ public sealed class Import(ServerList servers)
         await cluster.KeepAliveAsync(confirming, token);
         var troubles = await confirming;
 
-        // Last and for all at once: keys count only if the masters that took them are still the masters.
+        // Check this last, for all shards: the keys are only safe if no master that took them has failed over.
         await cluster.AssertUnchangedAsync(token);
         return new ImportResult(
             files.Keys - kept,
@@ -176,7 +176,7 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    /// <summary>What a master evicts that gets no key is not the import's doing.</summary>
+    /// <summary>Whether a master's evictions are tolerated. The import cannot cause them if it sends no key.</summary>
     bool MayEvict(Shard shard, CheckedFiles files) =>
         AllowsEviction || MemoryFit.IsNewCache(shard, files) || !files.HaveKeysIn(shard.Node.Slots);
 
@@ -188,7 +188,7 @@ public sealed class Import(ServerList servers)
         }
         catch (TransferException error) when (error.Reason == Failure.DoesNotFit && IsInPlace)
         {
-            // The restore may be what frees that master, or may bring it no key.
+            // The master is full, but the restore may free its memory or send it no keys.
             return Probe(ignoresMemory: true);
         }
 
@@ -226,10 +226,10 @@ public sealed class Import(ServerList servers)
     }
 }
 
-/// <param name="Kept">Keys that the cluster had already: its own, of an earlier file, or of an earlier attempt.</param>
+/// <param name="Kept">Keys that already existed: the cluster's own, or from an earlier file or attempt.</param>
 public sealed record ImportResult(
     long Written, long Kept, long Expired, int Functions, long Bytes, IReadOnlyList<string> Warnings)
 {
-    /// <summary>Unexpired keys of other databases, or that match no pattern.</summary>
+    /// <summary>The number of unexpired keys that are in other databases or match no pattern.</summary>
     public long LeftBehind { get; init; }
 }

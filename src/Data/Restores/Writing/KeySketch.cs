@@ -2,7 +2,9 @@ using System.IO.Hashing;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>The smallest hashes of a file's keys. Files that share many keys share some of these.</summary>
+/// <summary>
+/// A MinHash sketch: the smallest hashes of a file's keys. Files that share many keys share some of these.
+/// </summary>
 sealed class KeySketch
 {
     const int Size = 64;
@@ -25,7 +27,7 @@ sealed class KeySketch
     /// <summary>Whether the other file has more than about half of these keys.</summary>
     public bool IsMostlyIn(KeySketch other) => ShareIn(other) > 0.5;
 
-    /// <summary>About this part of these keys is in the other file too.</summary>
+    /// <summary>Estimates the fraction of these keys that the other file also has.</summary>
     public double ShareIn(KeySketch other)
     {
         var sample = _smallest.Where(hash => hash < other._bound).ToList();

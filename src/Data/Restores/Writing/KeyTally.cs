@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>Counts the keys of one file against the user's choice.</summary>
+/// <summary>Counts the keys of one file by whether they match the user's selection.</summary>
 /// <param name="leftOut">See <see cref="Catalogue.Provenance.LeftOut"/>.</param>
 sealed class KeyTally(KeyChoice choice, long leftOut)
 {
@@ -12,12 +12,12 @@ sealed class KeyTally(KeyChoice choice, long leftOut)
     readonly List<KeyChoice> _unmatched = [.. choice.Patterns.Select(pattern => new KeyChoice(null, [pattern]))];
     readonly ulong _chosen = (ulong)(choice.Database ?? 0);
 
-    /// <summary>Expired keys count for this and for patterns, so that half a restore can always go on.</summary>
+    /// <summary>Expired keys count here and for patterns, so that expiry never blocks a partial restore.</summary>
     bool _hasChosenDatabase = leftOut > 0;
 
     public long LeftBehind { get; private set; } = leftOut;
 
-    /// <summary>Refuses a choice that is missing, or that chooses nothing.</summary>
+    /// <summary>Throws if a required database is not selected, or if the selection matches nothing.</summary>
     public static void AssertFits(KeyChoice choice, IReadOnlyList<KeyTally> files)
     {
         var databases = files.SelectMany(file => file._byDatabase).GroupBy(one => one.Key, one => one.Value)

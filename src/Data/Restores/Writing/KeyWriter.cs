@@ -5,9 +5,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>
-/// Sends RESTORE commands to one master, and reads the replies while later commands are on their way.
-/// </summary>
+/// <summary>Sends pipelined RESTORE commands to one master.</summary>
 sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replicas, bool replaces, SentKeys sent)
     : IDisposable
 {
@@ -21,18 +19,18 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     int _slot;
     long _ahead;
 
-    /// <summary>For other commands, after <see cref="Drain"/>.</summary>
+    /// <summary>The connection. Call <see cref="Drain"/> before using it for other commands.</summary>
     public BulkConnection Connection => connection;
 
     public bool Replaces => replaces;
 
-    /// <summary>Keys that the master had already, and has kept.</summary>
+    /// <summary>The number of keys that the master already had and kept.</summary>
     public long Kept { get; set; }
 
-    /// <summary>Whether RESTORE runs in a script, where a server over its maxmemory takes it too.</summary>
+    /// <summary>Whether RESTORE runs in an allow-oom script, so that a server over maxmemory accepts it.</summary>
     public bool IgnoresMemory { get; set; }
 
-    /// <summary>Asks before a long value is sent, as a master may evict keys just to receive it.</summary>
+    /// <summary>Checks for the key before a large value is sent, as just receiving it may cause evictions.</summary>
     /// <returns>Whether the master has the key, and keeps it.</returns>
     public bool TryKeep(byte[] key)
     {
@@ -49,7 +47,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         return exists;
     }
 
-    /// <param name="length">Of the payload, without its footer.</param>
+    /// <param name="length">The length of the payload, without its footer.</param>
     public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
     {
         var hasUse = (times.Frequency ?? times.IdleSeconds) is not null;
@@ -87,8 +85,8 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     }
 
     /// <summary>
-    /// Replaces a key by a short string, which costs a server far less than a RESTORE. Neighbours of one slot go in one
-    /// command, so <see cref="EndStrings"/> has to follow the last.
+    /// Overwrites a key with a short string, which is far cheaper for a server than RESTORE. Consecutive keys of one
+    /// slot are batched into one MSET, so call <see cref="EndStrings"/> after the last.
     /// </summary>
     public void Set(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long? expiry)
     {
@@ -141,7 +139,8 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     }
 
     /// <summary>
-    /// A master buffers what its replicas lack, outside of maxmemory. A dead replica only slows the writer.
+    /// Throttles with WAIT, because a master buffers unreplicated data outside of maxmemory. A dead replica only slows
+    /// the writer down.
     /// </summary>
     public void AwaitReplicas(long bytes)
     {
@@ -174,7 +173,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
 
     public void Dispose() => connection.Dispose();
 
-    /// <summary>Other errors, such as OOM and MOVED, are not the fault of a key.</summary>
+    /// <summary>Creates the error, naming the key only for ERR. Others, such as OOM, are not caused by a key.</summary>
     TransferException Refusal(string error) => connection.Server.Refusal(
         error.StartsWith("ERR", StringComparison.Ordinal) ? sent.DescribeFirst() : "a key", error);
 

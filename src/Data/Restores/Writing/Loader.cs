@@ -10,19 +10,19 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>
-/// A spare server of the cluster's own image. It loads files that the reader does not understand, and gives their keys
-/// back by DUMP.
+/// Uses a helper server with the cluster's own image to load files that Slotwise cannot parse, and reads their keys
+/// back with DUMP.
 /// </summary>
-/// <param name="directory">Where the server finds its dump.rdb.</param>
+/// <param name="directory">The directory from which the server loads dump.rdb.</param>
 public sealed class Loader(RedisEndpoint endpoint, string directory)
 {
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
     static readonly TimeSpan LoadsWithin = TimeSpan.FromHours(1);
 
-    /// <summary>The clock for the wait until the server has started.</summary>
+    /// <summary>The clock that is used while waiting for the server to start.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Ends the server, so that its pod can end.</summary>
+    /// <summary>Shuts the server down, so that its pod can complete.</summary>
     public async Task StopAsync(CancellationToken token)
     {
         try
@@ -32,7 +32,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         }
         catch (TransferException)
         {
-            // A server that ends does not answer.
+            // A server that shuts down does not reply.
         }
     }
 
@@ -103,7 +103,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         return writers.Finish();
     }
 
-    /// <param name="take">Gets each key with its memory.</param>
+    /// <param name="take">Called with each key and its memory usage.</param>
     internal async Task ListKeysAsync(Survey survey, Action<byte[], long> take, CancellationToken token)
     {
         await using var server = await ConnectAsync(token);
@@ -152,7 +152,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         }
     }
 
-    /// <summary>The keys that get a slot, in portions. The server has the portion's database selected.</summary>
+    /// <summary>Scans the keys to import, in batches. The server has each batch's database selected.</summary>
     static async IAsyncEnumerable<(int Database, List<byte[]> Keys)> ScanAsync(
         Server server,
         Func<ulong, ReadOnlySpan<byte>, bool, int?> findSlot,

@@ -2,10 +2,12 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>Whether a master has room for its share of the files.</summary>
+/// <summary>Checks whether a master has enough free memory for its share of the files.</summary>
 static class MemoryFit
 {
-    /// <summary>A full cache is always a little above its limit, and must come back into the same spec.</summary>
+    /// <summary>
+    /// A tolerance: a full cache is always slightly over its limit, but must restore into the same spec.
+    /// </summary>
     const double CacheOverflow = 1.1;
 
     /// <summary>Whether the master may evict any key anyway, and has no keys of its own to lose.</summary>
@@ -25,7 +27,7 @@ static class MemoryFit
         AssertRoom(shard, files, needed, files.FillNewCluster ? 0 : shard.Master.Info.UsedMemory);
     }
 
-    /// <param name="used">What the master needs without the keys of the files.</param>
+    /// <param name="used">The memory that the master needs without the files' keys.</param>
     public static void AssertRoom(Shard shard, CheckedFiles files, double needed, long used)
     {
         var info = shard.Master.Info;
@@ -37,7 +39,7 @@ static class MemoryFit
                 + ByteText.Of(Math.Max(0, room)));
         }
 
-        // A server holds a command while it builds the value, and once more for its replicas or its file.
+        // A server buffers a command while it builds the value, and again for its replicas or its AOF.
         var longest = files.Surveys.Max(survey => shard.Node.Slots.Max(survey.LongestPayload.GetValueOrDefault));
         var peak = (long)needed + used + (2 * longest);
         if (longest > 0 && peak > shard.Master.Address.MemoryLimit)
@@ -52,7 +54,10 @@ static class MemoryFit
         $"{cause}: raise spec.resources.limits.memory or spec.shards, or accept the risk (--allow-eviction, or the "
         + "annotation slotwise.dev/allow-eviction=true)");
 
-    /// <summary>A key that is kept needs no room. One that is replaced frees only what it has now.</summary>
+    /// <summary>
+    /// Estimates by sampling which fraction of a file needs new memory. A key that is kept needs none, and replacing a
+    /// key frees only its current size.
+    /// </summary>
     static async Task<double> FindMissingShareAsync(Shard shard, Survey survey, bool replaces, CancellationToken token)
     {
         var samples = survey.Samples.FindAll(one => shard.Node.Slots.Contains(SlotHash.Of(one.Key)));

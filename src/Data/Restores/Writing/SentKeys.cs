@@ -1,9 +1,9 @@
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>The beginnings of the keys whose commands await replies, so that a refusal can name its key.</summary>
+/// <summary>A ring buffer of the truncated keys of unanswered commands, so that an error can name its key.</summary>
 sealed class SentKeys(int capacity)
 {
-    /// <summary>One byte for the length, and the rest for the name.</summary>
+    /// <summary>The size of an entry: one byte for the length, and the rest for the name.</summary>
     const int Width = 64;
 
     readonly byte[] _ring = new byte[capacity * Width];

@@ -3,10 +3,10 @@ using Slotwise.Data.Rdb;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>What the first reading of a file has found. Nothing is written before all files have passed it.</summary>
+/// <summary>The results of the validation read of a file. Nothing is written until all files are validated.</summary>
 sealed class Survey(RdbFile file, KeyChoice choice)
 {
-    /// <summary>A longer payload is not held in memory. Its length is noted, as RESP sends the length first.</summary>
+    /// <summary>A longer payload is streamed. Its length is recorded, because RESP sends the length first.</summary>
     public const int LongestHeld = 1 << 20;
 
     const int MostSamples = 256;
@@ -29,7 +29,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
 
     public long Expired { get; private set; }
 
-    /// <summary>So many keys cannot vanish by themselves: they have no TTL, and are no empty collections.</summary>
+    /// <summary>The number of keys that cannot disappear: they have no TTL, and are not empty collections.</summary>
     public long Lasting { get; private set; }
 
     public ulong Checksum { get; set; }
@@ -37,16 +37,16 @@ sealed class Survey(RdbFile file, KeyChoice choice)
     /// <summary>An estimate of the memory that each slot will take.</summary>
     public Dictionary<int, long> Memory { get; } = [];
 
-    /// <summary>For each slot that has long values, the longest that goes in one command.</summary>
+    /// <summary>For each slot with large values, the longest payload that is sent in one command.</summary>
     public Dictionary<int, long> LongestPayload { get; } = [];
 
     /// <summary>Some keys with their estimated memory, spread evenly over the file.</summary>
     public List<(byte[] Key, long Bytes)> Samples { get; private set; } = [];
 
-    /// <summary>Also of the keys that are not chosen, which tell as well whose copy the file is.</summary>
+    /// <summary>A sketch of the keys. It includes unselected ones, which also help to identify copies.</summary>
     public KeySketch Sketch { get; } = new();
 
-    /// <summary>Whether the loader has found time series whose rules it cannot pass on.</summary>
+    /// <summary>Whether the loader found time series whose compaction rules it cannot restore.</summary>
     public bool LosesRules { get; set; }
 
     public bool HasStreams { get; private set; }
@@ -56,10 +56,10 @@ sealed class Survey(RdbFile file, KeyChoice choice)
     /// <summary>The modules that have saved data outside of keys, such as search indexes.</summary>
     public SortedSet<string> ModuleData { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The number of the first key of each module's type.</summary>
+    /// <summary>The position in the file of the first key of each module type.</summary>
     public Dictionary<ulong, long> FirstOfModule { get; } = [];
 
-    /// <summary>The length of each long payload, by its key's number; null for a value that goes in parts.</summary>
+    /// <summary>The length of each large payload by key position, or null for a value that is sent in parts.</summary>
     public Dictionary<long, long?> LargeValues { get; } = [];
 
     public static Survey Read(RdbFile file, RdbReader reader, Target target)
@@ -90,7 +90,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
             memory[slot] += Estimate(reader, length);
         }
 
-        // The server's own figure includes its buffers, so it only caps the estimate. Modules allow no estimate.
+        // The server's used memory includes buffers, so it only caps the estimate. Module values cannot be estimated.
         var grows = reader.Input.Templates.AreDefined && !target.Version.HasTemplates;
         var share = reader.UsedMemory > 0 && !grows ? (double)reader.UsedMemory / Math.Max(1, memoryOfAll) : 1;
         foreach (var (slot, bytes) in memory.Index().Where(slot => slot.Item > 0))
@@ -102,8 +102,8 @@ sealed class Survey(RdbFile file, KeyChoice choice)
         return survey;
     }
 
-    /// <summary>Counts a key in the first reading.</summary>
-    /// <returns>As <see cref="SlotOf"/>.</returns>
+    /// <summary>Counts a key during the validation read.</summary>
+    /// <returns>The same as <see cref="SlotOf"/>.</returns>
     public int? Admit(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
     {
         var slot = SlotHash.Of(key);
@@ -129,7 +129,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
         return isChosen ? slot : null;
     }
 
-    /// <summary>Null for a key that stays away.</summary>
+    /// <summary>Returns a key's slot, or null if the key is not imported.</summary>
     public int? SlotOf(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
     {
         var slot = SlotHash.Of(key);
@@ -143,7 +143,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
         LongestPayload[slot] = Math.Max(length, LongestPayload.GetValueOrDefault(slot));
     }
 
-    /// <summary>Table entries and headers, and the quarter by which the allocator may round sizes up.</summary>
+    /// <summary>Estimates a key's memory, including table entries, headers and 25% for allocator rounding.</summary>
     public static long Estimate(RdbReader reader, long payload)
     {
         var sizes = reader.Input.Sizes;

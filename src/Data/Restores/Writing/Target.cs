@@ -3,19 +3,19 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>What all masters of a cluster can take.</summary>
-/// <param name="LongestValue">The longest argument of a command.</param>
-/// <param name="Now">The servers' clock, in milliseconds since 1970.</param>
+/// <summary>The RDB version and size limit that all masters of a cluster accept.</summary>
+/// <param name="LongestValue">The maximum length of a command argument.</param>
+/// <param name="Now">The servers' time, in Unix milliseconds.</param>
 sealed record Target(RdbVersion Version, long LongestValue, long Now)
 {
-    /// <summary>Which keys of files they get.</summary>
+    /// <summary>The selection of keys to import.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
     public static async Task<Target> ReadAsync(IReadOnlyList<Server> masters, CancellationToken token)
     {
         var all = await Task.WhenAll(masters.Select(async master =>
         {
-            // Every payload ends with the server's version of the format, and a checksum.
+            // Every dump payload ends with the server's RDB version and a checksum.
             var payload = await master.AskAsync(ServerCommands.FunctionDump, token);
             return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
         }));

@@ -4,8 +4,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>
-/// Builds a large value by ordinary commands under another name, and renames it when it is whole. One RESTORE would
-/// block the server for seconds, and need twice the value's memory.
+/// Builds a large value with ordinary commands in a temporary draft key, and renames it when complete. A single RESTORE
+/// would block the server for seconds, and need twice the value's memory.
 /// </summary>
 sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue value)
 {
@@ -14,7 +14,7 @@ sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue
     const int PartLength = 256 << 10;
 
     /// <summary>
-    /// The half of a killed writer expires. Each part renews the time, so it must outlast a slow store.
+    /// The TTL that removes a killed writer's draft. Each part renews it, so it must outlast a slow store.
     /// </summary>
     const int AbandonedAfterSeconds = 120;
 
@@ -30,7 +30,7 @@ sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue
     public static bool IsDraft(ReadOnlySpan<byte> key) =>
         key.Length > DraftPrefix.Length && Ascii.Equals(key[..DraftPrefix.Length], DraftPrefix);
 
-    /// <summary>Removes the halves of killed writers before they expire.</summary>
+    /// <summary>Deletes the drafts of killed writers without waiting for them to expire.</summary>
     public static async Task RemoveDraftsAsync(Server master, CancellationToken token)
     {
         var cursor = "0";
@@ -62,7 +62,7 @@ sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue
                 Failure.Interrupted, $"{_connection.Server} has dropped a part of a large value: check its memory");
         }
 
-        // In one write, so that no draft is left without an expiry. A draft that expires here cannot be renamed.
+        // Send these in one write, so no draft is left without a TTL. A draft that expires here cannot be renamed.
         _connection.WriteCommand(
             times.Expiry is { } expiry ? ["PEXPIREAT", _draft, expiry] : ["PERSIST", _draft]);
         _connection.WriteCommand(writer.Replaces ? "RENAME" : "RENAMENX", _draft, key);
