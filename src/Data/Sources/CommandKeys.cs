@@ -3,11 +3,13 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>Finds the keys of commands. The source itself tells where they stand, also for its modules.</summary>
-/// <param name="askOther">Asks a server that knows the same commands, for a source that forbids COMMAND.</param>
+/// <summary>
+/// Finds the keys of commands. It asks the source for their positions, which also covers its modules.
+/// </summary>
+/// <param name="askOther">Queries another server with the same commands, if the source forbids COMMAND.</param>
 sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, CancellationToken token)
 {
-    /// <summary>The source is not asked about these, as it may be gone while its last commands are read.</summary>
+    /// <summary>Commands that are never looked up, as the source may be gone when its last commands are read.</summary>
     static readonly FrozenSet<string> WithoutKeys =
     [
         "MULTI", "EXEC", "SELECT", "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT", "EVAL", "EVALSHA", "FUNCTION",
@@ -86,6 +88,6 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, 
         return reply.IsForbidden() ? askOther(question) : reply;
     }
 
-    /// <param name="Places">Null where they depend on the arguments.</param>
+    /// <param name="Places">The key positions, or null if they depend on the arguments.</param>
     sealed record Description((long First, long Last, long Step)? Places, bool IsOnHash);
 }

@@ -1,21 +1,23 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>Splits a replication stream into commands. No length in it decides what is allocated.</summary>
-/// <param name="offset">Where the link's stream stands.</param>
+/// <summary>
+/// Parses a replication stream into commands. Memory use is bounded, whatever lengths the stream claims.
+/// </summary>
+/// <param name="offset">The link's current replication offset.</param>
 sealed class CommandReader(ReplicationLink link, long offset)
 {
-    /// <summary>Beyond this many bytes of a command, only arguments that may be keys are held.</summary>
+    /// <summary>Beyond this many bytes of a command, only arguments that may be keys are kept in memory.</summary>
     const int LongestWhole = 1 << 20;
     const int LongestKey = 1 << 10;
     const int MostHeld = 4 << 20;
     const int BytesPerArgument = 32;
 
-    /// <summary>No server sends a length of more than ten terabytes.</summary>
+    /// <summary>A sanity limit: no server sends a length of more than ten terabytes.</summary>
     const long LargestCount = 10L << 40;
 
     readonly RespInput _input = new(link.ReadStream, bufferSize: 64 << 10);
 
-    /// <summary>Of the end of the last command.</summary>
+    /// <summary>The replication offset at the end of the last command.</summary>
     public long Offset => offset + _input.Position;
 
     public bool HasMore => Offset < link.Received;
@@ -57,9 +59,9 @@ sealed class CommandReader(ReplicationLink link, long offset)
     }
 }
 
-/// <param name="Arguments">With the name. Null stands for one that was too long, and the last may be missing.</param>
-/// <param name="Count">How many arguments it had.</param>
-/// <param name="Offset">Of its end.</param>
+/// <param name="Arguments">The name and arguments. Oversized ones are null, and trailing ones may be missing.</param>
+/// <param name="Count">The original number of arguments.</param>
+/// <param name="Offset">The replication offset at the end of the command.</param>
 sealed record StreamCommand(string Name, List<byte[]?> Arguments, long Count, long Offset)
 {
     public bool IsWhole => Arguments.Count == Count && !Arguments.Contains(null);

@@ -2,14 +2,16 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>Writes a source's bar to its configuration file, so that the server is closed after a restart.</summary>
+/// <summary>
+/// Saves min-replicas-to-write to a source's config file, so that it stays read-only after a restart.
+/// </summary>
 static class ConfigRewrite
 {
     public static readonly RedisCommand Command = new("CONFIG", "REWRITE");
 
     static readonly string[] BuiltInModules = ["lua", "vectorset"];
 
-    /// <summary>Why no file can keep a server closed; null if the command is worth a try.</summary>
+    /// <summary>Returns why CONFIG REWRITE cannot be used on a server, or null if it is worth trying.</summary>
     public static string? FindObstacle(Server server) => server.Info switch
     {
         { ConfigFile: "" } => "it has no configuration file",
@@ -18,7 +20,7 @@ static class ConfigRewrite
         _ => null,
     };
 
-    /// <summary>Null if there is no reason.</summary>
+    /// <summary>Formats the message for a failed rewrite. Returns null if no cause is given.</summary>
     public static string? DescribeFailure(Server server, string? why) => why is [_, ..]
         ? $"{server} would take writes again after a restart ({why}): let CONFIG REWRITE work there"
         : null;

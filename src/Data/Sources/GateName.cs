@@ -3,26 +3,26 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Sources;
 
 /// <summary>
-/// The name of a connection that may close or open a source. CONFIG SET takes no condition, so a request that is held
-/// up in the network or in a stalled follower could open what a later attempt has closed. Only the end of its
-/// connection stops such a request.
+/// The client name of connections that block or unblock writes on a source. CONFIG SET is unconditional, so a request
+/// that is delayed in the network or in a stalled follower could unblock what a later attempt has blocked. Only killing
+/// its connection stops such a request.
 /// </summary>
 /// <param name="Run">See <see cref="FollowReport.Run"/>.</param>
-/// <param name="Follower">Grows with each process.</param>
+/// <param name="Follower">A number that increases with each follower process.</param>
 sealed record GateName(string Run, long Follower)
 {
-    /// <summary>Goes before the bar is read. A source may refuse it.</summary>
+    /// <summary>Sets the name. It is sent before min-replicas-to-write is read. A source may reject it.</summary>
     public RedisCommand Command => new("CLIENT", "SETNAME", $"{Prefix}{Follower}");
 
     string Prefix => $"slotwise-gate-{Run}-";
 
-    /// <summary>Ends the other connections of this follower, and those of its predecessors.</summary>
+    /// <summary>Kills this follower's other connections, and those of earlier followers.</summary>
     /// <returns>False if the server does not allow that.</returns>
     public async Task<bool> TryEndEarlierAsync(Server server, CancellationToken token)
     {
         var list = await server.SendAsync([new("CLIENT", "LIST", "TYPE", "normal")], Blocking.AnswerWithin, token);
 
-        // The server skips the asking connection. If that is not listed, names were refused.
+        // CLIENT KILL skips the calling connection. If not even that one is listed, the source rejected the names.
         RedisCommand[] kills =
         [
             .. from line in $"{list[0]}".Split('\n')

@@ -1,6 +1,8 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>Counts which keys of a source move, and which stay behind. Patterns take a scan of all names.</summary>
+/// <summary>
+/// Counts which of a source's keys are migrated, and which stay behind. Patterns require a full SCAN.
+/// </summary>
 sealed class KeyCensus(KeyChoice choice, CancellationToken token)
 {
     const int Sample = 300;
@@ -10,10 +12,10 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
 
     public long Chosen { get; private set; }
 
-    /// <summary>Null without a choice.</summary>
+    /// <summary>The number of keys that are not migrated, or null if the user made no selection.</summary>
     public long? LeftBehind { get; private set; } = choice.IsMade ? 0 : null;
 
-    /// <summary>The memory of the chosen keys. Where others stay behind, this is a low estimate.</summary>
+    /// <summary>The memory of the selected keys. If others stay behind, this is a low estimate.</summary>
     public long Bytes { get; private set; }
 
     public static KeyCensus Take(IReadOnlyList<SourceShard> shards, IPorts ports, CancellationToken token)
@@ -28,7 +30,7 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
         return census;
     }
 
-    /// <summary>A mistyped choice would move nothing, and everything would look well.</summary>
+    /// <summary>Throws if the selection matches no key, because a typo would otherwise look like success.</summary>
     public void AssertFindsKeys()
     {
         if (choice.Database is { } database && !_databases.Contains(database))
@@ -86,7 +88,9 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
         return (chosen, all - chosen);
     }
 
-    /// <summary>By the median, so that one large key in the sample refuses no move that fits.</summary>
+    /// <summary>
+    /// Extrapolates from the median size, so that one large sampled key does not fail the memory check.
+    /// </summary>
     long Estimate(SourceMaster master, List<byte[]> sample, long chosen)
     {
         var sizes = master.Server.Send([.. sample.Select(ServerCommands.MemoryUsage)], token)

@@ -3,7 +3,9 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>Receives a server's copy and its stream of writes, as a replica does, into a <see cref="Spool"/>.</summary>
+/// <summary>
+/// Receives a server's RDB snapshot and replication stream into a <see cref="Spool"/>, like a replica.
+/// </summary>
 sealed class ReplicationLink : IDisposable
 {
     const long Unknown = long.MaxValue;
@@ -38,8 +40,8 @@ sealed class ReplicationLink : IDisposable
 
     public TransferException? End => _spool.End;
 
-    /// <param name="after">Where the stream is to go on; null for a copy first.</param>
-    /// <returns>Null if the server cannot go on there.</returns>
+    /// <param name="after">The replication ID and offset to resume at, or null for a full sync.</param>
+    /// <returns>Null if the server cannot resume at that offset.</returns>
     public static ReplicationLink? Open(
         Server server, (string History, long Offset)? after, long capacity, CancellationToken token)
     {
@@ -95,7 +97,9 @@ sealed class ReplicationLink : IDisposable
 
     TransferException Ended(string why) => new(Failure.Interrupted, $"{_watched} {why}");
 
-    /// <summary>A server that drops a reader says nothing, so that looks like a lost server at first.</summary>
+    /// <summary>
+    /// Diagnoses a broken link. A server gives no reason for dropping a replica, so it seems to be down.
+    /// </summary>
     TransferException? Explain(Exception error)
     {
         if (End is not null || error is not TransferException { Reason: Failure.SourceUnreachable } lost)
@@ -143,7 +147,7 @@ sealed class ReplicationLink : IDisposable
         }
     }
 
-    /// <summary>Keeps the link alive, and gives way as soon as the link would hold the server up.</summary>
+    /// <summary>Keeps the link alive, but closes it if it would delay a shutdown or a real replica's sync.</summary>
     async Task WatchAsync(CancellationToken token)
     {
         try

@@ -2,15 +2,15 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>The names of all chosen keys in some slots of a master, at one offset of its history.</summary>
+/// <summary>The names of all selected keys in some slots of a master, at one replication offset.</summary>
 sealed record SlotListing(long Offset, IReadOnlyDictionary<int, byte[][]> Keys)
 {
-    /// <summary>A slot with more keys is not listed, as that blocks a server.</summary>
+    /// <summary>A slot with this many keys is not listed, because that would block the server.</summary>
     public const int MostKeys = 20_000;
 
     const int MostSlots = 512;
 
-    /// <summary>Lists the first of these slots, and leaves out those that are moving.</summary>
+    /// <summary>Lists the keys of the first batch of these slots, skipping slots that are migrating.</summary>
     /// <returns>Null if a slot has too many keys.</returns>
     public static SlotListing? Read(SourceMaster master, SlotSet slots, CancellationToken token)
     {

@@ -2,21 +2,21 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <param name="Description">What the source is, how large, and which types it has.</param>
-/// <param name="Bytes">The memory of the keys that move.</param>
+/// <param name="Description">The source's product, size and value types.</param>
+/// <param name="Bytes">The memory of the keys to migrate.</param>
 public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<string> Warnings)
 {
-    /// <summary>Null in the answer of an image of commit f3a98a99.</summary>
+    /// <summary>The source's configuration and usage. Null if reported by an image of commit f3a98a99.</summary>
     public SourceTraits? Traits { get; init; }
 
-    /// <summary>Whether the source cannot be closed, and was written to during the check.</summary>
+    /// <summary>Whether the source's writes cannot be blocked, and it was written to during the check.</summary>
     public bool HasWriters { get; init; }
 
     /// <summary>See <see cref="FollowReport.IsShared"/>.</summary>
     public bool IsShared { get; init; }
 }
 
-/// <summary>Tries what a follower will need, without a fork and without changing the source.</summary>
+/// <summary>Checks that a source allows what a follower needs, without forking or changing the source.</summary>
 public static class SourceCheck
 {
     internal const string DisturbedEviction =
@@ -129,7 +129,7 @@ public static class SourceCheck
         return types;
     }
 
-    /// <summary>A key that does not exist tries the rights, and blocks nobody.</summary>
+    /// <summary>Tests the ACL permissions by reading a nonexistent key, which cannot block other clients.</summary>
     static void TryReading(Server server, bool hasStream, List<string> warnings, CancellationToken token)
     {
         using var reader = new KeyReader(server, token);
@@ -140,30 +140,30 @@ public static class SourceCheck
         }
     }
 
-    /// <summary>A service may allow CONFIG for a few settings only.</summary>
+    /// <summary>Whether min-replicas-to-write can be set. A managed service may allow only a few settings.</summary>
     static bool AllowsBar(Server server, CancellationToken token) =>
         !server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items.IsEmpty
         && Allows(server, ServerCommands.ConfigSet(WriteBar.Directive, "0"), token);
 
-    /// <summary>From Redis 7 on, PSYNC cannot be queued, and a wrong offset starts no copy.</summary>
+    /// <summary>Probes PSYNC without starting a sync. Redis 7+ cannot queue it, so it gets an invalid offset.</summary>
     internal static bool AllowsStream(Server server, CancellationToken token) =>
         !server.Send([new("REPLCONF", "capa", "eof")], token)[0].IsError && (KeyReader.IsRedis6(server.Info)
             ? Allows(server, new("PSYNC", "?", -1), token)
             : server.Send([new("PSYNC", "?", "none")], token)[0].ErrorText
                 .Contains("integer", StringComparison.Ordinal));
 
-    /// <summary>A server checks names and rights when it queues a command, and this transaction never runs.</summary>
+    /// <summary>Probes a command by queuing it without EXEC, which makes the server check its name and ACL.</summary>
     static bool Allows(Server server, RedisCommand command, CancellationToken token)
     {
         using var own = server.ConnectAgainAsync(token).Await();
         if (own.Send([new("MULTI")], token)[0].IsError)
         {
-            // Without its arguments, the command shows at least whether it exists.
+            // Without MULTI, send the command with no arguments. The error at least shows whether it exists.
             return own.Send([new(command.ArgumentText(0))], token)[0].ErrorText
                 .Contains("wrong number", StringComparison.Ordinal);
         }
 
-        // A full server queues nothing, but checks its memory last.
+        // A server at maxmemory queues nothing, but checks memory last, so OOM means that the command is allowed.
         return own.Send([command], token)[0] is { IsError: false } or { ErrorCode: "OOM" };
     }
 }

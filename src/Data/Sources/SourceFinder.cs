@@ -3,10 +3,10 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>How the user has named a source: one server, a Sentinel, or any node of a cluster.</summary>
+/// <summary>The source as the user specified it: a standalone server, a Sentinel, or any server of a cluster.</summary>
 public sealed record SourceAddress(RedisEndpoint Endpoint, RedisCredentials? Login = null)
 {
-    /// <summary>Needed only where the Sentinel watches several masters.</summary>
+    /// <summary>The master's name. Required only if the Sentinel monitors several masters.</summary>
     public string? MasterName { get; init; }
 
     public RedisCredentials? SentinelLogin { get; init; }
@@ -14,31 +14,31 @@ public sealed record SourceAddress(RedisEndpoint Endpoint, RedisCredentials? Log
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 }
 
-/// <param name="Id">Stays the same for as long as that server leads.</param>
+/// <param name="Id">An ID that is stable for as long as the same server is the master.</param>
 sealed record SourceShard(string Id, ServerAddress Master, IReadOnlyList<ServerAddress> Replicas, SlotSet Slots)
 {
     public IEnumerable<ServerAddress> Servers => Replicas.Prepend(Master);
 }
 
-/// <summary>Asks a source for its masters and replicas.</summary>
-/// <param name="read">Called anew each time, as passwords and certificates change.</param>
+/// <summary>Discovers a source's masters and replicas.</summary>
+/// <param name="read">Returns the address. It is called each time, as passwords and certificates rotate.</param>
 sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationToken token) : IDisposable
 {
     Server? _asked;
 
-    /// <summary>The nodes of a cluster, for when the one that the user named is away.</summary>
+    /// <summary>The last known shards of a cluster, used if the server that the user named is unreachable.</summary>
     IReadOnlyList<SourceShard> _known = [];
 
-    /// <summary>Whether a cluster's nodes are dialled by their host names; null until one way has worked.</summary>
+    /// <summary>Whether to connect to a cluster's servers by hostname or by IP. Null until either has worked.</summary>
     bool? _usesNames;
 
-    /// <summary>Such as <c>sentinel</c>, after the first answer.</summary>
+    /// <summary>The server mode, such as <c>sentinel</c>. Null before the first reply.</summary>
     public string? Mode { get; private set; }
 
-    /// <summary>The RedisCluster of the server that has just answered; null for any other source.</summary>
+    /// <summary>The UID of the RedisCluster whose server last replied, or null for any other source.</summary>
     public string? Uid => _asked is { } server ? SourceGate.UidOf(server.Info) : null;
 
-    /// <summary>Whether a known cluster that still runs wins over another one at the user's address.</summary>
+    /// <summary>Whether to stay with the known cluster while it runs, if the address now leads to another.</summary>
     public bool KeepsToKnownCluster { get; init; }
 
     public bool IsSentinel => Mode == "sentinel";
@@ -73,11 +73,12 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         }
     }
 
-    /// <summary>The next question goes to wherever the user's address leads then.</summary>
+    /// <summary>Closes the connection. The next lookup connects to the user's address again.</summary>
     public void Dispose() => Interlocked.Exchange(ref _asked, null)?.Dispose();
 
     /// <summary>
-    /// A certificate seldom names addresses, so such a node has to prove the name that the user gave.
+    /// Builds a server's address. Certificates rarely list IP addresses, so a server that is reached by IP is verified
+    /// against the hostname that the user gave.
     /// </summary>
     static ServerAddress AddressOf(SourceAddress source, string host, int port)
     {
@@ -101,7 +102,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         }
         catch (TransferException error)
         {
-            // A Sentinel often needs no login where its servers do.
+            // A Sentinel often requires no login even if its servers do.
             var other = error.Reason == Failure.SourceRefused
                 ? TryConnect(named with { Login = null }, server => server.Info["sentinel_masters"] is not null)
                 : TryNodes(_known.Shuffle().Take(2));
@@ -118,7 +119,10 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         && $"{server.Send([ClusterCommands.Nodes], token)[0]}" is var nodes
         && !_known.Any(shard => nodes.Contains(shard.Id, StringComparison.Ordinal));
 
-    /// <summary>A source can be made anew, but never becomes a RedisCluster: that is the promoted cluster.</summary>
+    /// <summary>
+    /// Reconnects to the known cluster. A source can be recreated, but never as a RedisCluster: a RedisCluster at its
+    /// address is the promoted standby.
+    /// </summary>
     /// <returns>Null if the cluster at the user's address has replaced the known one.</returns>
     Server? ReturnToKnownCluster()
     {
@@ -177,7 +181,9 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             : AddressOf(source, node.Hostname != "" && usesNames ? node.Hostname : node.Ip, node.Port);
     }
 
-    /// <summary>Takes the way on which the cluster sends its clients, unless only the other leads there.</summary>
+    /// <summary>
+    /// Chooses hostnames or IPs: whichever the cluster gives its clients, unless only the other works.
+    /// </summary>
     bool ChooseNames(SourceAddress source, Server server, ClusterNodesTable table)
     {
         var hosts = server.Send([new("CLUSTER", "SLOTS")], token)[0].Items.ToArray()

@@ -3,12 +3,12 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Sources;
 
 /// <summary>
-/// Closes the servers of a source by the <see cref="WriteBar"/>, replicas too: one of them may lead tomorrow. This is
-/// the only code that changes a source.
+/// Closes a source for writes by raising min-replicas-to-write, the <see cref="WriteBar"/>. It also closes replicas,
+/// which may be promoted later. This is the only code that modifies a source.
 /// </summary>
 sealed class SourceGate : IDisposable
 {
-    /// <summary>With 0, a server does not count its replicas.</summary>
+    /// <summary>If this setting is 0, a server ignores min-replicas-to-write.</summary>
     const string MaxLag = "min-replicas-max-lag";
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar = ServerCommands.ConfigGet("min-replicas-*");
@@ -20,7 +20,7 @@ sealed class SourceGate : IDisposable
     readonly List<(Server Server, int Value, string Lag)> _servers = [];
     readonly CancellationToken _token;
 
-    /// <param name="name">Null for a gate that only closes for good.</param>
+    /// <param name="name">The connection name, or null for a gate that only closes the source permanently.</param>
     public SourceGate(IReadOnlyList<SourceShard> shards, GateName? name, IPorts ports, CancellationToken token)
         : this(shards.SelectMany(shard => shard.Servers), name, ports, token)
     {
@@ -32,13 +32,15 @@ sealed class SourceGate : IDisposable
         Task.WhenAll(servers.Select(address => ConnectAsync(address, name, ports))).Await();
     }
 
-    /// <summary>Why a server is left out; null if none is.</summary>
+    /// <summary>The error for a server that could not be connected, or null if all were.</summary>
     public TransferException? Missing { get; private set; }
 
     /// <summary>See <see cref="FollowReport.FoundOpen"/>; null if <see cref="CloseForGood"/> has found none.</summary>
     public string? FoundOpen { get; private set; }
 
-    /// <summary>Of a RedisCluster, whose operator keeps it closed after the token; null for any other source.</summary>
+    /// <summary>
+    /// The source's UID if it is a RedisCluster, whose operator keeps it closed once it has the token.
+    /// </summary>
     public string? Uid => _servers is [var first, ..] ? UidOf(first.Server.Info) : null;
 
     public IEnumerable<string> RunIds => _servers.Select(one => one.Server.Info.RunId);
@@ -52,7 +54,7 @@ sealed class SourceGate : IDisposable
     public static string? UidOf(RedisInfo info) =>
         info.ConfigFile.Split('/') is ["", "run", "slotwise", var uid, ..] ? uid : null;
 
-    /// <summary>Null for a source that is no RedisCluster.</summary>
+    /// <summary>Returns the source's UID and bus port, or null if it is not a RedisCluster.</summary>
     public SourceCluster? IdentifyCluster() =>
         Uid is { } uid ? new(uid, string.Concat(_servers[0].Server.Ask(BusPort, _token).Values)) : null;
 
@@ -64,7 +66,10 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>Scripts of Redis 6 write whatever the bar says, so there the users lose them.</summary>
+    /// <summary>
+    /// Reads the users' ACL commands on Redis 6 servers. Scripts there ignore min-replicas-to-write, so closing must
+    /// also revoke EVAL.
+    /// </summary>
     public SortedDictionary<string, string> ReadRights()
     {
         var rights = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -80,10 +85,10 @@ sealed class SourceGate : IDisposable
         return rights;
     }
 
-    /// <summary>Sets the values that the servers have, so that none is closed where another cannot be.</summary>
+    /// <summary>Tests the permissions by setting the current values, so that all servers are closed or none.</summary>
     public void AssertMayClose(IReadOnlyDictionary<string, string> rights)
     {
-        // Not the bar itself: a request that arrives late would open what was closed meanwhile.
+        // Do not set min-replicas-to-write itself: a delayed request would reopen a server that was closed meanwhile.
         Change((server, _, lag) => [ServerCommands.ConfigSet(MaxLag, lag), .. SetRights(server, rights, _ => "")]);
         if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={WriteBar.OperatorName} "))
         {
@@ -92,7 +97,9 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>A server outside a cluster serves from its start on, so only its file can keep it closed.</summary>
+    /// <summary>
+    /// Throws unless standalone servers can save their config, since they accept writes right at startup.
+    /// </summary>
     public void AssertStaysClosed()
     {
         var single = Servers.Where(server => !IsSlotwise && !IsInCluster(server)).ToList();
@@ -108,10 +115,9 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <param name="follower">
-    /// Goes into the bar, so that an earlier follower does not open what this one has closed.
-    /// </param>
-    /// <returns>The processes that the follower of another cluster has closed a moment earlier.</returns>
+    /// <summary>Closes the servers tentatively, so that they can still be reopened.</summary>
+    /// <param name="follower">Encoded in the setting, so that an earlier follower cannot reopen the servers.</param>
+    /// <returns>The run IDs of servers that another cluster's follower closed a moment earlier.</returns>
     public string[] Close(IReadOnlyDictionary<string, string> rights, long follower)
     {
         var found = Change((server, value, lag) =>
@@ -120,13 +126,15 @@ sealed class SourceGate : IDisposable
             return Closing(server, Math.Max(value, bar), lag, rights);
         });
 
-        // A lower value is a fence, which the source's operator raises and lifts at any time.
+        // A lower value is a fence, which the source's operator may set and remove at any time.
         var changed = _servers.Where((one, index) => found[index] >= WriteBar.Tentative && found[index] != one.Value);
         return [.. changed.Select(one => one.Server.Info.RunId)];
     }
 
-    /// <summary>Opens the servers that the report names, unless they are closed for good.</summary>
-    /// <remarks>A Sentinel or a later attempt may have written the bar to their files.</remarks>
+    /// <summary>Reopens the servers that the report lists, unless they are closed permanently.</summary>
+    /// <remarks>
+    /// It also rewrites their config files, to which a Sentinel or a later attempt may have saved the setting.
+    /// </remarks>
     public void Open(FollowReport report, long follower, bool hasSentinel)
     {
         var found = Change((server, value, _) =>
@@ -140,7 +148,7 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>Reads the bars anew, as a request to close may have arrived after <see cref="Open"/>.</summary>
+    /// <summary>Lists the servers still closed, as a close request may arrive after <see cref="Open"/>.</summary>
     public List<string> FindClosedBy(long follower) =>
     [
         .. from server in Servers
@@ -149,9 +157,9 @@ sealed class SourceGate : IDisposable
     ];
 
     /// <summary>
-    /// Writes the token to the files of servers outside a cluster, which serve from their start on. Fails if such a
-    /// server has restarted or was opened since the closing. A file that cannot be written any more stops nothing, as
-    /// no side takes writes now.
+    /// Sets the switchover token on standalone servers and saves it to their config files, since they accept writes
+    /// right at startup. Throws if such a server has restarted or was reopened since it was closed. A failure to save
+    /// does not abort the switchover, because neither side accepts writes at this point.
     /// </summary>
     /// <returns>See <see cref="FollowReport.Unsaved"/>.</returns>
     public string? Seal(int token)
@@ -168,24 +176,24 @@ sealed class SourceGate : IDisposable
         return failures.Await().OfType<string>().FirstOrDefault();
     }
 
-    /// <summary>Writes the files of the servers that <see cref="Seal"/> is for.</summary>
-    /// <returns>False if a later try may write a file that this try could not.</returns>
+    /// <summary>Rewrites the config files of the servers that <see cref="Seal"/> applies to.</summary>
+    /// <returns>False if a rewrite failed and should be retried.</returns>
     public bool TrySave() => Servers.Where(server => !IsInCluster(server) && MayRewrite(server))
         .All(server => !server.Send([ConfigRewrite.Command], _token)[0].IsError);
 
-    /// <summary>Whether another switch-over has closed the source, for good or for now.</summary>
+    /// <summary>Whether another switchover has closed the source, permanently or tentatively.</summary>
     public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one => one.Value
         >= (own.ClosedServers?.Contains(one.Server.Info.RunId) == true ? WriteBar.FirstToken : WriteBar.Tentative));
 
     /// <summary>
-    /// Gives the token to the servers that are closed, and closes those that have restarted or are new.
+    /// Closes the source permanently: sets the token on closed servers, and closes restarted or new ones.
     /// </summary>
-    /// <param name="wasClosed">Whether a process was seen closed. If it is open now, the user has opened it.</param>
-    /// <param name="uid">The RedisCluster that this process has closed, if any.</param>
-    /// <returns>False for a RedisCluster that needs no closing by this follower.</returns>
+    /// <param name="wasClosed">Whether a run ID was seen closed. If it is open now, the user reopened it.</param>
+    /// <param name="uid">The UID of the RedisCluster that this process has closed, if any.</param>
+    /// <returns>False for a RedisCluster that this follower does not need to close.</returns>
     public bool CloseForGood(int token, Func<string, bool> wasClosed, string? uid)
     {
-        // Without any bar, the source's address may lead to the promoted cluster by now.
+        // If no server is closed, the source's address may already lead to the promoted cluster.
         if (IsSlotwise && (IsKeptClosed() || (Uid != uid && _servers.All(one => one.Value < WriteBar.Tentative))))
         {
             return false;
@@ -201,12 +209,12 @@ sealed class SourceGate : IDisposable
             .ToList();
         FoundOpen = open.Select(DescribeOpen).FirstOrDefault();
 
-        // A server that was open may have taken writes, so it gets a token that proves nothing.
+        // A server that was open may have accepted writes, so it gets a different token, which proves nothing.
         Change((server, value, lag) =>
             due.Contains(server)
                 ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, lag, rights) : []);
 
-        // An operator looks at once when it loses a connection. A server may have no file that it can write.
+        // Killing its connection makes an operator reconcile at once. Rewrites may fail, so errors are ignored.
         foreach (var server in IsSlotwise ? due.Take(1) : due.Where(MayRewrite))
         {
             server.Send([IsSlotwise ? WakeOperator : ConfigRewrite.Command], _token);
@@ -216,8 +224,10 @@ sealed class SourceGate : IDisposable
         return true;
     }
 
-    /// <summary>Fails if a server has restarted or was opened, or if its masters are not these processes.</summary>
-    /// <remarks>During a failover by Sentinel, two servers lead for some seconds, and both take writes.</remarks>
+    /// <summary>Throws if a server has restarted or was reopened, or if the masters are not these run IDs.</summary>
+    /// <remarks>
+    /// During a Sentinel failover, two servers are masters for a few seconds, and both accept writes.
+    /// </remarks>
     public Task AssertClosedAsync(string?[] masters) => Task.WhenAll(_servers.Select(async one =>
     {
         var replies = await one.Server.SendAsync([Bar, Shard.Replication], Blocking.AnswerWithin, _token);
@@ -230,7 +240,7 @@ sealed class SourceGate : IDisposable
         AssertBarred(one.Server, replies[0]);
     }));
 
-    /// <summary>The masters that would lose keys by the bar: see <see cref="ClusterInfo.HasSlotTasks"/>.</summary>
+    /// <summary>Lists the masters that would lose keys if closed. See <see cref="ClusterInfo.HasSlotTasks"/>.</summary>
     public List<Server> FindMovingSlots()
     {
         var answers = _servers.Select(one => one.Server)
@@ -243,7 +253,7 @@ sealed class SourceGate : IDisposable
         return [.. Task.WhenAll(answers).Await().OfType<Server>()];
     }
 
-    /// <summary>Whether the source's own operator has taken the closing over, and needs the bar no more.</summary>
+    /// <summary>Whether the source's own operator now keeps it read-only, without min-replicas-to-write.</summary>
     public bool IsKeptClosed() => IsSlotwise && UsersHave(WriteBar.HandedOverMark);
 
     public bool UsersHave(string text) => AnyLists(ServerCommands.AclList, text);
@@ -291,15 +301,18 @@ sealed class SourceGate : IDisposable
         where words[0] == server.Info.RunId
         select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' ').Where(rule => rule != ""));
 
-    /// <summary>Whether a new master of a cluster still refuses its clients.</summary>
+    /// <summary>Whether a cluster master has just started, and still rejects clients.</summary>
     bool IsStarting(Server server) => IsInCluster(server) && server.Info.Uptime.TotalSeconds < 5
         && $"{server.Send([ClusterCommands.Info], _token)[0]}".Contains("cluster_state:fail", StringComparison.Ordinal);
 
     bool AnyLists(RedisCommand list, string text) =>
         _servers.Exists(one => $"{one.Server.Run(list, _token)}".Contains(text, StringComparison.Ordinal));
 
-    /// <summary>The bar is set first and lifted last. A full server would refuse a transaction.</summary>
-    /// <returns>The bar that each server had right before; null for a server without commands.</returns>
+    /// <summary>
+    /// Runs commands on each server. They close it first and reopen it last, because a server at maxmemory would reject
+    /// a transaction.
+    /// </summary>
+    /// <returns>Each server's previous min-replicas-to-write, or null if it got no commands.</returns>
     int?[] Change(Func<Server, int, string, RedisCommand[]> commandsOf) =>
         Task.WhenAll(_servers.Select(one => ChangeAsync(one.Server, commandsOf(one.Server, one.Value, one.Lag))))
             .Await();
@@ -317,7 +330,7 @@ sealed class SourceGate : IDisposable
             server.Check("CONFIG SET or ACL SETUSER", reply);
         }
 
-        // This process may have stalled, while another one has closed the server for good.
+        // This process may have stalled while another closed the server permanently. If so, put that token back.
         var found = WriteBar.Read(Bar.Read(replies[0]));
         if (found >= WriteBar.FirstToken)
         {

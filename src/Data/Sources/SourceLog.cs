@@ -1,40 +1,42 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>The commands that one master has run after an offset, and the times by which it had run them.</summary>
+/// <summary>
+/// Reads one master's replicated commands after an offset, and tracks up to which time they are complete.
+/// </summary>
 sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, CommandKeys keys, IPorts ports)
 {
     const int MostBytes = 512 << 10;
     const int MostBytesOfTransaction = 4 << 20;
     const int MostLooks = 10_000;
 
-    /// <summary>A replica that has lost its master goes on answering, and sends nothing.</summary>
+    /// <summary>The stall timeout. A replica that has lost its master still replies, but sends no stream.</summary>
     static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(5);
 
     readonly CommandReader _reader = new(link, start);
 
-    /// <summary>The stream has no clock, so the master's offset is noted with the time.</summary>
+    /// <summary>The master's offset at each poll, with the time, because the stream has no timestamps.</summary>
     readonly Queue<(DateTimeOffset At, long Offset)> _looks = [];
 
     (DateTimeOffset At, long Offset) _heard = (ports.Now, 0);
 
-    /// <summary>Of the end of the last command that was read.</summary>
+    /// <summary>The replication offset at the end of the last command that was read.</summary>
     public long Offset => _reader.Offset;
 
-    /// <summary>What has arrived, and was not read yet.</summary>
+    /// <summary>The number of bytes that were received but not read yet.</summary>
     public long WaitingBytes => link.Received - Offset;
 
-    /// <summary>Why the master is away. What has arrived can be read even so.</summary>
+    /// <summary>Why the master was lost, or null. Data that was already received can still be read.</summary>
     public TransferException? Lost { get; private set; }
 
-    /// <summary>Why nothing more will arrive; null until then.</summary>
+    /// <summary>Why no more data will arrive, or null while the stream is live.</summary>
     public TransferException? End => Lost ?? link.End;
 
     public bool IsOver => End is not null && !_reader.HasMore;
 
-    /// <summary>Every write from before this time was read.</summary>
+    /// <summary>All writes from before this time have been read.</summary>
     public DateTimeOffset ReadUntil { get; private set; }
 
-    /// <summary>Takes some of what has arrived, and waits only for the rest of a transaction.</summary>
+    /// <summary>Reads a batch of received commands. It only blocks for the rest of a transaction.</summary>
     public List<LogEntry> Read()
     {
         var entries = new List<LogEntry>();
@@ -53,7 +55,7 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
         return entries;
     }
 
-    /// <summary>Asks the master how far it is, and which slots it has.</summary>
+    /// <summary>Polls the master for its offset and its slots.</summary>
     /// <returns>False if the master is lost.</returns>
     public bool TryLook()
     {

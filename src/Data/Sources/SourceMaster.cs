@@ -3,7 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>A connection to one master of the source, and what that master said last.</summary>
+/// <summary>A connection to one master of the source, with the state that it last reported.</summary>
 sealed class SourceMaster(Server server, SourceShard shard, CancellationToken token) : IDisposable
 {
     static readonly RedisCommand<RedisInfo> AllInfo = ServerCommands.Info();
@@ -16,10 +16,10 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
 
     public KeyChoice Choice => server.Address.Choice;
 
-    /// <summary>The first database with keys that is not read; null if there is none.</summary>
+    /// <summary>The first unselected database that has keys, or null if there is none.</summary>
     public int? OtherDatabase { get; private set; }
 
-    /// <summary>Null unless keys would stay behind, and the user has not said that they may.</summary>
+    /// <summary>The error if other databases have keys and the user has not selected one, or else null.</summary>
     public TransferException? MissingChoice => Choice.Database is null && OtherDatabase is { } other
         ? new(
             Failure.UnsupportedData,
@@ -27,26 +27,26 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
             + "the one that is to move, and the others stay behind")
         : null;
 
-    /// <summary>Of the database that is read, whether they match a pattern or not.</summary>
+    /// <summary>The number of keys in the selected database, regardless of patterns.</summary>
     public long KeysInDatabase => Info.KeysByDatabase.GetValueOrDefault(Choice.SourceDatabase);
 
     public RedisInfo Info { get; private set; } = server.Info;
 
-    /// <summary>The master had no write beyond the offset in <see cref="Info"/> before this time.</summary>
+    /// <summary>The time of the last poll. The offset in <see cref="Info"/> covers all writes before it.</summary>
     public DateTimeOffset AskedAt { get; private set; }
 
-    /// <summary>The slots that it owns, without those that are moving.</summary>
+    /// <summary>The slots that it owns, except those that are migrating.</summary>
     public SlotSet Slots { get; private set; } = SlotSet.Full;
 
-    /// <summary>The first slot that is moving away; null if none is.</summary>
+    /// <summary>The first slot that is migrating away, or null if there is none.</summary>
     public int? OpenSlot { get; private set; }
 
     public bool IsInCluster { get; } = server.Info["cluster_enabled"] == "1";
 
-    /// <summary>The replication id: offsets of one history can be compared.</summary>
+    /// <summary>The replication ID. Only offsets with the same ID can be compared.</summary>
     public string History => Info.ReplicationId ?? Info.RunId;
 
-    /// <summary>What its keys and their tables take, without buffers.</summary>
+    /// <summary>The memory used by its keys and their tables, excluding buffers.</summary>
     public long KeyMemory => Math.Max(0, Info.UsedMemory - Overheads.Sum(name => Info.Number(name)));
 
     public static SlotSet SettledSlots(ClusterNode node) =>
@@ -67,10 +67,10 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         }
     }
 
-    /// <summary>Asks again, and fails unless the server still leads.</summary>
+    /// <summary>Polls the server, and throws unless it is still a serving master.</summary>
     public void Look()
     {
-        // The slots after the offset: a move that has deleted a key before that offset is seen.
+        // Read the slots after the offset, so that any migration that deleted a key before that offset is seen.
         RedisCommand[] questions = IsInCluster ? [AllInfo, ClusterCommands.Nodes, ClusterCommands.Info] : [AllInfo];
         var at = server.Ports.Now;
         var replies = server.Send(questions, token).Zip(questions, (one, to) => server.Check(to.Name, one)).ToList();
@@ -91,34 +91,34 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     }
 
     /// <summary>
-    /// The last offset of a history that this master has too; null for a history that is not its own.
+    /// Returns the last offset that this master has under a replication ID, or null for an unknown ID.
     /// </summary>
     public long? EndOf(string history) =>
         history == History ? Info.MasterOffset
         : history == Info["master_replid2"] ? Info.Number("second_repl_offset") - 1
         : null;
 
-    /// <summary>The offset in an answer of this server, which has to be of the same history.</summary>
+    /// <summary>Returns the offset in an INFO reply of this server. Throws if it has failed over.</summary>
     public long OffsetOf(RedisInfo place) =>
         place.IsMaster && place.ReplicationId == History ? place.MasterOffset : throw FailedOver();
 
     public TransferException FailedOver() => new(Failure.Interrupted, $"{server} has failed over");
 
-    /// <summary>A replica that has all that the master has now; null if there is none.</summary>
+    /// <summary>Connects to a replica that has caught up with the master. Returns null if there is none.</summary>
     public Server? FindReplica(IEnumerable<ServerAddress> replicas) =>
         replicas.Select(TryReplica).FirstOrDefault(replica => replica is not null);
 
-    /// <summary>Whether it takes writes only with enough replicas, among which it would count a follower.</summary>
+    /// <summary>Whether it uses min-replicas-to-write, for which it would count a follower as a replica.</summary>
     public bool CountsReplicas() =>
         Info["min_slaves_good_slaves"] is not null
         && !(server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items is [_, var value]
             && value.TryGetInteger(out var least) && least >= WriteBar.Tentative);
 
-    /// <summary>The chosen keys in portions. A key may come twice.</summary>
+    /// <summary>Scans the selected keys in batches. A key may be returned twice.</summary>
     public IEnumerable<byte[][]> ScanChosen() =>
         server.ScanKeys(1000, token).Select(keys => Array.FindAll(keys, key => Choice.Matches(key)));
 
-    /// <summary>Counts only chosen keys.</summary>
+    /// <summary>Counts the selected keys in the given slots.</summary>
     public long CountKeys(SlotSet slots)
     {
         if (Choice.HasPatterns

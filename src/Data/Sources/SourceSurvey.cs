@@ -1,11 +1,14 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>Reads the <see cref="SourceTraits"/> from one master, for a plan and for the follower alike.</summary>
+/// <summary>Reads the <see cref="SourceTraits"/> from one master, for both a plan and the follower.</summary>
 static class SourceSurvey
 {
     const int MostUsers = 100;
 
-    /// <summary>No stream has the keys that are only read, also in a script, nor the writes before its start.</summary>
+    /// <summary>
+    /// Multi-key commands to find in commandstats. The replication stream shows neither keys that are only read, even
+    /// in scripts, nor writes from before it started.
+    /// </summary>
     static readonly string[] WithSeveralKeys =
     [
         "eval", "evalsha", "fcall", "eval_ro", "evalsha_ro", "fcall_ro", "watch", "mget", "mset", "msetnx", "rename",
@@ -44,21 +47,23 @@ static class SourceSurvey
             Users = users.IsError ? null : [.. names.Take(MostUsers)],
             SearchIndexes = indexes.IsError && info.Modules.Contains("search") ? null : indexes.Items.Length,
 
-            // The source's count of transactions includes those of Slotwise, so it tells nothing.
+            // The source's MULTI count includes Slotwise's own transactions, so it is not usable.
             UnseenCommands = master.IsInCluster ? [] : [.. unseen, "any MULTI"],
         };
     }
 
     public static bool HasVectorSets(SourceMaster master) => master.Info.Modules.Contains("vectorset");
 
-    /// <summary>A VADD that changes an element reaches no replica, and no counter tells it from other VADDs.</summary>
+    /// <summary>
+    /// Whether VADD is in use. One that updates an element is not replicated, nor counted separately.
+    /// </summary>
     public static bool MayHideVectorChanges(SourceMaster master, CancellationToken token) =>
         HasVectorSets(master)
         && RedisInfo.Parse($"{master.Server.Send([ServerCommands.Info("commandstats")], token)[0]}")["cmdstat_VADD"]
             is { } figures
         && !figures.StartsWith("calls=0,", StringComparison.Ordinal);
 
-    /// <summary>A source's text goes into the status, and into lines of YAML.</summary>
+    /// <summary>Sanitizes text from the source, because it is written to the status and into YAML.</summary>
     static string Word(string text) =>
         string.Concat(text.Take(64).Select(one => one is > ' ' and <= '~' and not ('"' or '\\') ? one : '?'));
 }

@@ -1,8 +1,8 @@
 namespace Slotwise.Data.Sources;
 
 /// <summary>
-/// A ring on disk between one writer and one reader. The source is read at its own speed, so it need not hold what a
-/// slow target has not taken yet. The reader can go back, for a target that has lost its last writes.
+/// An on-disk ring buffer with one writer and one reader. The source is read at full speed, so it need not buffer data
+/// for a slow target. The reader can seek back if the target has lost its last writes.
 /// </summary>
 sealed class Spool(long capacity) : IDisposable
 {
@@ -13,10 +13,10 @@ sealed class Spool(long capacity) : IDisposable
 
     public long Written { get; private set; }
 
-    /// <summary>Whether the writer waits for the reader.</summary>
+    /// <summary>Whether the writer is waiting for the reader.</summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Why nothing more will be written; null until then.</summary>
+    /// <summary>Why no more data will be written, or null while the spool is open.</summary>
     public TransferException? End { get; private set; }
 
     public void Close(TransferException why)
@@ -32,7 +32,7 @@ sealed class Spool(long capacity) : IDisposable
     {
         lock (_gate)
         {
-            // An eighth is kept for going back.
+            // An eighth of the capacity is reserved for seeking back.
             while (End is null && Written + bytes.Length - _read > capacity * 7 / 8)
             {
                 IsFull = true;
@@ -55,7 +55,7 @@ sealed class Spool(long capacity) : IDisposable
     }
 
     /// <summary>Waits for at least one byte, unless the limit is reached.</summary>
-    /// <param name="limit">The writer may lower it, and has to write afterwards, even if nothing.</param>
+    /// <param name="limit">The position to stop at. After lowering it, call Write, even with no bytes.</param>
     public int Read(Span<byte> buffer, Func<long> limit)
     {
         lock (_gate)

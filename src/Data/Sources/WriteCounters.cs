@@ -3,22 +3,25 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Sources;
 
 /// <summary>
-/// Tells by INFO whether clients write to a source, so also without its stream. Servers count changes since their last
-/// save. Keys that expire or are evicted do not count. Across a save, the calls of write commands decide.
+/// Detects client writes to a source from INFO, without needing its replication stream. It uses the count of changes
+/// since the last save, which excludes expiry and eviction. Across a save, it uses the calls of write commands.
 /// </summary>
 sealed class WriteCounters(IPorts ports, CancellationToken token)
 {
-    /// <summary>Clients can write to neither side meanwhile, so a slower writer is noticed only later.</summary>
+    /// <summary>
+    /// How long to watch for writes. It is short, as neither side is writable meanwhile, so a less frequent writer is
+    /// only detected later.
+    /// </summary>
     public static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
     const string Changes = "rdb_changes_since_last_save";
 
     List<Reading> _last = [];
 
-    /// <summary>Whether the last look has found keys in a database that is not read.</summary>
+    /// <summary>Whether the last poll found keys in a database that is not selected.</summary>
     public bool HasSeenOtherDatabase => _last.Exists(one => one.OtherDatabase is not null);
 
-    /// <summary>What has happened since the last look. Null if a save or a restart has reset a counter.</summary>
+    /// <summary>Checks for writes since the last poll. Returns null if a save or restart reset a counter.</summary>
     public SourceWrites? Look(IEnumerable<SourceShard> shards)
     {
         var before = _last;
@@ -30,7 +33,7 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
             : SourceWrites.None;
     }
 
-    /// <summary>Whether the last look has found one of these processes.</summary>
+    /// <summary>Whether the last poll reached a server with one of these run IDs.</summary>
     public bool HasSeenAny(IEnumerable<string> runIds) => _last.Select(one => one.Info.RunId).Intersect(runIds).Any();
 
     static SourceWrites? Compare(Reading? before, Reading now)
@@ -64,7 +67,9 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
         return new Reading(master.Info, CountWriteCalls(master.Server), master.OtherDatabase);
     }
 
-    /// <summary>Null for a source without INFO commandstats or COMMAND.</summary>
+    /// <summary>
+    /// Sums the calls of write commands. Returns null if INFO commandstats or COMMAND is unavailable.
+    /// </summary>
     long? CountWriteCalls(Server server)
     {
         const string Prefix = "cmdstat_";
