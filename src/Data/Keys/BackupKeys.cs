@@ -4,9 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Keys;
 
-/// <summary>
-/// Computes size statistics for a backup's keys. A key's size is its name plus its uncompressed value.
-/// </summary>
+/// <summary>Sums the sizes of a backup's keys. A key's size is its name plus its uncompressed value.</summary>
 public static class BackupKeys
 {
     public static async Task<SizeTally> ReadAsync(

@@ -6,9 +6,7 @@ static class KeyPrefixes
     public const int Deepest = 6;
     public const int Longest = 96;
 
-    /// <summary>
-    /// Finds where prefixes end: after each separator, and after the word in a name like <c>user17</c>.
-    /// </summary>
+    /// <summary>Finds prefix ends: after each separator, and after the word in a name like <c>user17</c>.</summary>
     public static Span<int> FindEnds(ReadOnlySpan<byte> key, Span<int> ends)
     {
         var (count, letters, isWord) = (0, 0, false);

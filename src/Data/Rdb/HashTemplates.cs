@@ -84,9 +84,7 @@ sealed class HashTemplates(RdbInput input)
 
     static TransferException Damaged() => TransferException.Damaged("has a hash that does not fit its template");
 
-    /// <summary>
-    /// Reads the names and, if present, the listpack of values, which starts with the template number.
-    /// </summary>
+    /// <summary>Reads the names and any listpack of values, which starts with the template number.</summary>
     (List<ReadOnlyMemory<byte>> Names, byte[]? Pack) ReadStart(RdbType type)
     {
         if (type is RdbType.TemplateArray or RdbType.TemplateArrayByNumber)

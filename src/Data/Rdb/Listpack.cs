@@ -45,9 +45,7 @@ static class Listpack
 
     public static TransferException Damaged() => TransferException.Damaged("has a broken listpack");
 
-    /// <summary>
-    /// Measures the length field that ends an entry: seven bits per byte, sometimes after a zero byte.
-    /// </summary>
+    /// <summary>Measures an entry's trailing length field: seven bits per byte, sometimes after a zero.</summary>
     static int BackLengthAt(ReadOnlyMemory<byte> pack, int at, int length) =>
         (int.Log2(length) / 7) + (Cut(pack, at, 1).Span[0] == 0 ? 2 : 1);
 

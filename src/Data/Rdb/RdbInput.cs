@@ -2,9 +2,7 @@ using System.IO.Hashing;
 
 namespace Slotwise.Data.Rdb;
 
-/// <summary>
-/// Reads RDB numbers and strings through a fixed buffer. Lengths in the file never size an allocation.
-/// </summary>
+/// <summary>Reads RDB numbers and strings through one buffer. Lengths in the file never size an allocation.</summary>
 sealed class RdbInput(Stream stream)
 {
     /// <summary>The maximum size of a key, function library or listpack value that is read into memory.</summary>

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>
-/// Writes a value as a RESTORE payload without the footer, converted to a type that the target supports.
-/// </summary>
+/// <summary>Writes a value as a RESTORE payload without the footer, in a type that the target supports.</summary>
 static class RdbPayloads
 {
     const long NoExpiryInValkey = -1;

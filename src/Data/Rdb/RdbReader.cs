@@ -100,9 +100,7 @@ sealed class RdbReader : IDisposable
         return true;
     }
 
-    /// <summary>
-    /// Reads only the leading aux fields, which works for any RDB version. No key can be read after it.
-    /// </summary>
+    /// <summary>Reads only the leading aux fields, in any RDB version. No key can be read afterwards.</summary>
     public RdbOrigin ReadOrigin()
     {
         while ((Opcode)Input.ReadByte() == Opcode.Property)

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Rdb;
 
-/// <summary>
-/// Reads stream values. Each version only adds fields, so omitting them from the echo downgrades one.
-/// </summary>
+/// <summary>Reads stream values. Each version only adds fields, so a copy without them is an older version.</summary>
 static class RdbStreams
 {
     const int IdLength = 16;

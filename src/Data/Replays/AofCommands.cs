@@ -23,9 +23,7 @@ static class AofCommands
         /// <summary>Adds a time series sample at the server's current time, unless it specifies a timestamp.</summary>
         AddsSample,
 
-        /// <summary>
-        /// Runs a script. Only old append-only files have these, as masters now replicate the effects.
-        /// </summary>
+        /// <summary>Runs a script. Only old AOFs have these, because masters now replicate the effects.</summary>
         RunsScript,
 
         /// <summary>Accesses the network, files or the server's own state. No server writes it to an AOF.</summary>

@@ -51,9 +51,7 @@ sealed class ReplayFile
         return count;
     }
 
-    /// <summary>
-    /// Makes the server save and exit while still loading, so no key expires and no client is served.
-    /// </summary>
+    /// <summary>Makes the server save and exit while still loading, so it expires no key and never serves.</summary>
     public void End()
     {
         _to.WriteCommand("SAVE");

@@ -12,9 +12,7 @@ static class ReplayHosts
 
     const int MostPorts = 3;
 
-    /// <summary>
-    /// Retries with new ports, because a port that was free here may be taken where the server starts.
-    /// </summary>
+    /// <summary>Retries with new ports, as a port that was free here may be taken where the server starts.</summary>
     static readonly ResiliencePipeline PortRetry = new ResiliencePipelineBuilder()
         .AddRetry(new RetryStrategyOptions
         {

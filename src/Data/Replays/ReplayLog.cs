@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Replays;
 
-/// <summary>
-/// Finds replay errors in the server's log. A server that loads a file or replicates skips the commands that fail.
-/// </summary>
+/// <summary>Finds replay errors in the log, because a loading or replicating server skips failed commands.</summary>
 sealed class ReplayLog
 {
     public const string PortTaken = "another process has taken its port";

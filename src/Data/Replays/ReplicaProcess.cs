@@ -132,9 +132,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         }
     }
 
-    /// <summary>
-    /// Enforces the memory limit, and reads and deletes the log, which may grow by a line per command.
-    /// </summary>
+    /// <summary>Enforces the memory limit, and rotates the log, which may grow by a line per command.</summary>
     void Watch(Server server, CancellationTokenSource stop, CancellationToken done)
     {
         while (true)

@@ -34,9 +34,7 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
     /// <summary>Returns a name without spaces that is stable for the same source data.</summary>
     internal static string NameOf(Manifest? backup, CheckedFiles files) => backup?.Id ?? $"files-{files.Checksum:x16}";
 
-    /// <summary>
-    /// Replays a second. Without a replay host it throws, and the operator starts a Job that has one.
-    /// </summary>
+    /// <summary>Replays a second. Without a replay host it throws, and the operator starts a Job with one.</summary>
     internal ReplayedMoment Replay(
         HistoryMoment moment, KeyChoice choice, TransferProgress progress, CancellationToken token)
     {

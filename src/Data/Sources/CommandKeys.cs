@@ -3,9 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>
-/// Finds the keys of commands. It asks the source for their positions, which also covers its modules.
-/// </summary>
+/// <summary>Finds the keys of commands. It asks the source for their positions, which also covers modules.</summary>
 /// <param name="askOther">Queries another server with the same commands, if the source forbids COMMAND.</param>
 sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, CancellationToken token)
 {

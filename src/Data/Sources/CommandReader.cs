@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>
-/// Parses a replication stream into commands. Memory use is bounded, whatever lengths the stream claims.
-/// </summary>
+/// <summary>Parses a replication stream into commands, in bounded memory whatever lengths it claims.</summary>
 /// <param name="offset">The link's current replication offset.</param>
 sealed class CommandReader(ReplicationLink link, long offset)
 {

@@ -2,9 +2,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>
-/// Saves min-replicas-to-write to a source's config file, so that it stays read-only after a restart.
-/// </summary>
+/// <summary>Saves min-replicas-to-write to a source's config file, so it stays read-only after a restart.</summary>
 static class ConfigRewrite
 {
     public static readonly RedisCommand Command = new("CONFIG", "REWRITE");

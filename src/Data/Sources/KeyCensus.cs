@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>
-/// Counts which of a source's keys are migrated, and which stay behind. Patterns require a full SCAN.
-/// </summary>
+/// <summary>Counts which of a source's keys are migrated, and which stay. Patterns require a full SCAN.</summary>
 sealed class KeyCensus(KeyChoice choice, CancellationToken token)
 {
     const int Sample = 300;
@@ -88,9 +86,7 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
         return (chosen, all - chosen);
     }
 
-    /// <summary>
-    /// Extrapolates from the median size, so that one large sampled key does not fail the memory check.
-    /// </summary>
+    /// <summary>Extrapolates from the median, so that one large sampled key does not fail the memory check.</summary>
     long Estimate(SourceMaster master, List<byte[]> sample, long chosen)
     {
         var sizes = master.Server.Send([.. sample.Select(ServerCommands.MemoryUsage)], token)

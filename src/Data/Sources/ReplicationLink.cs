@@ -3,9 +3,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>
-/// Receives a server's RDB snapshot and replication stream into a <see cref="Spool"/>, like a replica.
-/// </summary>
+/// <summary>Receives a server's snapshot and replication stream into a <see cref="Spool"/>, like a replica.</summary>
 sealed class ReplicationLink : IDisposable
 {
     const long Unknown = long.MaxValue;
@@ -97,9 +95,7 @@ sealed class ReplicationLink : IDisposable
 
     TransferException Ended(string why) => new(Failure.Interrupted, $"{_watched} {why}");
 
-    /// <summary>
-    /// Diagnoses a broken link. A server gives no reason for dropping a replica, so it seems to be down.
-    /// </summary>
+    /// <summary>Diagnoses a broken link. A server drops a replica without notice, so it seems to be down.</summary>
     TransferException? Explain(Exception error)
     {
         if (End is not null || error is not TransferException { Reason: Failure.SourceUnreachable } lost)

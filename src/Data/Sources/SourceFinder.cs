@@ -181,9 +181,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             : AddressOf(source, node.Hostname != "" && usesNames ? node.Hostname : node.Ip, node.Port);
     }
 
-    /// <summary>
-    /// Chooses hostnames or IPs: whichever the cluster gives its clients, unless only the other works.
-    /// </summary>
+    /// <summary>Chooses hostnames or IPs: what the cluster gives its clients, unless only the other works.</summary>
     bool ChooseNames(SourceAddress source, Server server, ClusterNodesTable table)
     {
         var hosts = server.Send([new("CLUSTER", "SLOTS")], token)[0].Items.ToArray()

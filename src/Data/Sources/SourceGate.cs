@@ -38,9 +38,7 @@ sealed class SourceGate : IDisposable
     /// <summary>See <see cref="FollowReport.FoundOpen"/>; null if <see cref="CloseForGood"/> has found none.</summary>
     public string? FoundOpen { get; private set; }
 
-    /// <summary>
-    /// The source's UID if it is a RedisCluster, whose operator keeps it closed once it has the token.
-    /// </summary>
+    /// <summary>The source's UID if it is a RedisCluster, whose operator keeps it closed after the token.</summary>
     public string? Uid => _servers is [var first, ..] ? UidOf(first.Server.Info) : null;
 
     public IEnumerable<string> RunIds => _servers.Select(one => one.Server.Info.RunId);
@@ -97,9 +95,7 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>
-    /// Throws unless standalone servers can save their config, since they accept writes right at startup.
-    /// </summary>
+    /// <summary>Throws unless standalone servers can save their config, as they accept writes at startup.</summary>
     public void AssertStaysClosed()
     {
         var single = Servers.Where(server => !IsSlotwise && !IsInCluster(server)).ToList();
@@ -185,9 +181,7 @@ sealed class SourceGate : IDisposable
     public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one => one.Value
         >= (own.ClosedServers?.Contains(one.Server.Info.RunId) == true ? WriteBar.FirstToken : WriteBar.Tentative));
 
-    /// <summary>
-    /// Closes the source permanently: sets the token on closed servers, and closes restarted or new ones.
-    /// </summary>
+    /// <summary>Closes permanently: sets the token on closed servers, and closes restarted or new ones.</summary>
     /// <param name="wasClosed">Whether a run ID was seen closed. If it is open now, the user reopened it.</param>
     /// <param name="uid">The UID of the RedisCluster that this process has closed, if any.</param>
     /// <returns>False for a RedisCluster that this follower does not need to close.</returns>
@@ -225,9 +219,7 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>Throws if a server has restarted or was reopened, or if the masters are not these run IDs.</summary>
-    /// <remarks>
-    /// During a Sentinel failover, two servers are masters for a few seconds, and both accept writes.
-    /// </remarks>
+    /// <remarks>During a Sentinel failover, two masters accept writes for a few seconds.</remarks>
     public Task AssertClosedAsync(string?[] masters) => Task.WhenAll(_servers.Select(async one =>
     {
         var replies = await one.Server.SendAsync([Bar, Shard.Replication], Blocking.AnswerWithin, _token);

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>
-/// Reads one master's replicated commands after an offset, and tracks up to which time they are complete.
-/// </summary>
+/// <summary>Reads one master's replicated commands after an offset, and tracks up to which time it has read.</summary>
 sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, CommandKeys keys, IPorts ports)
 {
     const int MostBytes = 512 << 10;

@@ -90,9 +90,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         Slots = node is null ? Slots : SettledSlots(node);
     }
 
-    /// <summary>
-    /// Returns the last offset that this master has under a replication ID, or null for an unknown ID.
-    /// </summary>
+    /// <summary>Returns this master's last offset under a replication ID, or null for an unknown ID.</summary>
     public long? EndOf(string history) =>
         history == History ? Info.MasterOffset
         : history == Info["master_replid2"] ? Info.Number("second_repl_offset") - 1

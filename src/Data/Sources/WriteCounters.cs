@@ -67,9 +67,7 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
         return new Reading(master.Info, CountWriteCalls(master.Server), master.OtherDatabase);
     }
 
-    /// <summary>
-    /// Sums the calls of write commands. Returns null if INFO commandstats or COMMAND is unavailable.
-    /// </summary>
+    /// <summary>Sums the calls of write commands. Returns null without INFO commandstats or COMMAND.</summary>
     long? CountWriteCalls(Server server)
     {
         const string Prefix = "cmdstat_";

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Streams;
 
-/// <summary>
-/// Creates temporary files that are already unlinked, so that a killed process leaves nothing behind.
-/// </summary>
+/// <summary>Creates temporary files that are already unlinked, so a killed process leaves nothing behind.</summary>
 public static class ScratchFile
 {
     public static FileStream Create()

@@ -8,9 +8,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>
-/// Copies a shard's RDB file to the store as a backup does, on a separate connection from the stream.
-/// </summary>
+/// <summary>Copies a shard's RDB file to the store as a backup does, on a connection of its own.</summary>
 sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 {
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(5);

@@ -8,9 +8,7 @@ namespace Slotwise.Data.History.Archiving;
 /// Detects files that were deleted externally at either end of the history, and marks their seconds as broken. An
 /// incorrect store listing causes new bases, but never deletes a file.
 /// </summary>
-/// <param name="store">
-/// The throttled store for routine checks. The search after a missing file is not throttled.
-/// </param>
+/// <param name="store">The throttled store for routine checks. A search after a missing file bypasses it.</param>
 sealed class HistoryAudit(
     ArchiveContext context, IStore store, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {

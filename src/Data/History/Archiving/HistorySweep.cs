@@ -11,9 +11,7 @@ namespace Slotwise.Data.History.Archiving;
 /// </summary>
 sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
 {
-    /// <summary>
-    /// Three days of segments. This many expire only after a retention change, and are deleted unthrottled.
-    /// </summary>
+    /// <summary>Three days of segments. So many expire only after a retention change, and are not throttled.</summary>
     const int Backlog = 50_000;
     const int MostInOneSweep = 5000;
 

@@ -10,9 +10,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
 {
     const int LargestAtOnce = 8 << 20;
 
-    /// <summary>
-    /// A run that stored nothing for this many seconds counts as exited. If not, it writes a new index.
-    /// </summary>
+    /// <summary>A run idle for this many seconds counts as exited. If it has not, it writes a new index.</summary>
     const int EndedAfter = 600;
 
     /// <summary>Two are kept, because a listing may miss both a new index and one that is being deleted.</summary>

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>
-/// Records the offset and slot of a stream's recent writes that may have changed several keys atomically.
-/// </summary>
+/// <summary>Records the offset and slot of recent writes that may have changed several keys atomically.</summary>
 sealed class JointWrites
 {
     public const int Capacity = 16_384;

@@ -4,9 +4,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>
-/// Feeds one replication stream into its recorder, from a replica if possible, or else from the master.
-/// </summary>
+/// <summary>Feeds a replication stream into its recorder, from a replica if possible, or else the master.</summary>
 sealed class StreamTap : IDisposable
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");

@@ -4,9 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>
-/// Builds and parses history file names. None is a <see cref="BackupId"/> or starts with a cluster name.
-/// </summary>
+/// <summary>Names history files. No name is a <see cref="BackupId"/> or starts with a cluster name.</summary>
 static partial class HistoryNames
 {
     public const string Start = "_history";

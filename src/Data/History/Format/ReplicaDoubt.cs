@@ -6,9 +6,7 @@ namespace Slotwise.Data.History.Format;
 /// </summary>
 /// <param name="Trusted">The run IDs of the servers that had the same keys as the base.</param>
 /// <param name="At">Servers started after this time are trusted, because they sync from the master.</param>
-/// <param name="Unlike">
-/// The node IDs whose key counts differed. A dump may keep the extra keys across a restart.
-/// </param>
+/// <param name="Unlike">The node IDs whose key counts differed. A dump may keep that across a restart.</param>
 sealed record ReplicaDoubt(IReadOnlyList<string> Trusted, long At, IReadOnlyList<string> Unlike)
 {
     public static readonly ReplicaDoubt None = new([], 0, []);

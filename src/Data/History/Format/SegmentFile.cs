@@ -3,9 +3,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>
-/// Reads and writes segments: a metadata header, then a few seconds of all shards' replication streams.
-/// </summary>
+/// <summary>Reads and writes segments: a metadata header, then a few seconds of all shards' streams.</summary>
 static class SegmentFile
 {
     /// <summary>The maximum size of a block before compression.</summary>

@@ -38,9 +38,7 @@ sealed record ShardCut(string Stream, long Offset, SlotSet Slots, SlotSet Arrivi
     public bool DropsSilently() => Server.StartsWith("redis 7.0.", StringComparison.Ordinal);
 }
 
-/// <summary>
-/// Describes how to rebuild a shard: load the base, then replay former masters' streams and the cut's.
-/// </summary>
+/// <summary>The inputs to rebuild a shard: its base, former masters' streams, and the cut's own stream.</summary>
 sealed record ShardRecipe(ShardCut Cut, ShardBase Base, IReadOnlyList<StreamLeg> Legs)
 {
     /// <summary>See <see cref="StreamChain.Settings"/>. Null in files written up to commit 7130f71f.</summary>

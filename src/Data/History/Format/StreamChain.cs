@@ -113,7 +113,5 @@ sealed record StreamChain(string Stream, long Start, long End)
         Settings?.Skip(Settings.Skip(1).Count(one => one.Offset <= offset)).ToList();
 }
 
-/// <summary>
-/// A former master's part of a chain: the bytes up to an offset are archived under its replication ID.
-/// </summary>
+/// <summary>A former master's replication ID, under which the bytes up to an offset are archived.</summary>
 sealed record StreamLeg(string Stream, long Until);

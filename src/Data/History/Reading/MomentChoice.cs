@@ -2,9 +2,7 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>
-/// Resolves a requested time to a history. It never falls back to a nearby second or another cluster.
-/// </summary>
+/// <summary>Resolves a time to a history. It never falls back to a nearby second or another cluster.</summary>
 /// <param name="histories">One or more histories, each with a range, ordered by their clusters' creation.</param>
 /// <param name="damage">The error because of which the histories may lack seconds, or null.</param>
 sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, TransferException? damage)

@@ -88,9 +88,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         }
     }
 
-    /// <summary>
-    /// Writes the metadata that lets later pods reuse the file. Without it, they replay the shard again.
-    /// </summary>
+    /// <summary>Writes the metadata that lets later pods reuse the file instead of repeating its replay.</summary>
     public void Note(int shard, ReplayedShard replayed, CancellationToken token)
     {
         var (name, bytes) = replayed.File.Stored;

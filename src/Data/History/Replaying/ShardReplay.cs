@@ -7,17 +7,13 @@ using Slotwise.Data.Restores.Writing;
 
 namespace Slotwise.Data.History.Replaying;
 
-/// <summary>
-/// Rebuilds one shard's keys in a temporary server, by replaying its stream up to the sampled offset.
-/// </summary>
+/// <summary>Rebuilds one shard's keys in a temporary server, by replaying up to the sampled offset.</summary>
 /// <param name="name">The shard's name in messages.</param>
 sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, FetchedStreams streams, KeyChoice choice)
 {
     const string Remedy = "restore another time or a backup";
 
-    /// <summary>
-    /// Redis 8.4 and later replicate the end of a slot migration as a command that needs cluster mode.
-    /// </summary>
+    /// <summary>Redis 8.4+ replicates the end of a slot migration as a command that needs cluster mode.</summary>
     bool _hasClusterMode = shard.Cut.Server.StartsWith("redis ", StringComparison.Ordinal)
         && !shard.Cut.Server.StartsWith("redis 7.", StringComparison.Ordinal);
 

@@ -98,9 +98,7 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
         return SlotSet.UnionOf(owned).IsFull && owned.Sum(slots => slots.Count) == SlotSet.SlotCount;
     }
 
-    /// <summary>
-    /// Whether the master's migrations were sampled in order. That fails if it is both target and source.
-    /// </summary>
+    /// <summary>Whether its migrations were sampled in order, which fails if it is both target and source.</summary>
     bool IsSettled(ServerSample master)
     {
         var sent = SentTo(master);

@@ -10,9 +10,7 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     public string Stream { get; init; } = Info.ReplicationId ?? "";
 
-    /// <summary>
-    /// Whether it is a master with cluster state ok. An isolated or restarted one may have been replaced.
-    /// </summary>
+    /// <summary>Whether it is a master in state ok. An isolated or restarted one may have been replaced.</summary>
     public bool Leads { get; init; }
 
     /// <summary>Whether its role or its slots changed during the sample.</summary>
@@ -20,9 +18,7 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     public bool HasHalfRestore { get; init; }
 
-    /// <summary>
-    /// The <see cref="ReplaySettings"/>. Null for a replica, or if the ACL user cannot read them yet.
-    /// </summary>
+    /// <summary>The <see cref="ReplaySettings"/>. Null for a replica, or until the ACL allows reading them.</summary>
     public string? Settings { get; init; }
 
     /// <summary>The follower's report. Only set on the master of a standby cluster that stores it.</summary>
@@ -51,9 +47,7 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     public SlotSet AllSlots => Node.Slots.Union(Importing);
 
-    /// <summary>
-    /// Whether it is a shard's master. A new shard without slots counts, but a future replica does not.
-    /// </summary>
+    /// <summary>Whether it is a shard's master. This includes new shards without slots, not future replicas.</summary>
     public bool LeadsShard =>
         Leads && (!AllSlots.IsEmpty || Info.Replicas.Any(replica => replica is { Port: > 0, State: "online" }));
 

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.History.Sampling;
 
-/// <summary>
-/// A clock that follows the servers' median time, by which keys expire. One wrong node cannot shift it.
-/// </summary>
+/// <summary>Follows the servers' median time, by which keys expire. One wrong node cannot shift it.</summary>
 sealed class ServersClock(IPorts ports)
 {
     static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);

@@ -2,9 +2,7 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>
-/// Describes the restore points that the user may have wanted instead. A text is null if there is none.
-/// </summary>
+/// <summary>Describes restore points that the user may have wanted instead. Each is null if none exists.</summary>
 /// <param name="Fuller">Earlier points with over twice as many keys, or held points with more keys.</param>
 /// <param name="Newer">A point with writes that the chosen one lacks.</param>
 /// <param name="Undone">A point with such writes that a restore has deliberately replaced.</param>
@@ -14,9 +12,7 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
 
     public static PassedOver Nothing { get; } = new(null, null, null);
 
-    /// <summary>
-    /// Describes a restore that ran right after the chosen point, so that the point lacks its effect.
-    /// </summary>
+    /// <summary>Describes a restore that ran right after the chosen point, whose effect the point lacks.</summary>
     public string? LackedRestore { get; private init; }
 
     /// <summary>Whether <see cref="Newer"/> names a backup, and not a history.</summary>

@@ -1,8 +1,6 @@
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>
-/// Resolves <c>latest</c> for all commands and resources, and records the alternatives that it skipped.
-/// </summary>
+/// <summary>Resolves <c>latest</c> for all commands and resources, and records what it skipped.</summary>
 sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
 {
     /// <summary>The precision of the time of a loss, which is derived from a server's uptime in seconds.</summary>

@@ -51,9 +51,7 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     public static RestorePoint Of(HistoryMoment moment) =>
         Of(moment.History, moment.At) with { Id = moment.Id, Keys = moment.Keys, Writes = moment.Second.Writes };
 
-    /// <summary>
-    /// Creates the point for a second. If the history ends unmodified, all its seconds are unmodified.
-    /// </summary>
+    /// <summary>Creates the point for a second. If the history ends unmodified, so are all its seconds.</summary>
     public static RestorePoint Of(ClusterHistory history, DateTimeOffset second) =>
         new(history.Owner, history.Namespace, second)
         {

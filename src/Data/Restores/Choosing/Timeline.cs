@@ -49,9 +49,7 @@ sealed class Timeline
 
     IEnumerable<Manifest> Pinned => _store.Manifests.Where(backup => backup.BeforeRestore is not null);
 
-    /// <summary>
-    /// Whether the manifest is from commit 7130f71f, which recorded no digest and no restore outcome.
-    /// </summary>
+    /// <summary>Whether the manifest is from commit 7130f71f, which recorded no digest or restore outcome.</summary>
     public static bool HasUnknownOutcome(Manifest pinned) =>
         pinned is { Writes: null, RestoresTo: null, ReplacedBy: null };
 

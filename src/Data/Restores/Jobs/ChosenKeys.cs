@@ -39,9 +39,7 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
         return needed;
     }
 
-    /// <summary>
-    /// Deletes key by key, as FLUSHALL would also drop search indexes, and waits until memory is freed.
-    /// </summary>
+    /// <summary>Deletes key by key, as FLUSHALL would also drop search indexes. Waits until memory is freed.</summary>
     public long Delete()
     {
         // Also delete partial large values from earlier attempts. They match no pattern, but use needed memory.

@@ -4,9 +4,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>
-/// Previews what a restore would change in the running cluster, and checks that the keys fit in memory.
-/// </summary>
+/// <summary>Previews what a restore would change in the running cluster, and checks that the keys fit.</summary>
 sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
 {
     const int LongestWarning = 1000;

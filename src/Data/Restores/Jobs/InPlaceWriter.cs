@@ -25,9 +25,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         };
     }
 
-    /// <summary>
-    /// Replaces the selected keys. It deletes first, so old and new keys are never in memory together.
-    /// </summary>
+    /// <summary>Replaces the selected keys. It deletes first, so old and new keys never coexist in memory.</summary>
     /// <param name="onBegun">Called once the keys count as replaced. It may return a warning.</param>
     public async Task<ImportResult> ReplaceAsync(Func<string?> onBegun)
     {

@@ -18,9 +18,7 @@ sealed class KeyLookup(
     readonly List<byte[]> _expired = [];
     readonly (long All, long Missing)[] _sizes = new (long, long)[SlotSet.SlotCount];
 
-    /// <summary>
-    /// Reads live values from only the masters of this file's slots, since each is queried per batch.
-    /// </summary>
+    /// <summary>Reads live values. It only uses this file's masters, since each is queried for every batch.</summary>
     readonly Side _live = new(
         () => from shard in cluster.Shards
               where survey.Memory.Keys.Any(shard.Node.Slots.Contains)

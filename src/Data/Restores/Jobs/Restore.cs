@@ -23,9 +23,7 @@ public sealed class Restore(Import import, RestoreSource origin)
 
     const string StartEmpty = "spec.restoreFrom.startEmptyIfNoBackup";
 
-    /// <summary>
-    /// The source that this process has started to write, in case a master fails while the markers are being removed.
-    /// </summary>
+    /// <summary>The source this process has started to write, in case a master fails during marker removal.</summary>
     string? _begun;
 
     /// <summary>The digest of the masters' write counters after the last key.</summary>
@@ -53,9 +51,7 @@ public sealed class Restore(Import import, RestoreSource origin)
     /// </summary>
     bool GivesUpLaterWrites => IsNamed && Chosen.PassedOver.Successor is not { WasNamedBefore: true };
 
-    /// <summary>
-    /// Returns the data's origin, or null unless it is an earlier cluster of this name and namespace.
-    /// </summary>
+    /// <summary>Returns the data's origin if that is an earlier cluster of this name and namespace, or null.</summary>
     public DataOrigin? FindOrigin(string ns, string name) =>
         Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
             ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, GivesUpLaterWrites, _writes)
@@ -114,9 +110,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
 
-    /// <summary>
-    /// Returns a digest of the database and patterns, so a partial restore cannot resume with others.
-    /// </summary>
+    /// <summary>Hashes the database and patterns, so that a partial restore cannot resume with others.</summary>
     string DescribeChoice()
     {
         var choice = import.Choice;
@@ -124,9 +118,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
 
-    /// <summary>
-    /// Chooses the source. A partial restore keeps its own despite newer backups, unless the user names another.
-    /// </summary>
+    /// <summary>Chooses the source. A partial restore ignores newer backups, unless the user names one.</summary>
     /// <returns>Null if the cluster starts empty.</returns>
     ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
     {

@@ -3,16 +3,12 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>
-/// Restores a source's function libraries. One that a server rejects must not keep the cluster blocked.
-/// </summary>
+/// <summary>Restores a source's function libraries. A rejected one must not keep the cluster blocked.</summary>
 /// <param name="codes">The libraries' source code, decoded as Latin-1.</param>
 /// <param name="areAll">Whether all other libraries are deleted from the cluster.</param>
 sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
 {
-    /// <summary>
-    /// Takes the libraries from the files, so the import loads none. With key patterns, it drops them.
-    /// </summary>
+    /// <summary>Takes the libraries from the files, so the import loads none. Key patterns exclude them all.</summary>
     public static RestoredFunctions TakeFrom(CheckedFiles files, bool areAll)
     {
         var found = files.Surveys.SelectMany(survey => survey.Functions)

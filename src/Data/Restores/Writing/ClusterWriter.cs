@@ -74,9 +74,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         return null;
     }
 
-    /// <summary>
-    /// Test-loads all but large streams, as servers validate more than the reader. It creates no key.
-    /// </summary>
+    /// <summary>Test-loads all but large streams, as servers validate more than the reader. Creates no key.</summary>
     /// <returns>The error for a rejected stream. Null if there is none, or if the servers cannot be queried.</returns>
     public TransferException? FindRefusedStream(Survey survey, RdbReader reader)
     {

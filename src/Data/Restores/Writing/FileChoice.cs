@@ -33,9 +33,7 @@ sealed class FileChoice(Target target, CancellationToken token)
         return [.. surveys.Intersect(chosen)];
     }
 
-    /// <summary>
-    /// Counts shared keys only once, by reducing the memory estimate of the file with smaller values.
-    /// </summary>
+    /// <summary>Counts shared keys once, by reducing the memory estimate of the file with smaller values.</summary>
     static void CountSharedKeysOnce(Survey one, Survey other)
     {
         if (one.Sketch.Overlaps(other.Sketch))

@@ -2,9 +2,7 @@ using System.IO.Hashing;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>
-/// A MinHash sketch: the smallest hashes of a file's keys. Files that share many keys share some of these.
-/// </summary>
+/// <summary>The smallest hashes of a file's keys (MinHash). Files that share many keys share some of them.</summary>
 sealed class KeySketch
 {
     const int Size = 64;

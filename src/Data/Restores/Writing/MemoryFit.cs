@@ -5,9 +5,7 @@ namespace Slotwise.Data.Restores.Writing;
 /// <summary>Checks whether a master has enough free memory for its share of the files.</summary>
 static class MemoryFit
 {
-    /// <summary>
-    /// A tolerance: a full cache is always slightly over its limit, but must restore into the same spec.
-    /// </summary>
+    /// <summary>A full cache is always slightly over its limit, but must be restorable into the same spec.</summary>
     const double CacheOverflow = 1.1;
 
     /// <summary>Whether the master may evict any key anyway, and has no keys of its own to lose.</summary>

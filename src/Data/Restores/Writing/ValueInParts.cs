@@ -13,9 +13,7 @@ sealed class ValueInParts(KeyWriter writer, byte[] key, KeyTimes times, RdbValue
     const int Large = 4 << 20;
     const int PartLength = 256 << 10;
 
-    /// <summary>
-    /// The TTL that removes a killed writer's draft. Each part renews it, so it must outlast a slow store.
-    /// </summary>
+    /// <summary>The TTL that removes an abandoned draft. Each part renews it; it must outlast a slow store.</summary>
     const int AbandonedAfterSeconds = 120;
 
     readonly BulkConnection _connection = writer.Connection;
