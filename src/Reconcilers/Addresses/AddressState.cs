@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.Trials;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// How far <c>spec.announce</c> has come. A Service gets its address. The address gets into the pods' files, so that
-/// gates guard it. One replica announces its address for a trial. Then all servers do, also from their start.
+/// Tracks the progress of <c>spec.announce</c>. Each Service's address is first written to the pods' files, so that
+/// gate.sh guards it. Then one replica announces its address as a canary. Then all servers do, also at startup.
 /// </summary>
 public sealed class AddressState
 {
-    /// <summary>A node that leaves a ping unanswered for so long is not reached.</summary>
+    /// <summary>How long a cluster bus ping may go unanswered before the server counts as unreachable.</summary>
     static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(2);
 
     readonly ClusterView _view;
@@ -26,19 +26,22 @@ public sealed class AddressState
         Trial = IsWanted && !File.AreAnnounced && view.HadAllSlotsAssigned ? DescribeTrial() : null;
     }
 
-    /// <summary>The Service of each pod that has one.</summary>
+    /// <summary>The per-pod Services, by pod name.</summary>
     public IReadOnlyDictionary<string, V1Service> Services { get; }
 
-    /// <summary>What servers start with today.</summary>
+    /// <summary>The addresses that servers currently start with, from the ConfigMap.</summary>
     public StartAddresses File { get; }
 
-    /// <summary>False also while pods of the first release are left: their gate does not guard Services.</summary>
+    /// <summary>Whether to announce Services. False while release 1 pods remain: gate.sh lacks the guard.</summary>
     public bool IsWanted { get; }
 
-    /// <summary>Null unless a cluster that serves is switching to Service addresses.</summary>
+    /// <summary>The canary test; null unless a serving cluster is switching to Service addresses.</summary>
     public NewValue? Trial { get; }
 
-    /// <summary>The address of a deleted Service stays while a server uses it: the Service may get it back.</summary>
+    /// <summary>
+    /// The addresses to write to the ConfigMap. A deleted Service's address is kept while a server uses it, because the
+    /// recreated Service may get it back.
+    /// </summary>
     public StartAddresses NextFile
     {
         get
@@ -58,10 +61,10 @@ public sealed class AddressState
     public static AddressState Of(ClusterView view) =>
         view.GetOrDerive(nameof(AddressState), view => new AddressState(view));
 
-    /// <summary>The address of a member's Service; null if its pod has none.</summary>
+    /// <summary>Returns the cluster IP of a member's Service; null if its pod has none.</summary>
     public string? ServiceOf(Member member) => Services.GetValueOrDefault(member.Pod.Name)?.Spec!.ClusterIP;
 
-    /// <summary>Whether gates guard the address of a member's Service, and that address leads to the member.</summary>
+    /// <summary>Whether gate.sh guards the address of a member's Service, and that address reaches it.</summary>
     public bool MayAnnounce(Member member) =>
         ServiceOf(member) is { } address
         && File.ByPod.GetValueOrDefault(member.Pod.Name) == address
@@ -71,8 +74,8 @@ public sealed class AddressState
         _view.Members.Any(member => member.AnnouncedAddress == address || member.Server.Info.MasterHost == address);
 
     /// <summary>
-    /// The operator cannot try the bus itself. A network that hides the senders of Service traffic closes it, as the
-    /// NetworkPolicy admits only the cluster's pods there.
+    /// Describes an overdue ping to the member; null if there is none. The operator cannot test the cluster bus itself.
+    /// A network that masquerades Service traffic blocks the bus, as the NetworkPolicy admits only the cluster's pods.
     /// </summary>
     public string? FindUnansweredPing(Member member, TimeSpan within) => (
         from witness in IsPinged(member) ? _view.Members : []
@@ -95,7 +98,7 @@ public sealed class AddressState
         {
             IsDue = servers.Count > 0,
 
-            // Every node pings every other one within half of cluster-node-timeout.
+            // Every server pings every other one within half of cluster-node-timeout.
             Watch = (RedisConfig.NodeTimeout(_view.Spec) / 2) + (2 * AnswersWithin),
             FindHarm = first => FindUnansweredPing(first, AnswersWithin),
         };

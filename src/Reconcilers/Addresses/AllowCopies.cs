@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Addresses;
 
-/// <summary>Ends the <see cref="CopyHold"/> of a node that has its shard's keys, or that leads its shard.</summary>
+/// <summary>Lifts the <see cref="CopyHold"/> on a server that has its shard's keys, or that leads its shard.</summary>
 public static class AllowCopies
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
@@ -17,7 +17,10 @@ public static class AllowCopies
            select new Announce(member.Reference, CopyHold.Delay, delay),
     ]);
 
-    /// <summary>A predecessor without slots may have imported keys, of which its replica has the last copy.</summary>
+    /// <summary>
+    /// Whether the member leads its shard. One without slots counts only if the shard has no keys: its predecessor may
+    /// have imported some, and a replica may have their last copy.
+    /// </summary>
     static bool Leads(ClusterView view, Member member) => view.LeaderOf(member.Shard) == member
         && (!member.Server.Slots.IsEmpty || !MayShardHoldKeys(view, member.Shard));
 

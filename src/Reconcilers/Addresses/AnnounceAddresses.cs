@@ -6,12 +6,12 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// Has each running server announce its Service once that leads to the server, and else its pod. A server gives up
-/// the address of a deleted Service at once: the next Service with that address may be another cluster's (law 6).
+/// Makes each server announce its Service's address once that reaches it, and its pod IP otherwise. A deleted Service's
+/// address is dropped immediately, because another cluster's Service may get it next (law 6).
 /// </summary>
 public static class AnnounceAddresses
 {
-    /// <summary>Hosts mostly learn of a Service, or of its new pod, within a second.</summary>
+    /// <summary>How long a Service may take to route to its pod. Nodes usually need less than a second.</summary>
     static readonly TimeSpan LeadsWithin = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -30,14 +30,17 @@ public static class AnnounceAddresses
             return RuleResult.Of([AnnounceAddress.Of(member, service: null)]);
         }
 
-        // New connections would disturb the handover of a pod that ends.
+        // Skip a terminating pod, because new connections would disturb its handover.
         return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
             : member.IsSettledAt(service) && !view.Observation.UnreachedServices.ContainsKey(member.Id)
                 ? ReportClosedBus(view, member) with { Waits = AwaitNews(view, member) }
             : Settle(view, member, state.Services[member.Pod.Name]);
     }
 
-    /// <summary>The wait keeps slots and the master's role from a server that clients may not reach.</summary>
+    /// <summary>
+    /// Moves a server to its Service's address. Until then it gets no slots and is not promoted, because clients may
+    /// not reach it.
+    /// </summary>
     static RuleResult Settle(ClusterView view, Member member, V1Service service)
     {
         var (state, name) = (AddressState.Of(view), service.Metadata.Name);
@@ -62,17 +65,20 @@ public static class AnnounceAddresses
         return new RuleResult(isDue ? [AnnounceAddress.Of(member, service.Spec!.ClusterIP)] : [], [wait], []);
     }
 
-    /// <summary>NodeTrace detects a restart by the first bus port, so that stays until the new pod is noted.</summary>
+    /// <summary>
+    /// Whether the member's current pod is recorded. NodeTrace detects a restart by the initial bus port, so that port
+    /// must not change earlier.
+    /// </summary>
     static bool IsNoted(ClusterView view, Member member) =>
         view.Notes.All(note => note.Id != member.Id || note.PodUid == member.Pod.Uid);
 
-    /// <summary>Replicas connect anew when they hear of the address, so the cluster is not Ready before.</summary>
+    /// <summary>Delays Ready until all servers know the new address, because replicas reconnect then.</summary>
     static Wait[] AwaitNews(ClusterView view, Member member) =>
         view.Tables.Any(table => table.Find(member.Id) is { } line && !member.IsAt(line))
             ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval) { HoldsReady = true }]
             : [];
 
-    /// <summary>A new cluster has no trial, and a network may change later.</summary>
+    /// <summary>Reports a blocked cluster bus without a canary: new clusters have none, and networks change.</summary>
     static RuleResult ReportClosedBus(ClusterView view, Member member) =>
         AddressState.Of(view) is { Trial: null } state
         && member.Server.Info.Uptime > LeadsWithin
@@ -85,10 +91,10 @@ public static class AnnounceAddresses
         $"spec.announce: {fault}: check kube-proxy and the network policies, or set spec.announce to PodAddresses");
 }
 
-/// <summary>Sets the address of a running server. Other nodes and its replicas connect there anew.</summary>
+/// <summary>Sets the address that a running server announces. Its peers and replicas reconnect there.</summary>
 /// <param name="Server">The server.</param>
-/// <param name="Service">The address of its Service; null for the address of its pod.</param>
-/// <param name="BusPort">The port on which it listens for gossip.</param>
+/// <param name="Service">The address of its Service; null to announce its pod IP.</param>
+/// <param name="BusPort">The server's cluster bus port.</param>
 public sealed record AnnounceAddress(ServerReference Server, string? Service, int BusPort) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
@@ -102,14 +108,14 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // A master lists a replica by its source address, which a Service may hide.
+        // Without replica-announce-ip, a master lists a replica by its source address, which a Service may masquerade.
         var command = new RedisCommand(
             "CONFIG", "SET",
             "cluster-announce-ip", Service ?? Server.Endpoint.Host,
             "cluster-announce-bus-port", Service is null ? 0 : ClusterPorts.ServiceBus(BusPort),
             "replica-announce-ip", Server.Endpoint.Host);
 
-        // The address of a deleted Service is given up at any price.
+        // A deleted Service's address must be dropped even if the fence cannot be lifted.
         if (!await context.TryLiftFencesAsync(Servers) && Service is not null)
         {
             return StepOutcome.FenceStands(this);

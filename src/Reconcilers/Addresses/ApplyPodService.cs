@@ -4,18 +4,20 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Addresses;
 
-/// <summary>Applies the Service of one pod. A refusal names the remedy.</summary>
+/// <summary>Applies the Service of one pod. If the API server rejects it, the outcome names the remedy.</summary>
 /// <param name="Desired">The Service.</param>
 /// <param name="ClusterUid">The cluster that must control the Service if it exists.</param>
 public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IObjectStep
 {
-    /// <summary>Hundreds of Services may be refused, and passes can follow each other within milliseconds.</summary>
+    /// <summary>
+    /// The retry delay. Hundreds of Services may be rejected, and reconciles can be milliseconds apart.
+    /// </summary>
     static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>The address of a deleted Service, which clients know. The new Service gets it if it is free.</summary>
+    /// <summary>The cluster IP of the deleted Service, which clients know. It is reused if it is still free.</summary>
     public string? FormerAddress { get; init; }
 
-    /// <summary>No repair waits for it, and a quota has room for the cluster's two main Services first.</summary>
+    /// <summary>Runs last, so that no repair waits for it and a quota goes to the two main Services first.</summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("apply-pod-service", Desired.Metadata.Name);
@@ -43,7 +45,7 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
 
     public void Project(ProjectedCluster cluster)
     {
-        // A new Service gets an address of the range for documentation.
+        // A projected new Service gets an address from the IPv6 documentation range.
         var (name, objects) = (Desired.Metadata.Name!, cluster.Objects);
         var address = objects.Find<V1Service>(name)?.Spec?.ClusterIP
             ?? $"2001:db8::{string.Join(':', name.Split('-')[^3..^1])}";

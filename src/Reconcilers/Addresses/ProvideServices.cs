@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// Creates and removes the <see cref="PodServices"/>. They outlast a scale-in: StackExchange.Redis would look for a
-/// returning pod at its former address.
+/// Creates and removes the <see cref="PodServices"/>. They are kept after a scale-in, because StackExchange.Redis would
+/// connect to a returning pod at its former address.
 /// </summary>
 public static class ProvideServices
 {
@@ -37,7 +37,10 @@ public static class ProvideServices
                };
     }
 
-    /// <summary>Clients need time to learn the pods' addresses, and a restarting server may have an old file.</summary>
+    /// <summary>
+    /// Deletes unused Services after a delay: clients must learn the pod IPs, and a restarting server may have a stale
+    /// address file.
+    /// </summary>
     static IEnumerable<IStep> Remove(ClusterView view)
     {
         var (seen, state) = (view.Observation, AddressState.Of(view));

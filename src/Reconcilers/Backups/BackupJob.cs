@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>The Job that a RedisBackup needs now, and whether an existing Job still is that one.</summary>
+/// <summary>Builds the Job for a RedisBackup, and detects an existing Job that is outdated.</summary>
 public static class BackupJob
 {
     public static V1Job Build(RedisCluster cluster, RedisBackup backup, JobObservation seen, bool isOpenShift)
@@ -30,11 +30,12 @@ public static class BackupJob
     }
 
     /// <summary>
-    /// A Job that waits gives way to any correction. One that runs gives way only if it might delete what has to stay.
+    /// Whether to replace the Job. A pending Job is replaced after any change, a running one only if it might delete a
+    /// backup that must be kept.
     /// </summary>
     public static bool IsOutdated(JobRun run, V1Job wanted)
     {
-        // A Job of commit f3a98a99 says only that it deletes.
+        // Jobs created by commit f3a98a99 have "true" in this annotation instead of a hash.
         var isSpareChanged = JobNotes.Deletes.Read(run.Job) == "true"
             ? !JobNotes.Deletes.IsOn(wanted)
             : Differs(JobNotes.Deletes);

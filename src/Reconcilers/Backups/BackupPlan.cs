@@ -4,26 +4,26 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>What one pass does about the backups of one cluster. Backups run one at a time, the oldest first.</summary>
+/// <summary>Plans one reconcile of a cluster's backups. Backups run one at a time, oldest first.</summary>
 public sealed class BackupPlan
 {
-    /// <summary>Of the RedisBackups that a schedule has made. The store, and not these, is the catalogue.</summary>
+    /// <summary>How many completed scheduled RedisBackups are kept. The store is the actual catalogue.</summary>
     const int MostCompleted = 30;
     const int MostFailed = 3;
 
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
 
-    /// <summary>For a cluster that is getting its keys from a restore or a source.</summary>
+    /// <summary>How long a backup may wait while a restore or a follower fills the cluster.</summary>
     static readonly TimeSpan FillsWithin = TimeSpan.FromDays(1);
 
-    /// <summary>The cache of pods may be behind that of Jobs.</summary>
+    /// <summary>How long to wait for a finished Job's report, as the pod cache may lag behind the Job cache.</summary>
     static readonly TimeSpan ReportsWithin = TimeSpan.FromSeconds(30);
 
     readonly JobObservation _seen;
     readonly DateTimeOffset _now;
     readonly List<(RedisBackup Resource, JobReport? Report)> _backups;
 
-    /// <param name="cluster">Null where there is none of that name.</param>
+    /// <param name="cluster">The RedisCluster; null if none has that name.</param>
     /// <param name="secret">The cluster's <see cref="JobSecret"/>.</param>
     public BackupPlan(
         string name, RedisCluster? cluster, V1Secret? secret, JobObservation seen, DateTimeOffset now, bool isOpenShift)
@@ -58,26 +58,29 @@ public sealed class BackupPlan
 
     public TimeSpan? LookAgain { get; private set; }
 
-    /// <summary>The backup whose turn it is.</summary>
+    /// <summary>The backup that is running or next in line.</summary>
     public RedisBackup? Current { get; }
 
     public bool IsRunning { get; private set; }
 
-    /// <summary>Whether that backup has waited too long for its Job. It still starts as soon as it can.</summary>
+    /// <summary>Whether the current backup has waited too long for its Job. It still starts when it can.</summary>
     public bool IsOverdue { get; private set; }
 
-    /// <summary>What that backup does or waits for.</summary>
+    /// <summary>What the current backup is doing or waiting for.</summary>
     public string Message { get; private set; } = "";
 
-    /// <summary>Whether retention has deleted the files.</summary>
+    /// <summary>Whether retention has deleted the backup's files.</summary>
     public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Kept?.Lack(backup) == true);
 
-    /// <summary>Only on its first day, as a stalled restore must not fill the store.</summary>
+    /// <summary>
+    /// Whether another cluster may be restoring from the source's store, which suspends retention. Only its first day
+    /// counts, so that a stalled restore cannot fill the store.
+    /// </summary>
     public static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now) =>
         other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
         && MayRead(other.Metadata, from.Store, ConditionOf(other, "Stalled")?.Status == "True", source, now);
 
-    /// <summary>The same for a RedisRestore that has not ended.</summary>
+    /// <summary>Whether an unfinished RedisRestore may be reading from the source's store.</summary>
     public static bool MayRestoreFrom(RedisRestore restore, RedisCluster source, DateTimeOffset now)
     {
         var isStalled = restore.Status?.Conditions.Any(condition => condition.Type == "Stalled") == true;
@@ -91,7 +94,7 @@ public sealed class BackupPlan
         return now - reader.CreationTimestamp < TimeSpan.FromDays(1)
             && (read is not null ? MayReach(read) && (IsInside(read, own) || IsInside(own, read)) : isNeighbour);
 
-        // A claim's name means nothing in another namespace, and a restore that fails there may have no access.
+        // A PVC name means nothing in another namespace, and a restore that is stalled there may have no access.
         bool MayReach(BackupStore store) =>
             (store.S3 is null, store.Azure is null) == (own.S3 is null, own.Azure is null)
             && (isNeighbour || (own.Volume is null && !isStalled));
@@ -99,7 +102,7 @@ public sealed class BackupPlan
         static bool IsInside(BackupStore inner, BackupStore outer) =>
             FolderOf(inner).StartsWith(FolderOf(outer), StringComparison.Ordinal);
 
-        // Other endpoints, logins and namespaces may lead to the same files.
+        // Compares only bucket and prefix: different endpoints, credentials and namespaces may reach the same files.
         static string FolderOf(BackupStore store) =>
             $"{store.S3?.Bucket ?? store.Azure?.Container ?? store.Volume?.ClaimName}/{store.Prefix?.Trim('/')}";
     }
@@ -110,7 +113,7 @@ public sealed class BackupPlan
     static bool IsScheduled(RedisBackup backup) =>
         backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
 
-    /// <summary>The Job goes only when the cache shows its result, so that no backup is made twice.</summary>
+    /// <summary>Tracks the Job. It is deleted only after its result is in the cache, so no backup runs twice.</summary>
     void Follow(JobRun run, V1Job? wanted)
     {
         IsRunning = run.IsRunning || run.Report is not null;
@@ -153,7 +156,7 @@ public sealed class BackupPlan
 
     string TryStart(string name, RedisCluster? cluster, V1Secret? secret, bool isOpenShift)
     {
-        // Only to spare a failure: the Job itself checks that a standby is whole.
+        // This only avoids a failed Job: the Job itself checks that a standby has a complete copy.
         var following = ConditionOf(cluster, "Following")?.Reason;
         var isPartial =
             following is "Copying" or "FollowerStarting" || ConditionOf(cluster, "Promotable")?.Reason == "Copying";
@@ -171,7 +174,7 @@ public sealed class BackupPlan
             Steps.Add(new CreateOnce<V1Job>(BackupJob.Build(cluster!, Current!, _seen, isOpenShift)));
         }
 
-        // The end of a restore counts too, as a backup may have waited for it until a moment ago.
+        // The wait restarts when a restore finishes, because the backup may have been waiting for that restore.
         DateTimeOffset?[] times =
             [Current!.Metadata.CreationTimestamp, ConditionOf(cluster, "Restored")?.LastTransitionTime];
         var patience = following == "Copying" || _seen.HasLivePod(_now) ? FillsWithin : StartsWithin;
@@ -179,7 +182,9 @@ public sealed class BackupPlan
         return obstacle ?? $"Job {JobObjects.BackupName(name)} starts";
     }
 
-    /// <summary>Missed times are made up for by one backup. Times that passed during a backup are skipped.</summary>
+    /// <summary>
+    /// Creates a scheduled backup when due. One covers all missed runs; runs during a backup are skipped.
+    /// </summary>
     void Schedule(RedisCluster cluster, DateTimeOffset since)
     {
         var times = from one in _backups
@@ -188,7 +193,7 @@ public sealed class BackupPlan
                     select stored?.TakenAt.AddSeconds(stored.Seconds) ?? one.Resource.Metadata.CreationTimestamp!.Value;
         var (name, last) = (cluster.Metadata.Name!, times.Append(since).Max());
 
-        // Those times are of other clocks, which may be behind. So a time whose name is taken has had its backup.
+        // These timestamps come from other clocks, which may be behind. So skip a run whose RedisBackup already exists.
         var due = cluster.Spec.Backup?.NextAfter(last);
         while (due is { } time && _backups.Exists(one => one.Resource.Metadata.Name == NameAt(time)))
         {
@@ -198,7 +203,7 @@ public sealed class BackupPlan
         LookAgain = due is null ? null : TimeSpan.FromSeconds(Math.Clamp((due.Value - _now).TotalSeconds, 1, 600));
         if (due <= _now)
         {
-            // Without an owner: a backup is needed most when its cluster is gone.
+            // No owner reference, because a backup is needed most after its cluster is deleted.
             var metadata = new V1ObjectMeta
             {
                 Name = NameAt(due.Value),
@@ -213,7 +218,7 @@ public sealed class BackupPlan
 
     void RemoveOldResources()
     {
-        // First as a note, since the RedisBackup that tells of the deletion goes too.
+        // Record the expiry in an annotation first, because the RedisBackup that reports it will be deleted too.
         var expired = _backups.FindAll(one => one.Report?.Backup is { } stored && HasExpired(stored));
         Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new NoteResult(
             ObjectReference.Of(one.Resource),
@@ -225,7 +230,7 @@ public sealed class BackupPlan
         var old = ended.Where(one => one.Report!.Backup is null).SkipLast(MostFailed)
             .Union(unprotected.SkipLast(MostCompleted))
 
-            // The newest one tells when the next is due.
+            // Keep the newest one, because the next scheduled time is computed from it.
             .Union(ended.SkipLast(1).Intersect(expired))
             .Select(one => ObjectReference.Of(one.Resource));
         Steps.AddRange(old.Select(one => new DeleteObject<RedisBackup>(one.Namespace, one.Name, one.Uid)));

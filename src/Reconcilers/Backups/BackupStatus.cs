@@ -1,9 +1,9 @@
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>The status of a RedisBackup.</summary>
+/// <summary>Computes the status of a RedisBackup.</summary>
 public static class BackupStatus
 {
-    /// <param name="refusal">What the API server said to the Job; null if it agreed.</param>
+    /// <param name="refusal">Why the API server rejected the Job; null if it did not.</param>
     public static RedisBackupStatus Of(RedisBackup backup, BackupPlan plan, string? refusal, DateTimeOffset now)
     {
         var report = JobReport.Of(backup);
@@ -24,7 +24,8 @@ public static class BackupStatus
             ObservedGeneration = backup.Metadata.Generation,
             Conditions =
             [
-                // An expired backup leaves nothing to wait for. kstatus goes by the first of the other two.
+                // An expired backup is Ready, as there is nothing to wait for. Of the other two, kstatus uses the
+                // first.
                 Condition("Ready", state is JobReport.Completed or JobReport.Expired),
                 .. isStalled ? [Condition("Stalled", true)] : Array.Empty<V1Condition>(),
                 .. report is null ? [Condition("Reconciling", true)] : Array.Empty<V1Condition>(),

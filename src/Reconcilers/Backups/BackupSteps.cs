@@ -3,8 +3,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Backups;
 
 /// <summary>
-/// Ends the pod of a failed backup or restore, which a sidecar keeps running, so that Kubernetes tries again. Unlike a
-/// deletion, a deadline leaves the pod's report and log.
+/// Terminates the pod of a failed backup or restore that a sidecar keeps running, so that Kubernetes retries. It sets a
+/// deadline, because deleting the pod would lose its report and log.
 /// </summary>
 public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
@@ -24,7 +24,7 @@ public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
     }
 }
 
-/// <summary>Notes on a RedisBackup how it has ended.</summary>
+/// <summary>Records the result of a RedisBackup in an annotation on it.</summary>
 public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
 {
     public StepLabel Label => new("record-backup-result");

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>Keeps the objects of <c>spec.backup.continuous</c>. It never makes the cluster wait.</summary>
+/// <summary>Reconciles the objects for <c>spec.backup.continuous</c>. It never blocks the cluster.</summary>
 public static class KeepArchiver
 {
     public static RuleResult Plan(ClusterView view)
@@ -14,7 +14,7 @@ public static class KeepArchiver
         var live = seen.ArchiverSecret;
         var isOurs = live is not null && (view.IsOurs(live) || live.Metadata.IsOrphanOf(seen.Key.Name));
 
-        // The empty seconds before a restore's first key must not become the newest history.
+        // Do not archive during restoreFrom: the still empty cluster must not become the newest history.
         if (!view.Spec.IsArchived || RestoreState.Of(view).WasClosed || seen.Archiver is { IsStoreForOnePod: true })
         {
             return isOurs ? RuleResult.Of([new RemoveArchiver(seen.Cluster)]) : RuleResult.Nothing;
@@ -39,7 +39,7 @@ public static class KeepArchiver
         var identity = JobSecret.IdentityOf(seen.Cluster, JobSecret.Find(seen.Key.Name, seen.Objects.Secrets));
         var secret = ArchiverObjects.BuildSecret(seen.Cluster, identity, orders, servers, login.Password);
 
-        // The Secret comes first and goes last, as only it tells of the others once the field is gone.
+        // The Secret is created first and deleted last. Without the spec field, only it shows that the others exist.
         return RuleResult.Of(Apply(seen, secret, live) is [var step]
             ? [step]
             : [.. KeepPolicy(seen), .. KeepPods(seen, live!)]);

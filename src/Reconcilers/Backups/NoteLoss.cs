@@ -6,16 +6,16 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>Writes the <see cref="LossNote"/>, from which the alert and retention learn of lost keys.</summary>
+/// <summary>Records a loss of keys in the <see cref="LossNote"/>, which the alert and retention read.</summary>
 public static class NoteLoss
 {
-    /// <summary>A step that gives slots away empty may have to be repeated.</summary>
+    /// <summary>Within this time, a retried step that reassigns slots without their keys is the same loss.</summary>
     static readonly TimeSpan SameLossWithin = TimeSpan.FromSeconds(10);
 
-    /// <summary>For how long the alert fires.</summary>
+    /// <summary>How long the alert fires. Losses within this time are merged.</summary>
     static readonly TimeSpan SameAlertWithin = TimeSpan.FromHours(1);
 
-    /// <param name="steps">What this pass does. Notes are written before servers are changed.</param>
+    /// <param name="steps">This reconcile's steps. Annotations are written before servers are changed.</param>
     public static RuleResult Plan(ClusterView view, IReadOnlyList<IStep> steps)
     {
         var (secret, now) = (view.Observation.CredentialsSecret, view.Observation.At);
@@ -53,7 +53,7 @@ public static class NoteLoss
     static SlotSet ShardSlotsOf(ServerObservation server) =>
         server.Myself.MasterId is { } master ? server.Nodes.Find(master)?.Slots ?? SlotSet.Empty : server.Slots;
 
-    /// <summary>A replica that has restarted without files is promoted empty where nobody has more.</summary>
+    /// <summary>Whether the step loses keys, such as by promoting a replica that restarted without its files.</summary>
     static bool IsLoss(ClusterView view, IStep step) => step switch
     {
         RecoverSlots recovery => recovery.IsLoss,

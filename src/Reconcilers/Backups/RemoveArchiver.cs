@@ -22,7 +22,7 @@ public sealed record RemoveArchiver(RedisCluster Cluster) : IObjectStep
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
-            // The roles of an earlier release. The policy selects no pod now, and goes with the cluster.
+            // An earlier release's RBAC roles forbid this. The policy selects no pod, and is deleted with the cluster.
         }
 
         await LiveObjects.DeleteOwnAsync<V1Secret>(api, Cluster, Name, cancellationToken);

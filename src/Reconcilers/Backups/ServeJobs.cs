@@ -8,15 +8,16 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>What a cluster does for the Jobs of backups and restores: it lets them in, and keeps still.</summary>
+/// <summary>Gives backup and restore Jobs access to the cluster, and defers changes while they run.</summary>
 public static class ServeJobs
 {
     /// <summary>
-    /// After its cut a backup needs only its servers, so a slow store must not hold a change for long.
+    /// How long a backup may defer changes. After its cut it needs only its own servers, so a slow store must not block
+    /// a change for long.
     /// </summary>
     static readonly TimeSpan BackupHoldsFor = TimeSpan.FromHours(1);
 
-    /// <summary>Keeps the <see cref="JobSecret"/> current.</summary>
+    /// <summary>Keeps the <see cref="JobSecret"/> up to date.</summary>
     public static RuleResult Plan(ClusterView view)
     {
         var seen = view.Observation;
@@ -38,7 +39,7 @@ public static class ServeJobs
     }
 
     /// <summary>
-    /// Why no slot may move and no working pod be replaced now; null if they may. Healing never waits.
+    /// Returns the wait that blocks slot moves and the replacement of healthy pods, or null. Repairs never wait.
     /// </summary>
     public static Wait? FindHold(ClusterView view) =>
         RestoreState.Of(view).Runs.Any(run => run.IsRunning) || RestoreInPlace.HoldsChanges(view)
@@ -48,7 +49,7 @@ public static class ServeJobs
             ? new Wait("BackingUp", "changes wait for the running backup, at most an hour", TimeSpan.FromSeconds(5))
         : null;
 
-    /// <summary>The pods that exist or are wanted. At least one server has to answer.</summary>
+    /// <summary>Lists the existing and desired pods for a Job. At least one server must be responding.</summary>
     internal static JobServers ListServers(ClusterView view)
     {
         var seen = view.Observation;
@@ -71,7 +72,7 @@ public static class ServeJobs
         };
     }
 
-    /// <summary>The first Job starts only when servers know its user.</summary>
+    /// <summary>Returns a user's credentials; null until all servers know the user, so the first Job waits.</summary>
     internal static RedisCredentials? FindLogin(ClusterView view, string user, V1Secret? live) =>
         Credentials.InUse(view.Observation.CredentialsSecret, user) is { } password
         && (Credentials.Read(live, user) is not null

@@ -6,20 +6,20 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Encryption;
 
 /// <summary>
-/// Switches TLS on and off on running servers, and gives them renewed certificates. No server restarts for it, and no
-/// connection ends.
+/// Enables and disables TLS on running servers, and installs renewed certificates. No server restarts, and no client
+/// connection is closed.
 /// </summary>
 /// <remarks>
-/// First each server opens the port for TLS, which disturbs nobody. Then all of them begin at once to talk to each
-/// other by TLS (<see cref="ServerLinks"/>). Their links are up again after a second, without a failed write. Only then
-/// servers start with TLS (<see cref="TlsState.NextConfig"/>). Pods without a port in the clear replace the others last
-/// (<see cref="TlsState.IsOnly"/>).
+/// First each server opens its TLS port, which disrupts nothing. Then all switch the links between them to TLS at once
+/// (<see cref="ServerLinks"/>). The links are up again after a second, without a failed write. Only then is TLS added
+/// to the startup configuration (<see cref="TlsState.NextConfig"/>). Last, the pods are replaced by ones without a
+/// plaintext port (<see cref="TlsState.IsOnly"/>).
 /// </remarks>
 public static class EncryptServers
 {
     static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long it mostly takes until scripts in the pods ask by TLS.</summary>
+    /// <summary>How long it usually takes until the scripts in the pods connect with TLS.</summary>
     static readonly TimeSpan ScriptsFollowWithin = TimeSpan.FromMinutes(2.5);
 
     public static RuleResult Plan(ClusterView view)
@@ -30,7 +30,7 @@ public static class EncryptServers
             return RuleResult.Nothing;
         }
 
-        // An invalid spec begins nothing, and keeps no server from hearing the others.
+        // An invalid spec starts no change, but a change in progress is finished so that servers reach each other.
         if (InvalidSpec.Of(view).Count > 0 && tls.IsUniform)
         {
             return RuleResult.Nothing;
@@ -41,7 +41,9 @@ public static class EncryptServers
         return RuleResult.Join([change ?? RuleResult.Nothing, rest, tls.HasExpired ? Hold(view) : RuleResult.Nothing]);
     }
 
-    /// <summary>A pod that is replaced now would stay outside, and its shard without a copy.</summary>
+    /// <summary>
+    /// Blocks changes after the certificate expires: a new pod could not join, and its shard would lose a copy.
+    /// </summary>
     static RuleResult Hold(ClusterView view)
     {
         const string Ended = "the certificate of the servers has ended, so no pod is replaced and no slot moves";
@@ -64,7 +66,8 @@ public static class EncryptServers
             return null;
         }
 
-        // No server gets a certificate before the operator has read back that it can trust it.
+        // A server gets a certificate only after the operator has read its roots back from the Secret, and so trusts
+        // it.
         var lacking = view.Members.Where(member => TlsState.SettingsOf(member) != tls.Wanted(member)).ToList();
         if (lacking.Count > 0)
         {
@@ -82,7 +85,7 @@ public static class EncryptServers
             return Wait([], $"certificate {goal.Certificate} has not passed its canary test yet");
         }
 
-        // The hook of a pod asks others before it hands over. It reads in a file of its pod how.
+        // A pod's preStop hook queries other servers before a handover. A mounted file says whether it must use TLS.
         var isTooEarly = tls.IsOnly
             && tls.Config?.PlainUntil + ScriptsFollowWithin > view.Observation.At
             && !view.Members.All(TlsState.HasOnlyTls);
@@ -94,8 +97,8 @@ public static class EncryptServers
 
     static RuleResult? SwitchOff(ClusterView view, TlsState tls)
     {
-        // A server that reads announcements in the other way sends clients to the port that it was told first. But
-        // servers whose certificates do not fit would never tell each other.
+        // Wait until servers have gossiped their plaintext ports, or one that switches would redirect clients to a TLS
+        // port. Do not wait if the certificates are invalid or differ, because that gossip would never arrive.
         var isTooEarly = tls is { Config.Settings.Certificate: var id, IsUniform: true }
             && TlsState.LinksOf(view.Members[0]) == ServerLinks.HalfWay
             && tls.Stored.IsValid(id, view.Observation.At)
@@ -110,7 +113,7 @@ public static class EncryptServers
             ?? RuleResult.Of([.. closing]);
     }
 
-    /// <summary>Changes the links of those servers that have them as before; null where none has.</summary>
+    /// <summary>Switches the links of the servers that are in the <c>from</c> mode; null if there are none.</summary>
     static RuleResult? ChangeLinks(ClusterView view, ServerLinks from, ServerLinks to)
     {
         var members = view.Members.Where(member => TlsState.LinksOf(member) == from).ToList();
@@ -119,8 +122,8 @@ public static class EncryptServers
             return null;
         }
 
-        // Stragglers may not hear the others, so they follow at once: they started from a former file, or an operator
-        // died. Half-way no keys can move, as MIGRATE would speak TLS to the port in the clear.
+        // Stragglers (after a start from a stale file, or an operator crash) may be cut off, so they switch at once. No
+        // keys can move in the half-way mode, because MIGRATE would use TLS on the plaintext port.
         var tls = TlsState.Of(view);
         var areStragglers = members.Count < view.Members.Count || tls.StartsEncrypted == tls.IsWanted;
         var isCalm = from == ServerLinks.HalfWay
@@ -135,12 +138,13 @@ public static class EncryptServers
             : Wait([], "the links between servers change as soon as all of them answer and agree, and no slot moves");
     }
 
-    /// <summary>The file decides on which port the operator asks, and so to which one it has keys sent.</summary>
+    /// <summary>Waits for the ConfigMap, which decides the port that the operator uses and migrates keys to.</summary>
     static RuleResult? WaitForFile(TlsState tls) =>
         tls.StartsEncrypted == tls.IsWanted ? null : Wait([], $"{TlsConfig.Key} does not say yet how servers talk");
 
     /// <summary>
-    /// A kubelet updates the files of a pod once a minute, or at once when the pod changes. This only saves time.
+    /// Annotates pods so that the kubelet refreshes their mounted files now instead of within a minute. This only saves
+    /// time.
     /// </summary>
     static IEnumerable<IStep> RefreshFiles(ClusterView view, TlsState tls)
     {

@@ -4,12 +4,12 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Encryption;
 
 /// <summary>The certificate in the Secrets that the spec names.</summary>
-/// <param name="Certificate">Null where there is none, or servers could use it at no time.</param>
+/// <param name="Certificate">The certificate; null if it is missing or could never be used.</param>
 /// <param name="Problem">Why servers cannot use it now.</param>
 public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? Problem)
 {
     /// <summary>
-    /// Null without TLS, and while a Secret was not read yet: its first reading starts the next pass.
+    /// Returns null without TLS, or while a Secret has not been read yet. The first read triggers another reconcile.
     /// </summary>
     public static GivenCertificate? Of(ClusterView view)
     {
@@ -29,7 +29,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
             return new(null, Refuse("caSecret", roots.Name, lack));
         }
 
-        // RequestCertificate tells of a Secret that cert-manager has not written.
+        // If cert-manager has not written the Secret, RequestCertificate reports that.
         var field = tls.CertManager is null ? "secretName" : "certManager";
         if (secret is null)
         {

@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.Trials;
 namespace Slotwise.Reconcilers.Encryption;
 
 /// <summary>
-/// A certificate that servers do not start with yet. It has two trials, as servers take it in two rounds: one server
-/// trusts its roots before all do, and one server shows it before all do.
+/// Defines the two canary tests for a certificate that is not in the startup configuration yet. One server trusts its
+/// roots before all do, and then one server presents it before all do.
 /// </summary>
 public static class NewCertificate
 {
@@ -15,11 +15,11 @@ public static class NewCertificate
     /// <summary>The values for <see cref="TryNewValues"/>.</summary>
     public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrDerive(nameof(NewCertificate), Find);
 
-    /// <summary>Whether the certificate has harmed a server in one of its trials.</summary>
+    /// <summary>Whether the certificate has failed one of its canary tests.</summary>
     public static bool HasFailed(ClusterView view, TlsSettings settings) => Trials(view, settings)
         .Any(trial => trial.Failure?.Stands(view.Observation) == true);
 
-    /// <summary>Whether any server may be given these settings, and the file may have them.</summary>
+    /// <summary>Whether these settings may be applied to any server and written to the ConfigMap.</summary>
     public static bool Admits(ClusterView view, TlsSettings settings)
     {
         var newest = TlsState.Of(view).Newest;
@@ -56,12 +56,12 @@ public static class NewCertificate
         {
             IsDue = isDue,
 
-            // A renewal is no change of the spec, and nobody waits for it.
+            // A renewal is not a spec change, so nobody waits for it.
             HoldsReady = false,
         };
     }
 
-    /// <summary>Whether servers start with the certificate, and it works. The file may have it untried.</summary>
+    /// <summary>Whether servers start with the certificate and it works. The ConfigMap may have it untested.</summary>
     static bool IsEstablished(ClusterView view, TlsSettings newest) =>
         IsSame(TlsState.Of(view).Config?.Settings, newest)
         && Trials(view, newest).All(trial => trial.PassedOn.Count > 0)

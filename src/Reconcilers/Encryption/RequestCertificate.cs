@@ -7,17 +7,17 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Encryption;
 
 /// <summary>
-/// Asks cert-manager for the servers' certificate. The Secret that it writes is read like one of the user.
+/// Requests the servers' certificate from cert-manager. The resulting Secret is read like a user-provided one.
 /// </summary>
 public static class RequestCertificate
 {
     /// <summary>An issuer that takes longer is most likely missing or broken.</summary>
     static readonly TimeSpan IssuedWithin = TimeSpan.FromMinutes(1);
 
-    /// <summary>What is asked for. An issuer may give another.</summary>
+    /// <summary>The requested lifetime. An issuer may grant a different one.</summary>
     static readonly TimeSpan Life = TimeSpan.FromDays(90);
 
-    /// <summary>The least renewBefore that cert-manager takes, and here also the least time between renewals.</summary>
+    /// <summary>The minimum renewBefore that cert-manager accepts, and our minimum time between renewals.</summary>
     static readonly TimeSpan Shortest = TimeSpan.FromMinutes(5);
 
     public static RuleResult Plan(ClusterView view)
@@ -28,7 +28,7 @@ public static class RequestCertificate
             return RuleResult.Nothing;
         }
 
-        // Without cert-manager the Certificate is never read. So it is applied unseen where its Secret is missing.
+        // Without cert-manager the Certificate can never be read, so apply it blindly if its Secret is missing.
         var name = ClusterNames.Certificate(seen.Key.Name);
         var isMissing = seen.NamedSecrets.TryGetValue(name, out var secret) && secret is null;
         var service = seen.Objects.Services.FirstOrDefault(service =>
@@ -61,7 +61,7 @@ public static class RequestCertificate
                 : RuleResult.Refuse("CertificateNotIssued", $"spec.tls.certManager: {message}: {remedy}");
     }
 
-    /// <summary>The names and addresses that clients outside are told.</summary>
+    /// <summary>Returns the hostnames and IP addresses that are advertised to external clients.</summary>
     static List<string> FindOutsideNames(ClusterView view)
     {
         const string First = $"{RedisClusterAccess.PodPlaceholder}.";
@@ -75,11 +75,11 @@ public static class RequestCertificate
     }
 
     /// <summary>
-    /// Has the certificate renewed at half of the time for which it can be used, well before the condition
-    /// CertificateExpiring warns. cert-manager counts from the certificate's own end, but a root may end earlier, and
-    /// an issuer may give less than was asked for. While the root is not renewed, each certificate is renewed sooner.
+    /// Computes renewBefore so that the certificate is renewed halfway through its usable time, well before the
+    /// CertificateExpiring condition. cert-manager counts from the certificate's own expiry, but a root may expire
+    /// earlier, and an issuer may shorten the lifetime. Until the root is renewed, each renewal comes sooner.
     /// </summary>
-    /// <returns>Null for the default of cert-manager, a third of whatever life the certificate has.</returns>
+    /// <returns>Null for cert-manager's default, a third of the certificate's actual lifetime.</returns>
     static TimeSpan? RenewBefore(ServerCertificate? issued)
     {
         if (issued is not { OwnDates: var (from, until) })
@@ -92,12 +92,12 @@ public static class RequestCertificate
         return before < Shortest ? null : before;
     }
 
-    /// <summary>As cert-manager writes it, so that the live object does not differ.</summary>
+    /// <summary>Formats a duration as cert-manager does, so that the live object shows no difference.</summary>
     static string Text(TimeSpan time) => string.Create(
         CultureInfo.InvariantCulture,
         $"{(time.TotalHours < 1 ? "" : $"{(int)time.TotalHours}h")}{time.Minutes}m{time.Seconds}s");
 
-    /// <summary>A wildcard names the pods, so that scaling needs no new certificate.</summary>
+    /// <summary>Builds the Certificate. A wildcard covers the pods, so scaling needs no new certificate.</summary>
     static V1Certificate Build(
         RedisCluster cluster, CertManagerIssuer issuer, V1Service service, List<string> outside, TimeSpan? renewBefore)
     {

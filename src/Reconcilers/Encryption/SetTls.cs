@@ -4,14 +4,14 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Encryption;
 
-/// <summary>Changes what one server offers to those that come by TLS. It takes all of it or nothing.</summary>
+/// <summary>Changes the TLS settings of one running server atomically.</summary>
 /// <param name="Server">The server.</param>
 /// <param name="Directives">The directives.</param>
-/// <param name="Verb">What the server does with TLS: it takes or ends it.</param>
+/// <param name="Verb">The verb for the event message: "takes" or "ends".</param>
 public sealed record SetTls(
     ServerReference Server, IReadOnlyList<KeyValuePair<string, string>> Directives, string Verb) : IStep
 {
-    /// <summary>None, so that a server that lacks the files yet is healed all the same.</summary>
+    /// <summary>Empty, so that this step does not block repairs on a server that lacks the files so far.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;
@@ -20,7 +20,7 @@ public sealed record SetTls(
 
     public string Description => $"have {Server} change TLS";
 
-    /// <summary>Gives a server the certificate and the roots that it should offer now.</summary>
+    /// <summary>Creates the step that gives a server the certificate and roots that it should use now.</summary>
     public static SetTls Offer(TlsState tls, Member member)
     {
         var offer = tls.Wanted(member).Directives;

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Encryption;
 
 /// <summary>
-/// Changes how servers talk to each other, on all of them at the same moment. If one refuses, the others go back.
+/// Switches the TLS mode of server-to-server links on all servers at once. If one refuses, the others are reverted.
 /// </summary>
 public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks To, ServerLinks From) : IStep
 {
@@ -14,7 +14,7 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
 
     public IReadOnlyList<ServerReference> Servers => [.. Nodes.Select(node => node.Server)];
 
-    /// <summary>False for a change that has begun, which has to end soon.</summary>
+    /// <summary>Whether the switch may be postponed. False once it has begun, because it must finish soon.</summary>
     public bool CanWait { get; init; }
 
     public StepLabel Label => new("switch-links", Servers);
@@ -23,14 +23,14 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // Connections are open then, so the commands reach all servers within milliseconds.
+        // This also opens the connections, so the commands below reach all servers within milliseconds.
         var doubts = await Task.WhenAll(Servers.Select(server => PrepareAsync(context, server, cancellationToken)));
         if (doubts.FirstOrDefault(doubt => doubt is not null) is { } doubt)
         {
             return StepOutcome.Failed($"the links between servers are left as they are: {doubt}");
         }
 
-        // Links that differ may be the very reason why a fence stands.
+        // An urgent switch proceeds despite a fence, because mismatched links may be why the fence cannot be lifted.
         if (!await context.TryLiftFencesAsync(Servers) && CanWait)
         {
             return StepOutcome.FenceStands(this);
@@ -54,13 +54,13 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [this.Configures("spec.tls")];
 
-    /// <summary>Why a server is not ready for the change; null where it is.</summary>
+    /// <summary>Prepares a server for the switch. Returns why it is not ready, or null.</summary>
     async Task<string?> PrepareAsync(
         StepContext context, ServerReference server, CancellationToken cancellationToken) =>
         await context.VerifyAsync(server, cancellationToken)
         ?? (To == ServerLinks.Plain ? await AllowPlainBusAsync(context, server, cancellationToken) : null);
 
-    /// <summary>Only a server that reports <see cref="BusProtection"/> is told to switch it off.</summary>
+    /// <summary>Disables <see cref="BusProtection"/>, but only on a server that reports it as enabled.</summary>
     static async Task<string?> AllowPlainBusAsync(
         StepContext context, ServerReference server, CancellationToken cancellationToken)
     {
@@ -84,7 +84,7 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
     static async Task<List<Problem>> SwitchAsync(
         StepContext context, IEnumerable<NodeReference> nodes, ServerLinks links, CancellationToken cancellationToken)
     {
-        // Replicas first: since Redis 7.2 they pick their master's port by their own setting when they hear of it.
+        // Replicas go first: since Redis 7.2, their own setting decides which of a master's announced ports they use.
         var set = ServerCommands.ConfigSet(links.Directives);
         var replicas = await Task.WhenAll(nodes.Where(node => !node.IsMaster).Select(node => AskAsync(node.Server)));
         var masters = await Task.WhenAll(nodes.Where(node => node.IsMaster).Select(node => AskAsync(node.Server)));

@@ -6,19 +6,19 @@ using Slotwise.Reconcilers.Trials;
 namespace Slotwise.Reconcilers.Encryption;
 
 /// <summary>
-/// The encryption that servers should have and that they have, and what the ConfigMap and the Secret should say about
-/// it. Nothing here decides anything.
+/// The desired and actual TLS state of the servers, and what the ConfigMap and Secret should contain. It plans no
+/// steps.
 /// </summary>
 /// <remarks>
-/// A certificate with a new root is taken up in three rounds, so that two servers never distrust each other. All trust
-/// both roots. Then all show the new certificate. They forget the old root when no pod has the former file any more.
+/// A certificate with a new root is rolled out in three rounds, so that servers always trust each other. All trust both
+/// roots. Then all present the new certificate. They drop the old root once no pod has the previous file.
 /// </remarks>
 public sealed class TlsState
 {
     readonly ClusterView _view;
     readonly TlsFiles _files;
 
-    /// <summary>What the servers that answer offer by TLS.</summary>
+    /// <summary>The TLS settings of the responding servers.</summary>
     readonly List<TlsSettings> _offered;
 
     TlsState(ClusterView view)
@@ -44,38 +44,38 @@ public sealed class TlsState
         }
     }
 
-    /// <summary>What servers start with; null where the ConfigMap says nothing about TLS.</summary>
+    /// <summary>The startup TLS configuration; null if the ConfigMap has none.</summary>
     public TlsConfig? Config { get; }
 
-    /// <summary>The certificates in the Secret with the credentials.</summary>
+    /// <summary>The certificates in the credentials Secret.</summary>
     public TlsFiles Stored { get; }
 
     /// <summary>The certificate in the user's Secret; null while there is none that servers can use.</summary>
     public ServerCertificate? Certificate { get; }
 
-    /// <summary>Why there is no such certificate.</summary>
+    /// <summary>Why there is no usable certificate.</summary>
     public Refusal? Problem { get; }
 
     /// <summary>
-    /// What the spec asks servers to offer; null while there is no certificate. If the user's Secret is bad or gone, it
-    /// has the last good one: a change that has begun is finished, and a server that restarts is taken back in.
+    /// The settings that the spec asks for; null without a certificate. If the user's Secret is invalid or missing, the
+    /// last good certificate is used, so that a change in progress finishes and a restarted server can rejoin.
     /// </summary>
     public TlsSettings? Newest { get; }
 
-    /// <summary>What all servers should offer: <see cref="Newest"/>, unless that has failed its trial.</summary>
+    /// <summary>The settings for all servers: <see cref="Newest"/>, unless that failed its canary test.</summary>
     public TlsSettings? Goal { get; }
 
-    /// <summary>Whether servers should encrypt. They have to until the last that has only TLS is replaced.</summary>
+    /// <summary>Whether servers should use TLS. They must until the last TLS-only server is replaced.</summary>
     public bool IsWanted => _view.Spec.Tls is not null || _view.Members.Any(HasOnlyTls);
 
-    /// <summary>Whether servers depend on a certificate that has ended: none that starts can join the others.</summary>
+    /// <summary>Whether servers depend on an expired certificate, so that a restarted one cannot rejoin.</summary>
     public bool HasExpired => Certificate is null
         && (IsWanted || _view.Members.Count == 0)
         && Goal is { } goal
         && !_files.IsValid(goal.Certificate, _view.Observation.At);
 
     /// <summary>
-    /// Whether the renewal is overdue, and servers will refuse the operator once the certificate has ended.
+    /// Whether the renewal is overdue, and servers will reject the operator once the certificate expires.
     /// </summary>
     public bool WillLockOut =>
         _view.Spec.Tls is { Mode: TlsMode.Required, ClientCertificates: ClientCertificates.Required }
@@ -83,28 +83,28 @@ public sealed class TlsState
         && _files.IsValid(goal.Certificate, _view.Observation.At)
         && !_files.IsValid(goal.Certificate, _view.Observation.At + OverdueWithin);
 
-    /// <summary>A tenth of the certificate's life, and at most a day. cert-manager renews with a third left.</summary>
+    /// <summary>A tenth of the certificate's lifetime, at most a day. cert-manager renews with a third left.</summary>
     TimeSpan OverdueWithin =>
         TimeSpan.FromDays(Math.Min(1, (Certificate?.Until - Certificate?.From)?.TotalDays / 10 ?? 1));
 
     public bool StartsEncrypted => Config?.Settings is not null;
 
-    /// <summary>Whether a pod may still have the file before this one.</summary>
+    /// <summary>Whether a pod may still have the previous version of the TLS configuration file.</summary>
     public bool HasJustChanged => Config?.Since + ConfigMaps.FilesAreUpdatedWithin > _view.Observation.At;
 
-    /// <summary>Whether a server may run that does not tell what it has.</summary>
+    /// <summary>Whether a running pod has an unresponsive server, whose TLS settings are unknown.</summary>
     public bool IsAnySilent => _view.Observation.Pods.Any(pod => pod is { Server: null, IsRunning: true });
 
-    /// <summary>Whether all servers that answer have the same TLS, or none.</summary>
+    /// <summary>Whether all responding servers have the same TLS settings and link mode.</summary>
     public bool IsUniform => _view.Members.DistinctBy(member => (SettingsOf(member), LinksOf(member))).Count() <= 1;
 
-    /// <summary>Whether a new cluster may be created: none starts in the clear that shall not be so.</summary>
+    /// <summary>Whether a new cluster may be created. One that asks for TLS must not start in plaintext.</summary>
     public bool MayStart => _view.Spec.Tls is null || Goal is not null || StartsEncrypted;
 
-    /// <summary>Whether pods open no port in the clear. It is a part of their template.</summary>
+    /// <summary>Whether pods open no plaintext port. This is part of the pod template.</summary>
     public bool IsOnly => _view.Spec.Tls is { Mode: TlsMode.Required } && NextConfig()?.Settings is not null;
 
-    /// <summary>The files that pods need in the Secret with the credentials.</summary>
+    /// <summary>The TLS files that pods need in the credentials Secret.</summary>
     public TlsFiles Files => _files.Keep(
         HasJustChanged || IsAnySilent
             ? _files.Ids
@@ -113,14 +113,14 @@ public sealed class TlsState
         MostShown,
         InterimRoots);
 
-    /// <summary>The certificate that most servers show, or else start with.</summary>
+    /// <summary>The certificate that most servers present, or else the one that they start with.</summary>
     string? MostShown => _offered.Select(settings => settings.Certificate).Append(Config?.Settings?.Certificate)
         .GroupBy(id => id)
         .MaxBy(same => (same.Count(), same.Key == Config?.Settings?.Certificate))!.Key;
 
     /// <summary>
-    /// The roots of the first round, where the old and the new root have one name; else null. Servers may then trust
-    /// only the first of the two, so the old one stays first until they show the new certificate.
+    /// The roots for the first round if the old and new root have the same name; otherwise null. Servers may then trust
+    /// only the first of the two, so the old one stays first until they present the new certificate.
     /// </summary>
     string? InterimRoots => Goal is { } goal && MostShown is { } shown
         && goal.Ids.Contains(shown) && _files.HaveNamesakes(shown, goal.Certificate)
@@ -128,8 +128,8 @@ public sealed class TlsState
             : null;
 
     /// <summary>
-    /// Whether no server can be asked to try a correction, as the file keeps all from starting or from answering. Once
-    /// there may be keys, a server that runs in silence is reason to leave the file alone.
+    /// Whether the TLS configuration keeps all servers from starting or responding, so none can be the canary for a
+    /// fix. Once the cluster may have keys, a running but unresponsive server is a reason to leave the file unchanged.
     /// </summary>
     bool IsLockedOut => StartsEncrypted && _view.Members.Count == 0 && (!_view.Observation.WasFormed
         || ((FailedStarts.Of(_view).Count > 0 || _view.Observation.Pods.Any(HasEndedUnheard))
@@ -137,26 +137,28 @@ public sealed class TlsState
 
     public static TlsState Of(ClusterView view) => view.GetOrDerive(nameof(TlsState), view => new TlsState(view));
 
-    /// <summary>What a server offers by TLS; null where it offers nothing.</summary>
+    /// <summary>Returns a server's TLS settings; null if TLS is off.</summary>
     public static TlsSettings? SettingsOf(Member member) => TlsSettings.Read(member.Server.Config);
 
-    /// <summary>How a server talks to the others.</summary>
+    /// <summary>Returns the TLS mode of a server's links to other servers.</summary>
     public static ServerLinks LinksOf(Member member) => ServerLinks.Of(member.Server.Config);
 
-    /// <summary>Whether a server talks to the others by TLS.</summary>
+    /// <summary>Whether a server uses TLS towards other servers.</summary>
     public static bool IsEncrypted(Member member) => LinksOf(member) == ServerLinks.Encrypted;
 
     public static bool CopiesFromWrongPort(Member member) =>
         member.Server.Info.MasterPort == (IsEncrypted(member) ? ClusterPorts.Data : ClusterPorts.Tls);
 
-    /// <summary>Whether a server has no port in the clear.</summary>
+    /// <summary>Whether a server has no plaintext port.</summary>
     public static bool HasOnlyTls(Member member) => member.Server.Config.GetValueOrDefault("port") == "0";
 
-    /// <summary>A process that the operator has noted did work with the file, whatever has ended it.</summary>
+    /// <summary>
+    /// Whether the process exited before the operator recorded it. A recorded one proves the file works.
+    /// </summary>
     bool HasEndedUnheard(PodObservation pod) => pod is { HasEnded: true, Restarts: > 0 }
         && !_view.Notes.Any(note => note.PodUid == pod.Uid && note.Restarts == pod.Restarts);
 
-    /// <summary>The certificate with its roots, and with those of the certificates that are still in use.</summary>
+    /// <summary>Returns settings with the certificate, its roots, and the roots of certificates still in use.</summary>
     TlsSettings SettingsFor(string id, ClientCertificates clients)
     {
         var inFile = Config?.Settings?.Ids.Where(other => HasJustChanged || other == Config.Settings.Certificate);
@@ -166,7 +168,7 @@ public sealed class TlsState
         return new TlsSettings(id, _files.NameOfRoots([id, .. withOtherRoots]), clients);
     }
 
-    /// <summary>What a server should offer now: its former certificate, until all trust the new root.</summary>
+    /// <summary>Returns a server's next settings. It keeps its old certificate until all trust the new root.</summary>
     public TlsSettings Wanted(Member member) =>
         Goal!.Authorities != Goal.Certificate
         && !_offered.TrueForAll(settings => settings.Ids.Contains(Goal.Certificate))
@@ -180,14 +182,14 @@ public sealed class TlsState
             : Goal;
 
     /// <summary>
-    /// What the ConfigMap should say. Like every directive, TLS gets into the file only when all servers have it.
+    /// Returns what the ConfigMap should contain. Like every directive, TLS is written only once all servers have it.
     /// </summary>
     public TlsConfig? NextConfig()
     {
         var (now, members) = (_view.Observation.At, _view.Members);
         if (!IsWanted)
         {
-            // The port closes some time after servers start without it, as the scripts in the pods still use it.
+            // The TLS port closes only some time after it leaves the file, because the pods' scripts still use it.
             return IsLockedOut ? new TlsConfig(null, now)
                 : members.Count == 0 || members.Any(member => LinksOf(member) != ServerLinks.Plain) ? Config
                 : StartsEncrypted || (Config is null && _offered.Count > 0) ? new TlsConfig(null, now)
@@ -200,7 +202,8 @@ public sealed class TlsState
             return Config;
         }
 
-        // Silence proves nothing. But a new cluster needs a file, and no server can join with an expired certificate.
+        // If no server responds, nothing is proven. But a new cluster needs a file, and an expired certificate must be
+        // replaced because no server can join with it.
         var hasFile = ConfigState.Of(_view).Map is not null;
         var isProven = NewCertificate.Admits(_view, Goal);
         var isEverywhere = isProven && members.All(one => SettingsOf(one) == Goal && IsEncrypted(one));

@@ -8,7 +8,7 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>Keeps the follower's Deployment and its orders as the <see cref="WriteRecord"/> says.</summary>
+/// <summary>Reconciles the follower's Deployment and its orders with the <see cref="WriteRecord"/>.</summary>
 public static class KeepFollower
 {
     public static RuleResult Plan(ClusterView view)
@@ -17,7 +17,7 @@ public static class KeepFollower
         var live =
             seen.Objects.Secrets.FirstOrDefault(one => one.Metadata.Name == FollowerObjects.NameOf(seen.Key.Name));
 
-        // A container that restarts in place has to find the users as they are now.
+        // Refresh the ACL files, so that a container that restarts in place gets the current users.
         var pods = seen.Pods.Where(pod => state.Next is not null && pod.Server is not null);
         List<IStep> steps = [.. CredentialFiles.Refresh(view, pods)];
         if (state.Now.Follow is not { } follow)
@@ -53,7 +53,9 @@ public static class KeepFollower
         return RuleResult.Of(steps);
     }
 
-    /// <summary>A slot that moves, or a master that changes, makes a copy start again. Healing never waits.</summary>
+    /// <summary>
+    /// Defers changes during a copy, which a slot move or a new master would restart. Repairs never wait.
+    /// </summary>
     public static Wait? FindHold(ClusterView view) =>
         WriteState.Of(view) is { Now.Stage: FollowStage.Following, IsReportFresh: true, Report: var report }
         && report is { Phase: FollowPhase.Copying, TotalKeys: > 0, Problem: null }
@@ -72,7 +74,7 @@ public static class KeepFollower
                 KeepsClosed = record.SourceToken,
                 WatchesSource = record is { SourceToken: null, FoundOpen: null },
 
-                // A source in this namespace is left to InheritedFence.
+                // InheritedFence handles a source in this namespace.
                 Former = record is { Stage: FollowStage.Promoted, IsReadOnly: false, Follow.Cluster: null }
                     ? record.Former
                     : null,

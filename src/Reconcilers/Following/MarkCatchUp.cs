@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Gives a standby's master the <see cref="HalfMark"/> for a <see cref="CatchUp"/>. So its own standbys, its archiver
-/// and its files tell of the restore as those of the source do.
+/// Sets the <see cref="HalfMark"/> on a standby's master during a <see cref="CatchUp"/>. Its own standbys, its archiver
+/// and its files then show the restore just as those of the source do.
 /// </summary>
 public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemory) : IRepair
 {
@@ -41,7 +41,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
             : RuleResult.Nothing;
     }
 
-    /// <summary>Null without a catch-up.</summary>
+    /// <summary>Describes the catch-up for the status; null if there is none.</summary>
     public static string? Describe(ClusterView view)
     {
         var record = WriteState.Of(view).Now;

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Keeps the <see cref="HandoverMark"/> current. The operator may not delete ConfigMaps, so one that has no mark any
-/// more gets the cluster as its owner, and goes with the cluster.
+/// Keeps the <see cref="HandoverMark"/> up to date. The operator may not delete ConfigMaps, so one that no longer has a
+/// mark gets the cluster as its owner, and is garbage-collected with it.
 /// </summary>
 public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
 {
@@ -38,7 +38,7 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
     {
         await LiveObjects.ApplyAsync(api, Desired, live: null, cancellationToken);
 
-        // Applying does not remove what a restore of the namespace has written.
+        // Server-side apply does not remove an annotation that a namespace restore has written.
         var change = HandoverMark.Annotation.To(HandoverMark.Annotation.Read(Desired));
         var live = await LiveObjects.FindAsync<V1ConfigMap>(api, Desired.Metadata, cancellationToken);
         if (live is not null && change.Changes(live))

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>Keeps the notes on claims current from which an <see cref="InheritedFence"/> follows.</summary>
+/// <summary>Updates the PVC annotations from which an <see cref="InheritedFence"/> is derived.</summary>
 public static class NoteFence
 {
     public static RuleResult Plan(ClusterView view)

@@ -4,7 +4,9 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>Deletes the follower's Deployment, and then its Secret, which tells of it.</summary>
+/// <summary>
+/// Deletes the follower's Deployment. Its Secret goes last, as it shows that cleanup is still needed.
+/// </summary>
 public sealed record RemoveFollower(RedisCluster Cluster) : IObjectStep
 {
     public StepLabel Label => new("remove-follower");

@@ -5,17 +5,17 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>How following stands.</summary>
-/// <param name="KeepsUp">Whether the cluster is a whole copy, and gets the source's writes.</param>
+/// <summary>The state of a standby, as reported in its status.</summary>
+/// <param name="KeepsUp">Whether the cluster is a complete copy, and receives the source's writes.</param>
 public sealed record FollowVerdict(string Reason, string Message, bool KeepsUp = false, bool NeedsUser = false);
 
-/// <summary>Says what a cluster that follows waits for, and what only its user can decide.</summary>
+/// <summary>Reports what a standby is waiting for, and what only the user can decide.</summary>
 public static class ReportFollower
 {
-    /// <summary>No watch tells of a new report.</summary>
+    /// <summary>The poll interval for the follower's report, which no watch delivers.</summary>
     public static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(5);
 
-    /// <summary>A smaller lag has no figures in the status, which must not change with traffic.</summary>
+    /// <summary>A smaller lag is reported without figures, so that the status does not change with traffic.</summary>
     static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(3);
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -30,7 +30,7 @@ public static class ReportFollower
         var state = WriteState.Of(view);
         var isFollowing = state.Now.Stage == FollowStage.Following;
 
-        // Clients can write to neither side from the closing until the pass that sees the record.
+        // Requeue quickly: once the source is closed, clients cannot write until a reconcile sees the switchover.
         var isUrgent = verdict.Reason == "SwitchingOver" && state.Lag < NotableLag;
         var wait = new Wait(verdict.Reason, verdict.Message, isUrgent ? view.IntervalAfter(TimeSpan.Zero) : Second)
         {
@@ -40,7 +40,7 @@ public static class ReportFollower
         return new([], waits ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
     }
 
-    /// <summary>Null for a cluster that has nothing to do with following.</summary>
+    /// <summary>Returns the standby's state; null for a cluster that is not involved in following.</summary>
     public static FollowVerdict? Judge(ClusterView view)
     {
         var (state, wanted) = (WriteState.Of(view), view.Spec.Follow);
@@ -66,7 +66,7 @@ public static class ReportFollower
             : new(record.WasForced ? "PromotedByForce" : "Promoted", DescribePromotion(view, record));
     }
 
-    /// <summary>The end of a message about the former source; empty while the follower works.</summary>
+    /// <summary>Returns a suffix for a message about the former source; empty while the follower is healthy.</summary>
     public static string DescribeTrouble(ClusterView view) =>
         view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : "";
 

@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers.Modules;
 
 /// <summary>
-/// Says why clients cannot use a wanted module yet. The rolling update brings the module, <see cref="ModuleState"/>
-/// declares it open, and <see cref="ManageUsers"/> gives clients its commands.
+/// Reports why clients cannot use a requested module yet. The rolling update loads it, <see cref="ModuleState"/> marks
+/// it as open, and <see cref="ManageUsers"/> grants its commands to clients.
 /// </summary>
 public static class AddModules
 {
@@ -22,7 +22,7 @@ public static class AddModules
             return RuleResult.Of(FindComplaints(view));
         }
 
-        // A container that restarted with the old file would close the commands again.
+        // A container that restarted with the old ACL file would deny the commands again.
         var isOpening = modules.Files.All(file => modules.Stages[file] == ModuleStage.Open);
         var message = $"clients get the commands of {files} as soon as every pod has answered with the module";
         return new RuleResult(

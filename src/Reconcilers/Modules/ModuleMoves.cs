@@ -4,19 +4,22 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Modules;
 
-/// <summary>What modules mean for slots that move.</summary>
+/// <summary>The restrictions that modules put on slot migration.</summary>
 public static class ModuleMoves
 {
     /// <summary>
-    /// Valkey refuses its own migration unless every module has opted in (valkey #2593). Even then it would replay the
-    /// module's commands as the replication user, who may call only those that the module has put into @write.
+    /// Chooses the migration method. Valkey refuses its native one unless all modules opt in (valkey #2593). Even then
+    /// it would replay module commands as the replication user, who may only call those in @write.
     /// </summary>
     public static SlotMoveMethod MethodOf(Member member) =>
         member.Server.MoveMethod == SlotMoveMethod.ValkeyJob && PodModules.Of(member).Loaded.Count > 0
             ? SlotMoveMethod.SetSlot
             : member.Server.SafeMoveMethod;
 
-    /// <summary>Kept volumes bring keys of a module before every server has that module.</summary>
+    /// <summary>
+    /// Waits while the target shard lacks a module of the source. Retained volumes can bring a module's keys before
+    /// every server has the module.
+    /// </summary>
     public static Wait? FindLack(ClusterView view, Member source, Member target) => (
         from file in PodModules.Of(source).Loaded
         where ModuleState.Of(view).Stages[file] != ModuleStage.Leaving
@@ -26,15 +29,15 @@ public static class ModuleMoves
         select new Wait("AddingModule", message, view.GossipInterval)).FirstOrDefault();
 
     /// <summary>
-    /// Keys that move one by one leave their indexes behind, and searches would miss them (RediSearch #5811). Only the
-    /// migration of Redis 8.4 and later carries the definitions.
+    /// Refuses a move if the target lacks search indexes. Key-by-key migration leaves indexes behind, so searches would
+    /// miss the keys (RediSearch #5811). Only the migration of Redis 8.4 and later copies index definitions.
     /// </summary>
     public static Refusal? Refuse(Member source, Member target, SlotMoveMethod method) =>
         target.Server.Info.SearchIndexes < source.Server.Info.SearchIndexes
             ? ExplainMissingIndex(source, target, method)
             : null;
 
-    /// <summary>Null where the target needs no index before the move.</summary>
+    /// <summary>Returns the refusal for a missing index; null if the target needs none before the move.</summary>
     public static Refusal? ExplainMissingIndex(Member source, Member target, SlotMoveMethod method)
     {
         if (method == SlotMoveMethod.RedisTask || source.Server.Info.SearchIndexes == 0)

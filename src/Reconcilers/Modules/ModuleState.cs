@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers.Modules;
 
 /// <summary>
-/// The stage of each module, and the stage that comes next. Steps and templates follow only the stages that the Secret
-/// has already, so each stage is noted before it is acted on.
+/// The current and next stage of each module. Steps and pod templates use only the stages that are already in the
+/// Secret, so each stage is persisted before it is acted on.
 /// </summary>
 public sealed class ModuleState
 {
@@ -26,39 +26,41 @@ public sealed class ModuleState
         Search = Searched.Count == 0 ? null : SearchNote.Read(view.Observation.CredentialsSecret, SubjectOfSearch());
     }
 
-    /// <summary>What the Secret says.</summary>
+    /// <summary>The stages that are recorded in the credentials Secret.</summary>
     public ModuleStages Stages { get; }
 
-    /// <summary>The modules that the Secret names or a server has.</summary>
+    /// <summary>The module files that the Secret lists or a server has loaded.</summary>
     public IReadOnlyList<string> Files { get; }
 
-    /// <summary>The modules that have left the spec, and may not leave the servers yet.</summary>
+    /// <summary>The modules that were removed from the spec, but that servers must still load.</summary>
     public IReadOnlyList<string> Held { get; }
 
     /// <summary>The held modules that may have keys.</summary>
     public IReadOnlyList<string> Searched { get; }
 
-    /// <summary>How far the search for those keys has come; null where there is nothing to search for.</summary>
+    /// <summary>The progress of the search for those keys; null if there is nothing to search for.</summary>
     public SearchNote? Search { get; }
 
     /// <summary>
-    /// Whether clients can make no more keys, so that the search is a proof. An earlier search, with open modules, only
-    /// spares the applications that still use them.
+    /// Whether clients can no longer create module keys, so that the search is conclusive. The earlier search, with the
+    /// commands still allowed, only avoids breaking applications that still use the modules.
     /// </summary>
     public bool IsLastSearch => Searched.All(file => Stages[file] != ModuleStage.Open);
 
-    /// <summary>Whether rules are on their way into the ACL file, which takes none once a module is closed.</summary>
+    /// <summary>Whether ACL rule changes are pending. The ACL file accepts none once a module is closed.</summary>
     public bool AreRulesChanging => NewRules.Of(_view).Any(rules => rules.IsDue && rules.Refuse(_view) is null);
 
-    /// <summary>What the Secret should say.</summary>
+    /// <summary>The stages to write to the Secret.</summary>
     public ModuleStages Next => InvalidSpec.Of(_view).Count > 0
         ? Stages
         : ModuleStages.Of(Files.Where(file => !IsGone(file)).Select(file => (file, Advance(file))));
 
-    /// <summary>The lines for the pod template: those of the spec, or today's while a module is held.</summary>
+    /// <summary>The pod template's module lines: the spec's, or the current ones while a module is held.</summary>
     public string Lines => Held.Count == 0 ? _wanted : FindLinesWithHeld() ?? _wanted;
 
-    /// <summary>The pods that are to be replaced although their template may be the wanted one.</summary>
+    /// <summary>
+    /// The pods that still load a leaving module. They are replaced even if their template is current.
+    /// </summary>
     public IReadOnlyList<PodObservation> WithLeftovers => field ??=
     [
         .. from member in Files.Count == 0 ? [] : _view.Members
@@ -72,7 +74,9 @@ public sealed class ModuleState
     public static ModuleState Of(ClusterView view) =>
         view.GetOrDerive(nameof(ModuleState), view => new ModuleState(view));
 
-    /// <summary>Only a running server tells what its image brings. Without one, the image may bring any file.</summary>
+    /// <summary>
+    /// Whether the spec requests the module. Without a running server to ask, the image is assumed to include it.
+    /// </summary>
     public bool IsWanted(string file) => Having(file) is [_, ..] members
         ? members.Exists(member => Loads(_wanted, PodModules.Of(member).Brought, file))
         : Loads(_wanted, [file], file);
@@ -90,13 +94,15 @@ public sealed class ModuleState
         (var stage, _) => Search!.IsDone && IsLastSearch ? ModuleStage.Leaving : stage,
     };
 
-    /// <summary>An arriving module has no keys, unless they came with a volume or its stage was lost.</summary>
+    /// <summary>
+    /// Whether the module may have keys. An arriving one has none, unless a volume brought them or its stage was lost.
+    /// </summary>
     bool MayHaveKeys(string file) => Stages[file] != ModuleStage.Arriving
         || (!_view.Observation.WasFormed && _view.Members.Any(one => PodModules.LeftOverOn(one).Contains(file)))
         || _view.Masters.Any(master => master.Server.HoldsKeys && PodModules.LeftOverOn(master).Contains(file))
         || (_view is { Observation.WasFormed: true, Members.Count: > 0 } && Having(file).Count == _view.Members.Count);
 
-    /// <summary>Whether every server has the module, and so will every pod that a StatefulSet makes.</summary>
+    /// <summary>Whether every server has the module, and so will every pod that a StatefulSet creates.</summary>
     bool IsEverywhere(string file) =>
         _view is { Unreachable: [], Members: [var first, ..] }
         && Having(file).Count == _view.Members.Count
@@ -107,13 +113,17 @@ public sealed class ModuleState
         && _view.Unreachable.Count == 0
         && Having(file).Count == 0;
 
-    /// <summary>The lines of masters come first, as they are known to work.</summary>
+    /// <summary>
+    /// Finds module lines that load all held modules. It prefers the masters', which are known to work.
+    /// </summary>
     string? FindLinesWithHeld() => _view.Masters.Concat(_view.Members).Select(member => member.Pod.Pod.Spec)
         .Concat(Templates)
         .Select(ModuleLines.Of)
         .FirstOrDefault(lines => Held.All(file => Loads(lines, Held, file)));
 
-    /// <summary>A cursor is valid in one process, and a slot that moves takes its keys past the cursor.</summary>
+    /// <summary>
+    /// Hashes what invalidates a search: a cursor is valid in one process only, and misses migrated keys.
+    /// </summary>
     string SubjectOfSearch()
     {
         var masters = from master in IsLastSearch ? _view.Masters : []

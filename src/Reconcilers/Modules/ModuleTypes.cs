@@ -1,12 +1,14 @@
 namespace Slotwise.Reconcilers.Modules;
 
-/// <summary>Which module a type of keys belongs to. No command tells, so a type in doubt counts as needed.</summary>
+/// <summary>
+/// Maps key types to modules. Redis does not report this, so a module is kept if a type may be its own.
+/// </summary>
 public static class ModuleTypes
 {
     /// <summary>The name of Redis Search and of Valkey Search.</summary>
     public const string Search = "search";
 
-    /// <summary>Servers demand this length of a module's type. None of their own types has it.</summary>
+    /// <summary>The length that servers require of a module type's name. No built-in type has this length.</summary>
     const int NameLength = 9;
 
     /// <summary>The modules of the official images.</summary>
@@ -20,11 +22,11 @@ public static class ModuleTypes
         ("vectorset", ["vectorset"]),
     ];
 
-    /// <summary>The types of the official modules among these.</summary>
+    /// <summary>Returns the key types of those modules that are official ones.</summary>
     public static IEnumerable<string> Of(IEnumerable<string> modules) =>
         Known.Where(known => modules.Contains(known.Module)).SelectMany(known => known.Types);
 
-    /// <summary>The module that a directive would belong to. Most begin with the name of their module.</summary>
+    /// <summary>Guesses the module that a directive belongs to. Most start with their module's name.</summary>
     public static string ModuleOf(string directive) => directive.ToLowerInvariant().Split('.', '-')[0] switch
     {
         "ts" => "timeseries",

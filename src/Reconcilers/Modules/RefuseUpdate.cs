@@ -3,13 +3,13 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Modules;
 
-/// <summary>Keeps a rolling update from beginning where modules could keep its first server from starting.</summary>
+/// <summary>Blocks a rolling update if modules could keep its first server from starting.</summary>
 public static class RefuseUpdate
 {
     public static RuleResult Plan(ClusterView view) =>
         Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
 
-    /// <summary>Why no pod that works may be replaced; null where pods may.</summary>
+    /// <summary>Returns why no healthy pod may be replaced, or null.</summary>
     public static Refusal? Refuse(ClusterView view)
     {
         var modules = ModuleState.Of(view);

@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers.Modules;
 
 /// <summary>
-/// Proves that nothing needs the modules that have left the spec. Until then <see cref="ModuleState"/> keeps them in
-/// the pod template. No pod is replaced and no slot moves during a search, unless the search has found something.
+/// Verifies that modules removed from the spec are unused. Until then <see cref="ModuleState"/> keeps them in the pod
+/// template. No pod is replaced and no slot moves during the search, unless it has found a use.
 /// </summary>
 public static class RemoveModules
 {
@@ -55,7 +55,7 @@ public static class RemoveModules
             ? view.Observation.Pods.Select(pod => WhyStillOpen(view, pod)).FirstOrDefault(why => why is not null)
         : null;
 
-    /// <summary>Why a client could still make a key on this pod, now or after a restart of its container.</summary>
+    /// <summary>Returns why a client could still create a module key on this pod, now or after a restart.</summary>
     static string? WhyStillOpen(ClusterView view, PodObservation pod)
     {
         if (!FileArrival.HaveArrived(view, pod))
@@ -73,7 +73,9 @@ public static class RemoveModules
             : null;
     }
 
-    /// <summary>The first search skips the ACL file, which follows the spec in a moment.</summary>
+    /// <summary>
+    /// Creates the search step. The first search skips the ACL file, which will match the spec shortly.
+    /// </summary>
     static SearchForUse NewSearch(ClusterView view, SearchNote from)
     {
         var (modules, secret) = (ModuleState.Of(view), view.Observation.CredentialsSecret!);

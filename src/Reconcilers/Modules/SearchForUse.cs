@@ -6,13 +6,13 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers.Modules;
 
 /// <summary>
-/// Searches the masters for anything that needs modules which are to go: rules, directives, search indexes and keys. A
-/// pass searches for a moment, and notes where the next pass goes on. It changes no server.
+/// Searches the masters for uses of the modules being removed: ACL rules, directives, search indexes and keys. Each
+/// reconcile searches briefly, and saves its position in an annotation. No server is changed.
 /// </summary>
-/// <param name="Files">The modules that are to go.</param>
+/// <param name="Files">The modules being removed.</param>
 /// <param name="Masters">All masters, with the run_id of each.</param>
-/// <param name="From">Where the search goes on.</param>
-/// <param name="Secret">The Secret with the note.</param>
+/// <param name="From">Where the search resumes.</param>
+/// <param name="Secret">The Secret that has the annotation.</param>
 public sealed record SearchForUse(
     IReadOnlyList<string> Files,
     IReadOnlyList<(ServerReference Server, string Process)> Masters,
@@ -21,19 +21,19 @@ public sealed record SearchForUse(
 {
     const int KeysAtOnce = 1000;
 
-    /// <summary>A failover may be waiting for the end of this pass.</summary>
+    /// <summary>The search time per reconcile. It is short because a failover may be waiting.</summary>
     static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(500);
 
     static readonly TimeSpan SearchAgainAfter = TimeSpan.FromSeconds(10);
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "modules");
 
-    /// <summary>The users that servers start with, or are to have.</summary>
+    /// <summary>The users in the spec, and those that servers start with.</summary>
     public required IReadOnlyList<AclUser> Users { get; init; }
 
-    /// <summary>The names of the directives that servers are to have.</summary>
+    /// <summary>The names of the directives in the spec.</summary>
     public required IReadOnlyList<string> Directives { get; init; }
 
-    /// <summary>The types that the spec names for the modules that stay.</summary>
+    /// <summary>The key types that the spec declares for the remaining modules.</summary>
     public required IReadOnlyList<string> StayingTypes { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -63,7 +63,7 @@ public sealed record SearchForUse(
     public void Project(ProjectedCluster cluster, string result) => cluster.Objects.Note<V1Secret>(
         Secret.Name, SearchNote.Annotation.To(From with { Result = result }));
 
-    /// <summary>Searches on for a moment, on one master, and writes nothing.</summary>
+    /// <summary>Continues the search for one time slice on one master, without writing anything.</summary>
     public async Task<(SearchNote Note, StepOutcome Outcome)> SearchAsync(
         StepContext context, SearchNote note, CancellationToken cancellationToken)
     {
@@ -132,7 +132,7 @@ public sealed record SearchForUse(
         return null;
     }
 
-    /// <summary>The cursor stays before a key that was found, so the next search finds the key at once.</summary>
+    /// <summary>Scans for a module key. The cursor stays before a match, so the next search finds it at once.</summary>
     async Task<(string Cursor, string? Use)> FindKeyAsync(
         Master master, string[] leaving, string cursor, TimeProvider time)
     {

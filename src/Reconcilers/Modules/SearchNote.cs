@@ -1,10 +1,10 @@
 namespace Slotwise.Reconcilers.Modules;
 
-/// <summary>How far <see cref="SearchForUse"/> has come, as noted on the Secret with the credentials.</summary>
-/// <param name="Subject">Changes with everything that makes a search worthless.</param>
+/// <summary>The progress of <see cref="SearchForUse"/>, stored as an annotation on the credentials Secret.</summary>
+/// <param name="Subject">A hash of everything whose change invalidates the search.</param>
 /// <param name="Master">How many masters have been searched.</param>
-/// <param name="Cursor">Where SCAN goes on at the next master.</param>
-/// <param name="Result">Whether the search goes on, has found a use of the modules, or has ended without one.</param>
+/// <param name="Cursor">The SCAN cursor on the next master.</param>
+/// <param name="Result">Whether the search is running, has found a use, or has finished without one.</param>
 public sealed record SearchNote(string Subject, int Master = 0, string Cursor = "0", string Result = SearchNote.Running)
 {
     public const string Running = "running";
@@ -18,7 +18,7 @@ public sealed record SearchNote(string Subject, int Master = 0, string Cursor = 
 
     public bool IsDone => Result == Done;
 
-    /// <summary>The beginning of a search, unless the note is about this subject.</summary>
+    /// <summary>Reads the saved progress. If it is for another subject, a new search starts.</summary>
     public static SearchNote Read(V1Secret? secret, string subject) =>
         Annotation.Read(secret) is { } note && note.Subject == subject ? note : new SearchNote(subject);
 

@@ -2,13 +2,15 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Modules;
 
-/// <summary>The modules that an image's entrypoint would load. No pod runs that script.</summary>
+/// <summary>
+/// Finds modules that the image's entrypoint would load, but that are missing because pods bypass it.
+/// </summary>
 public static class UnloadedModules
 {
     public const string Remedy =
         "set spec.modules.fromImage to true to load them, or name single ones in spec.modules.load";
 
-    /// <summary>Null if the spec asks for all modules that the images of these pods bring.</summary>
+    /// <summary>Describes the unloaded modules; null if the spec requests all that the pods' images include.</summary>
     public static string? Describe(ClusterObservation seen, IReadOnlyList<PodObservation> pods)
     {
         var spec = seen.Cluster.Spec;
@@ -31,7 +33,9 @@ public static class UnloadedModules
             _ => false,
         };
 
-    /// <summary>The scripts of earlier releases do not look into the image, so only its name tells.</summary>
+    /// <summary>
+    /// Whether the pod lists its image's modules. With earlier releases' scripts, only the name is known.
+    /// </summary>
     static bool Reports(ClusterObservation seen, PodObservation pod)
     {
         var script = ScriptSet.KeyOf(PodTemplates.ScriptSetOf(pod.Pod.Metadata), ConfigMaps.StartScript);

@@ -8,7 +8,7 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Restores;
 
-/// <summary>Keeps the Job that the run of a RedisRestore needs now, and no other.</summary>
+/// <summary>Creates the Job that a running RedisRestore needs now, and deletes any other.</summary>
 static class InPlaceJob
 {
     static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(1);
@@ -23,7 +23,7 @@ static class InPlaceJob
             return wanted is not null && CanLogIn(seen) ? [new CreateOnce<V1Job>(wanted)] : [];
         }
 
-        // A pod that works is left alone, also by a new operator. A success is needed until the record has it.
+        // A running Job is kept, even after an operator upgrade. A successful one is kept until its result is recorded.
         var isCorrected = wanted is not null && JobNotes.MadeFrom.Read(wanted) != JobNotes.MadeFrom.Read(live.Job);
         var isOver = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } }
             && (isCorrected || live.IsStranded(seen.At) || seen.At - live.EndedAt > TriesAgainAfter);
@@ -34,7 +34,9 @@ static class InPlaceJob
         Credentials.InUse(seen.CredentialsSecret, RestoreGrant.User) is { } password
         && Credentials.Read(JobSecret.Find(seen.Key.Name, seen.Objects.Secrets), RestoreGrant.User) == password;
 
-    /// <summary>Null if the cluster has lost the store or the image that the restore began with.</summary>
+    /// <summary>
+    /// Builds the Job; null if the store or the image that the restore began with is no longer known.
+    /// </summary>
     static V1Job? Build(ClusterView view, RestoreRun run, ObservedRun facts)
     {
         var seen = view.Observation;

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Restores;
 
-/// <summary>Takes the <see cref="HalfMark"/> from a master whose keys are whole or accepted.</summary>
+/// <summary>Removes the <see cref="HalfMark"/> from a master whose keys are complete or accepted by the user.</summary>
 public sealed record RemoveHalfMark(ServerReference Master) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
@@ -20,7 +20,9 @@ public sealed record RemoveHalfMark(ServerReference Master) : IRepair
             $"{Master} keeps the mark of half a restore",
             new StepOutcome(StepResult.Done, Description));
 
-    /// <summary>A new master gets the mark with the functions of another, and no Job visits it without slots.</summary>
+    /// <summary>
+    /// Plans the removals. A new master inherits the mark with another's functions, and no Job clears it without slots.
+    /// </summary>
     public static RuleResult Plan(ClusterView view)
     {
         var record = WriteState.Of(view).Now;

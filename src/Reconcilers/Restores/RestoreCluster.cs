@@ -4,7 +4,9 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Restores;
 
-/// <summary>Keeps a Job at work on a cluster that is closed for its restore. Another Job can always go on.</summary>
+/// <summary>
+/// Runs the Job for <c>spec.restoreFrom</c> while clients are locked out. A new Job can always resume.
+/// </summary>
 public static class RestoreCluster
 {
     const string Field = "spec.restoreFrom";
@@ -23,7 +25,7 @@ public static class RestoreCluster
 
         if (!state.IsClosed)
         {
-            // The Job's report is needed until the Secret has it.
+            // Keep the Job until its report is recorded in the Secret.
             var opening = state.WasClosed || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
             return opening with { Steps = Remove(state.WasClosed ? [] : state.Runs) };
         }
@@ -66,7 +68,7 @@ public static class RestoreCluster
             : Refuse("JobImageUnknown", $"the operator runs in no pod: name an image of Slotwise in {Field}.job.image");
     }
 
-    /// <summary>Claims outlast the Secret that keeps clients out, so they carry a note of their own.</summary>
+    /// <summary>Marks the PVCs during a restore, because they outlive the Secret that locks clients out.</summary>
     public static RuleResult NoteOnClaims(ClusterView view) => RestoreState.Of(view) is var state
         && (state.IsClosed || (state.Result is not null && !state.WasClosed))
             ? RuleResult.Of(
@@ -80,7 +82,7 @@ public static class RestoreCluster
             ])
             : RuleResult.Nothing;
 
-    /// <summary>Keys, bytes and the time left; null before the first key.</summary>
+    /// <summary>Describes the restored keys and bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>
         view.Observation.RestoreMarks?.MaxBy(mark => mark.Bytes) is { } mark
             ? $"{mark.Keys:N0} of {Plural.Grouped(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
@@ -88,7 +90,9 @@ public static class RestoreCluster
                 + (mark.SecondsLeft > 0 ? $", {mark.SecondsLeft} s left" : "")
             : null;
 
-    /// <summary>Git brings a RedisBackup back without its result, so that one asks for a new backup.</summary>
+    /// <summary>
+    /// Waits for a RedisBackup. One that was reapplied from Git has no result, so it starts a new backup.
+    /// </summary>
     static RuleResult AwaitBackup(ClusterView view, RedisBackup backup)
     {
         var why = backup.Spec.Cluster == view.Observation.Key.Name
@@ -137,7 +141,9 @@ public static class RestoreCluster
         }
     }
 
-    /// <summary>The user of the restore leaves the Secret only after it has left all servers.</summary>
+    /// <summary>
+    /// Whether the restore user is still in the Secret, which it leaves only after all servers drop it.
+    /// </summary>
     static bool IsOpening(ClusterView view) =>
         Credentials.InUse(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;
 

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Restores;
 
-/// <summary>Runs the Job of a RedisRestore, and says how far it is. <see cref="RestoreMachine"/> decides.</summary>
+/// <summary>Runs a RedisRestore's Job and reports progress. <see cref="RestoreMachine"/> decides the stages.</summary>
 public static class RestoreInPlace
 {
     const string Closed = "the cluster holds half a restore, so clients can neither read nor write";
@@ -28,7 +28,7 @@ public static class RestoreInPlace
         return new(steps, [wait with { HoldsReady = isClosed }], refusals);
     }
 
-    /// <summary>Between the attempts of a restore that fails, the cluster can get more memory or shards.</summary>
+    /// <summary>Whether a restore blocks changes. Between failed attempts, memory or shards can be added.</summary>
     public static bool HoldsChanges(ClusterView view) => WriteState.Of(view).Now.Restore switch
     {
         null or { Stage: RestoreStage.Ended } => false,
@@ -38,7 +38,7 @@ public static class RestoreInPlace
         _ => true,
     };
 
-    /// <summary>What the run does or waits for.</summary>
+    /// <summary>Describes what the restore is doing or waiting for.</summary>
     public static string Describe(ClusterView view, RestoreRun run)
     {
         var seen = view.Observation;
@@ -55,7 +55,7 @@ public static class RestoreInPlace
         };
     }
 
-    /// <summary>What a pause means for a restore; null without either.</summary>
+    /// <summary>Describes how <c>spec.paused</c> affects a restore; null unless one is paused.</summary>
     public static string? DescribePause(ClusterView view)
     {
         var state = WriteState.Of(view);
@@ -68,7 +68,7 @@ public static class RestoreInPlace
         return $"the restore neither ends nor times out while the cluster is paused{clients}: set spec.paused to false";
     }
 
-    /// <summary>Why half a restore does not go on, with the ways out; null if there is none, or it goes on.</summary>
+    /// <summary>Describes why a partial restore is stalled, with the remedies; null if none is stalled.</summary>
     public static string? DescribeStall(ClusterView view)
     {
         var seen = view.Observation;
@@ -86,7 +86,7 @@ public static class RestoreInPlace
         var facts = new ObservedRun(view, run);
         var hasFailed = facts.Job is { Report.MayPass: false } or { EndedAt: not null } || facts.Idle > StartsWithin;
 
-        // Also while a later Job runs, so that the alert for a stalled cluster does not begin anew with each.
+        // Stay stalled while a later Job runs, so that each retry does not reset the alert.
         var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartsWithin;
         return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
             && facts.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)

@@ -2,13 +2,16 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Restores;
 
-/// <summary>Which run a RedisRestore has. Restores never queue: the second was ordered for other keys.</summary>
-/// <param name="secret">That with the cluster's credentials.</param>
+/// <summary>
+/// Finds the run of a RedisRestore. Restores never queue, because a second one was requested against the keys as they
+/// were before the first.
+/// </summary>
+/// <param name="secret">The cluster's credentials Secret.</param>
 public sealed class RestoreTurns(RedisCluster cluster, V1Secret secret, JobObservation jobs, DateTimeOffset now)
 {
     readonly RestoreRun? _current = WriteRecord.Read(secret)?.Restore;
 
-    /// <summary>The cluster's run, or one that has ended without a Job. Null while the order waits.</summary>
+    /// <summary>Returns the cluster's current run, or one that finished without a Job; null while pending.</summary>
     public RestoreRun? Find(RestoreOrder order) =>
         _current?.IsOf(order.Resource) == true ? _current
         : (order.FindEarlyEnd(cluster, secret, jobs) ?? RefuseSecond(order)) is { } result
