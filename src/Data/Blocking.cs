@@ -2,10 +2,10 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data;
 
-/// <summary>Calls for work that has a thread of its own.</summary>
+/// <summary>Synchronous wrappers for code that runs on a dedicated thread.</summary>
 static class Blocking
 {
-    /// <summary>A cut network gives no sign, so silence has to.</summary>
+    /// <summary>The reply timeout, which is the only way to detect a network partition.</summary>
     public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
 
     public static T Await<T>(this Task<T> task) => task.GetAwaiter().GetResult();
@@ -21,11 +21,11 @@ static class Blocking
     public static Server Connect(this IPorts ports, ServerAddress address, CancellationToken token) =>
         Server.ConnectAsync(address, ports, token).Await();
 
-    /// <summary>An error is a reply like any other here.</summary>
+    /// <summary>Sends commands. Error replies are returned, not thrown.</summary>
     public static IReadOnlyList<RespValue> Send(this Server server, RedisCommand[] commands, CancellationToken token) =>
         server.SendAsync(commands, AnswerWithin, token).Await();
 
-    /// <summary>Services word the refusal of a command in many ways, but only with these codes.</summary>
+    /// <summary>Whether a command was denied. Managed services vary the text, but use only these codes.</summary>
     public static bool IsForbidden(this RespValue reply) => reply.ErrorCode is "ERR" or "NOPERM";
 
     public static RespValue Run(this Server server, RedisCommand command, CancellationToken token) =>
@@ -43,7 +43,7 @@ static class Blocking
             .Select(reply => server.Check("CLUSTER COUNTKEYSINSLOT", reply).TryGetInteger(out var count) ? count : 0),
     ];
 
-    /// <summary>The server's keys in portions, without the notes of followers. A key may come twice.</summary>
+    /// <summary>Scans the keys in batches, skipping the follower's own. A key may appear twice.</summary>
     public static IEnumerable<byte[][]> ScanKeys(this Server server, int count, CancellationToken token)
     {
         var cursor = "0";

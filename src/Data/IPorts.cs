@@ -1,12 +1,12 @@
 namespace Slotwise.Data;
 
-/// <summary>The clock and the network. A simulation passes its own.</summary>
+/// <summary>Abstracts the clock and the network, so that a simulation can replace them.</summary>
 public interface IPorts
 {
-    /// <summary>The time, without jumps: a switchover depends on which of two moments came first.</summary>
+    /// <summary>The current time. It is monotonic, because a switchover depends on the order of events.</summary>
     DateTimeOffset Now { get; }
 
-    /// <summary>Blocks the thread. A cancellation ends the rest early, and throws nothing.</summary>
+    /// <summary>Blocks the thread for a time. Cancellation returns early without throwing.</summary>
     void Rest(TimeSpan time, CancellationToken token);
 
     Task DelayAsync(TimeSpan time, CancellationToken token);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Slotwise.Data;
 
-/// <summary>The machine's own clock and network.</summary>
+/// <summary>The real clock and network.</summary>
 public sealed class SystemPorts : IPorts
 {
     static readonly RedisConnectionOptions Options = new()

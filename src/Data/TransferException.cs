@@ -6,10 +6,10 @@ public sealed class TransferException(Failure reason, string message, Exception?
 {
     public Failure Reason => reason;
 
-    /// <summary>Whether another attempt may succeed without the user.</summary>
+    /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
     public bool MayPass => reason is Failure.Interrupted or Failure.StoreUnavailable;
 
-    /// <summary>Whether the user's approval ends it.</summary>
+    /// <summary>Whether the user can resolve the failure by giving approval.</summary>
     public bool IsQuestion { get; init; }
 
     /// <summary>Whether the file is in an archive tier, from which only the user can bring it back.</summary>
@@ -18,8 +18,8 @@ public sealed class TransferException(Failure reason, string message, Exception?
     public static TransferException Damaged(string how, Exception? cause = null) =>
         new(Failure.BadFile, $"the file {how}: copy it again, or use another one", cause);
 
-    /// <summary>For a loop that goes on after a failure, and checks its token itself.</summary>
-    /// <returns>Null if the work has succeeded or was cancelled.</returns>
+    /// <summary>Runs work and returns its failure, for a loop that continues and checks its own token.</summary>
+    /// <returns>Null if the work succeeded or was cancelled.</returns>
     public static TransferException? Catch(Action work)
     {
         try
@@ -33,11 +33,11 @@ public sealed class TransferException(Failure reason, string message, Exception?
         }
     }
 
-    /// <summary>The same failure, with the name of the file or server.</summary>
+    /// <summary>Returns the same failure, prefixed with the name of the file or server.</summary>
     public TransferException In(string place) => new(reason, $"{place}: {Message}", this);
 }
 
-/// <summary>The names are reasons of conditions.</summary>
+/// <summary>The kinds of failure. Their names are used as the reasons of status conditions.</summary>
 public enum Failure
 {
     BadFile,

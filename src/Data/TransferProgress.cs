@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Slotwise.Data;
 
-/// <summary>How far a backup or a restore is. Workers add to it, and anybody may read it meanwhile.</summary>
+/// <summary>The progress of a backup or restore. Workers update it, and any thread may read it.</summary>
 public sealed class TransferProgress
 {
     long _bytes;
@@ -16,12 +16,12 @@ public sealed class TransferProgress
 
     public long Keys => Interlocked.Read(ref _keys);
 
-    /// <summary>Zero while unknown.</summary>
+    /// <summary>The expected number of bytes; zero while unknown.</summary>
     public long TotalBytes { get; private set; }
 
     public long TotalKeys { get; private set; }
 
-    /// <summary>Null at first, as the pace of the first bytes says nothing.</summary>
+    /// <summary>The estimated time left; null during the first MiB, whose rate is not representative.</summary>
     public TimeSpan? TimeLeft => Bytes is > 1 << 20 and var done && TotalBytes >= done
         ? Stopwatch.GetElapsedTime(_startedAt) * ((double)(TotalBytes - done) / done)
         : null;

@@ -4,7 +4,7 @@ using Polly.Retry;
 
 namespace Slotwise.Data;
 
-/// <summary>Runs the work on files. That work blocks, which keeps its parsers simple and quick.</summary>
+/// <summary>Runs file processing on dedicated threads. It blocks, which keeps the parsers simple and fast.</summary>
 static class Workers
 {
     /// <summary>How many files are read at a time. Each reader holds a few megabytes.</summary>
@@ -12,7 +12,7 @@ static class Workers
 
     const int Attempts = 4;
 
-    /// <summary>Works on threads of its own. The first failure stops the others, and is thrown.</summary>
+    /// <summary>Processes items in parallel. The first failure cancels the others, and is rethrown.</summary>
     public static async Task<TResult[]> RunAsync<T, TResult>(
         IReadOnlyList<T> items, int atOnce, Func<T, CancellationToken, TResult> work, CancellationToken token)
     {
@@ -58,7 +58,7 @@ static class Workers
         }
     }
 
-    /// <summary>Repeats work that a failover or a store's outage has interrupted.</summary>
+    /// <summary>Retries work that a failover or a store outage has interrupted.</summary>
     public static Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token) =>
         CreateRetry(progress, TimeProvider.System).ExecuteAsync(_ => new ValueTask<T>(work()), token).AsTask();
 

@@ -5,22 +5,24 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Backups;
 
-/// <summary>Makes one backup: the cut, a file for each shard, the reading back, and last the manifest.</summary>
+/// <summary>
+/// Takes one backup: forks all shards, uploads and verifies a file for each, then writes the manifest.
+/// </summary>
 public sealed class Backup(ServerList servers, IStore store, string ns, BackupOwner owner)
 {
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(15);
 
-    /// <summary>The last attempt that came as far as its manifest.</summary>
+    /// <summary>The ID of the last attempt that began to write its manifest.</summary>
     string? _finishing;
 
     public EncryptionKey? Key { get; init; }
 
-    /// <summary>A backup from a terminal: retention leaves it alone, and another may be written beside it.</summary>
+    /// <summary>Whether this is a CLI backup. Retention ignores it, and another may run at the same time.</summary>
     public bool IsPinned { get; init; }
 
     public SpareOrders Orders { get; init; } = new();
 
-    /// <summary>Whether its RedisBackup is pinned from the start. Unlike a terminal's pin, that can end.</summary>
+    /// <summary>Whether its RedisBackup is pinned from the start. Unlike a CLI backup, it can be unpinned.</summary>
     public bool PinsItself { get; init; }
 
     /// <summary>See <see cref="Manifest.BeforeRestore"/>.</summary>
@@ -33,7 +35,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     public TransferProgress Progress { get; } = new();
 
-    /// <summary>What went wrong beside the backup.</summary>
+    /// <summary>Problems that did not fail the backup.</summary>
     public List<string> Warnings { get; } = [];
 
     internal IStore Store => store;
@@ -46,14 +48,14 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     public async Task<Manifest> RunAsync(CancellationToken token)
     {
-        // Before any server is disturbed: the store must answer, and half backups may have filled it.
+        // Before loading any server, check that the store responds, and free the space of incomplete backups.
         var abandoned = DateTimeOffset.UtcNow.AddDays(IsPinned ? -1 : 0);
         await Workers.RetryAsync(() => Task.FromResult(store.List(Start, token).Any()), Progress, token);
         CleanUp(id => id.StartedAt < abandoned);
         return await Workers.RetryAsync(() => TryAsync(token), Progress, token);
     }
 
-    /// <summary>What a run that has failed or was interrupted has left in the store.</summary>
+    /// <summary>Describes what a failed or interrupted run has left in the store.</summary>
     public string DescribeRemains() => string.Join("; ", Warnings.Distinct().Prepend(_finishing is null
         ? "no backup was made"
         : $"it is unknown whether the store has the whole of {_finishing}: see slotwise backup list"));
@@ -79,7 +81,9 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         }
     }
 
-    /// <summary>Null where older manifests cannot be read now. The next backup catches up.</summary>
+    /// <summary>
+    /// Finds the protected backups; null if older manifests are unreadable. The next backup catches up.
+    /// </summary>
     Spared? FindSpared(Manifest made, CancellationToken token)
     {
         try
@@ -108,7 +112,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
         var writes = await WriteDigest.AskAsync(cluster, token);
 
-        // All at once: each fork lives until it is read, and gives up on a reader that stalls.
+        // Copy all shards in parallel: each fork lives until it is read, and aborts if its reader stalls.
         Progress.Begin("copying");
         var copying = Workers.RunAsync([.. cut.Snapshots.Index()], int.MaxValue, CopyShard, token);
         if (await ForkWatch.WatchAsync(cut.Sources, copying, token) is { } harm)

@@ -4,7 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Backups;
 
-/// <summary>Reads a backup back from its store.</summary>
+/// <summary>Verifies a backup by reading it back from its store.</summary>
 public static class BackupCheck
 {
     /// <returns>The manifest, with the keys that were counted and how each file was verified.</returns>

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Backups;
 
 public sealed record ExportResult(string Id, IReadOnlyList<ExportedFile> Files);
 
-/// <param name="Keys">Null for a format that the reader does not know. Such a file is as its server wrote it.</param>
+/// <param name="Keys">The key count; null for an unknown RDB format, which is exported unfiltered.</param>
 public sealed record ExportedFile(string Path, string Slots, string Server, long? Keys, long Bytes);
 
 /// <summary>Writes a backup as plain RDB files, which have the keys that a restore would bring back.</summary>
@@ -18,7 +18,7 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
 
     public TransferProgress Progress { get; } = new();
 
-    /// <summary>The files get their names only once all are whole.</summary>
+    /// <summary>Exports the backup. The files get their final names only once all are complete.</summary>
     public async Task<ExportResult> RunAsync(string directory, CancellationToken token)
     {
         string[] paths = [.. backup.Shards.Select((_, index) => Path.Combine(directory, $"shard-{index}.rdb"))];
@@ -76,7 +76,9 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
         }
     }
 
-    /// <summary>Leaves out the keys of other shards' slots, and Slotwise's own keys and functions.</summary>
+    /// <summary>
+    /// Copies an RDB file without the keys of other shards' slots, and Slotwise's keys and functions.
+    /// </summary>
     static long CopyRecords(Stream plain, RdbFile file, FileStream output)
     {
         var checksum = new Crc64(RdbInput.Crc);

@@ -4,7 +4,7 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Data.Backups;
 
-/// <summary>Which server of a shard makes its copy, and when that server is ready for it.</summary>
+/// <summary>Chooses the server to back up each shard from, and waits until it is ready.</summary>
 static class CopySources
 {
     static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(30);
@@ -53,7 +53,9 @@ static class CopySources
     public static string NameVersion(RedisInfo info) =>
         info.IsValkey ? $"valkey {info.ValkeyVersion}" : $"redis {info.RedisVersion}";
 
-    /// <summary>During an upgrade, an older replica skips commands that it does not know, and seems in sync.</summary>
+    /// <summary>
+    /// Whether a replica is up and not older than its master. An older one silently skips new commands.
+    /// </summary>
     public static bool IsExactCopy(RedisInfo replica, RedisInfo master) =>
         replica.IsMasterLinkUp && replica.IsValkey == master.IsValkey && VersionOf(replica) >= VersionOf(master);
 

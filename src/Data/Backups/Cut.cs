@@ -6,13 +6,13 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Backups;
 
 /// <summary>
-/// Has all shards fork at one moment of the cluster's history. The proof needs no clock: all masters show the same
-/// offsets in two rounds, so they had these offsets together, and every copy names its master's offset. The pause of
-/// writes only makes that likely.
+/// Makes all shards fork at one consistent point in time. This is verified without clocks: every master reports the
+/// same offset in two rounds, so all had these offsets at once, and every snapshot must have its master's offset.
+/// Pausing writes only makes success likely.
 /// </summary>
 sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposable
 {
-    /// <summary>Servers end the pause by themselves, at their next tick, if the backup dies.</summary>
+    /// <summary>The CLIENT PAUSE timeout. If the backup crashes, servers resume at the next tick after it.</summary>
     const int PauseMilliseconds = 40;
 
     const int Attempts = 10;
@@ -20,7 +20,7 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     static readonly RedisCommand Pause = new("CLIENT", "PAUSE", PauseMilliseconds, "WRITE");
     static readonly RedisCommand Unpause = new("CLIENT", "UNPAUSE");
 
-    /// <summary>Repeats the cut while its copies are of different moments.</summary>
+    /// <summary>Retries the cut while its snapshots are inconsistent.</summary>
     static readonly ResiliencePipeline<bool> InexactRetry = new ResiliencePipelineBuilder<bool>()
         .AddRetry(new RetryStrategyOptions<bool>
         {
@@ -30,17 +30,17 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         })
         .Build();
 
-    /// <summary>The server that copies each shard.</summary>
+    /// <summary>The server that each shard's snapshot is taken from.</summary>
     public IReadOnlyList<Server> Sources { get; } = [.. cluster.Shards.Select(CopySources.Choose)];
 
     public Snapshot[] Snapshots { get; private set; } = [];
 
     public DateTimeOffset At { get; private set; }
 
-    /// <summary>Why the copies are of different moments; null if they are of one.</summary>
+    /// <summary>Why the snapshots are not from the same point in time; null if they are.</summary>
     public string? WhyInexact { get; private set; }
 
-    /// <summary>The longest time from asking for a pause to asking for its end.</summary>
+    /// <summary>The longest time from sending CLIENT PAUSE to sending CLIENT UNPAUSE.</summary>
     public TimeSpan LongestPause { get; private set; }
 
     public async Task MakeAsync()
@@ -86,7 +86,9 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         At = DateTimeOffset.UtcNow;
     }
 
-    /// <summary>A master without writes needs no pause. It may have somebody else's, which UNPAUSE would end.</summary>
+    /// <summary>
+    /// Finds the masters with writes. Idle ones need no pause, and UNPAUSE could lift another client's.
+    /// </summary>
     async Task<List<Server>> FindBusyAsync(int attempt)
     {
         const string Changes = "rdb_changes_since_last_save";
@@ -96,7 +98,7 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
         await Task.Delay(100 * (attempt + 1), token);
         var now = await AskAllAsync();
 
-        // Messages that scripts publish count as no change, and a master without replicas counts no offsets.
+        // Also compare offsets, as PUBLISH in scripts counts as no change. A master without replicas has no offsets.
         return [.. masters.Where((_, index) => now[index][Changes] != before[index][Changes]
             || now[index].MasterOffset - before[index].MasterOffset > PingLength)];
 
@@ -105,8 +107,8 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     }
 
     /// <summary>
-    /// The masters whose pause may be lifted. While a shard has a fork or a replica that is being copied, the operator
-    /// may pause its master too. The backup's pause ends by itself there.
+    /// Finds the masters that may be unpaused. While a shard has a fork or a full sync, the operator may also pause its
+    /// master to throttle writes, so the backup lets its own pause time out there.
     /// </summary>
     async Task<List<Server>> FindUnpacedAsync(List<Server> busy)
     {
@@ -150,7 +152,7 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
             return $"{late} did not come to rest within the pause of {PauseMilliseconds} ms";
         }
 
-        // A master that never had a replica counts no offsets. It gets a new id here, and passes the next attempt.
+        // A master that never had a replica tracks no offset. It gets a new replication ID here, so a retry succeeds.
         await ForkAsync();
         return Snapshots.Where((snapshot, index) => snapshot.Place != places[index]).FirstOrDefault() is { } other
             ? $"{other.Server} did not fork within the pause of {PauseMilliseconds} ms"

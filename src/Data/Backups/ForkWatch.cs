@@ -4,22 +4,22 @@ using Slotwise.Redis.Sizes;
 namespace Slotwise.Data.Backups;
 
 /// <summary>
-/// Ends a copy as soon as it stands in its server's way. A backup can be repeated, and a shard cannot. The
-/// operator slows writes so that the memory suffices; the check of memory here is for the time without an operator.
+/// Aborts a snapshot as soon as it endangers its server, because a backup can be retried but a lost shard cannot. The
+/// operator normally throttles writes to protect memory; the memory check here is for when it is down.
 /// </summary>
 static class ForkWatch
 {
     static readonly RedisCommand<RedisInfo> Info =
         ServerCommands.Info("server", "memory", "persistence", "replication");
 
-    /// <returns>Why the copy has to end; null once it has ended by itself.</returns>
+    /// <returns>Why the snapshot must be aborted; null once it has finished.</returns>
     public static async Task<TransferException?> WatchAsync(
         IReadOnlyList<Server> sources, Task copying, CancellationToken token)
     {
         var watches = sources.Select(source => WatchAsync(source, copying, token));
         await foreach (var watch in Task.WhenEach(watches))
         {
-            // A server that does not answer fails its own copy, unless that copy is complete.
+            // Ignore an unresponsive server: its own snapshot fails anyway, unless it is already complete.
             if (watch.IsCompletedSuccessfully && await watch is { } harm)
             {
                 return harm;
@@ -44,7 +44,7 @@ static class ForkWatch
 
     static TransferException? FindHarm(Server source, RedisInfo info)
     {
-        // Unlike a replica, the reader names no port. One that is online has only the stream.
+        // The backup's connection is listed as a replica with port 0. Once it is online, the RDB transfer is over.
         if (!info.Replicas.Any(reader => reader is { Port: 0, State: not "online" }))
         {
             return null;

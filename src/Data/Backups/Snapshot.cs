@@ -2,20 +2,20 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Backups;
 
-/// <summary>A server's copy of its keys, read as a replica reads it.</summary>
+/// <summary>An RDB snapshot of a server, read with PSYNC like a replica's full sync.</summary>
 sealed class Snapshot(BulkConnection connection) : IDisposable
 {
     const int MarkLength = 40;
 
-    /// <summary>A rewrite of the append-only file postpones the fork, and a copy by disk is written first.</summary>
+    /// <summary>The time limit for the first byte. An AOF rewrite or a disk-based sync can delay it.</summary>
     static readonly TimeSpan BeginsWithin = TimeSpan.FromMinutes(30);
 
     public Server Server => connection.Server;
 
-    /// <summary>The place in the master's history that the copy has.</summary>
+    /// <summary>The snapshot's position in the master's replication stream.</summary>
     public (string? ReplicationId, long Offset) Place { get; private set; }
 
-    /// <summary>For the stream that follows the copy.</summary>
+    /// <summary>The connection, for reading the replication stream after the snapshot.</summary>
     public BulkConnection Connection => connection;
 
     bool HasNamedVersion { get; init; }
@@ -26,11 +26,11 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         await server.RunAsync(new(["REPLCONF", "capa", "eof", .. wish]), token);
         if (wantsStream && await IsNearAsync(server, token))
         {
-            // Packing the values takes a third of the fork's time. Older servers refuse this wish.
+            // Compressing values takes a third of the fork's time. Older servers reject this option.
             await server.SendAsync([new("REPLCONF", "rdb-no-compress", 1)], Server.AnswerWithin, token);
         }
 
-        // Without it, Valkey 9 writes an older format and breaks off at a field's TTL. Valkey 7 refuses it.
+        // Without a version, Valkey 9 writes an older format and aborts at a hash field TTL. Valkey 7 rejects it.
         var hasVersion = server.Info.ValkeyVersion is { } version
             && await server.SendAsync([new("REPLCONF", "version", version)], Server.AnswerWithin, token)
                 is [{ IsError: false }];
@@ -38,8 +38,8 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     }
 
     /// <summary>
-    /// For <see cref="TryContinue"/> alone. It names no version, as Valkey's CLUSTER SETSLOT waits for each reader that
-    /// has named one.
+    /// Prepares a connection only for <see cref="TryContinue"/>. It sends no version, because Valkey's CLUSTER SETSLOT
+    /// waits for every replica that has sent one.
     /// </summary>
     public static Snapshot PrepareToContinue(Server server, CancellationToken token)
     {
@@ -53,7 +53,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         connection.Flush();
     }
 
-    /// <summary>Asks for the stream after an offset, without a copy. False if the server lacks that part.</summary>
+    /// <summary>Requests a partial resync after an offset. Returns false if the server's backlog lacks it.</summary>
     public bool TryContinue(string replicationId, long offset)
     {
         connection.WriteCommand("PSYNC", replicationId, offset + 1);
@@ -63,7 +63,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         return status.StartsWith("CONTINUE", StringComparison.Ordinal);
     }
 
-    /// <summary>The server answers right before it forks.</summary>
+    /// <summary>Waits for the FULLRESYNC reply, which the server sends right before it forks.</summary>
     public void AwaitFork()
     {
         var status = ReadStatus();
@@ -72,7 +72,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
             : throw Server.Refusal("PSYNC", status);
     }
 
-    /// <summary>The RDB file, in pieces.</summary>
+    /// <summary>Reads the RDB file in chunks.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Read()
     {
         var line = ReadLine();
@@ -88,8 +88,8 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     }
 
     /// <summary>
-    /// Keeps the stream alive. The offset is always 0, so that no WAIT and no FAILOVER counts on this reader. Nor does
-    /// Valkey's CLUSTER SETSLOT, once the reader has an old version.
+    /// Sends REPLCONF ACK to keep the stream alive. The offset is always 0, so WAIT and FAILOVER never count this
+    /// reader. It also reports an old version, so that Valkey's CLUSTER SETSLOT does not wait for it.
     /// </summary>
     public void Acknowledge()
     {
@@ -100,7 +100,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
 
     public void Dispose() => connection.Dispose();
 
-    /// <summary>Between regions, bytes cost more than processor time does.</summary>
+    /// <summary>Whether the round trip is under 1 ms. Between regions, bandwidth costs more than CPU time.</summary>
     static async Task<bool> IsNearAsync(Server server, CancellationToken token)
     {
         var isNear = false;
@@ -132,7 +132,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         return line.Type == RespType.SimpleString ? text : throw Server.Refusal("PSYNC", text);
     }
 
-    /// <summary>A server sends empty lines while its reader has to wait.</summary>
+    /// <summary>Reads the next line, skipping the empty keepalive lines that precede the snapshot.</summary>
     RespLine ReadLine()
     {
         for (var end = Server.Ports.Now + BeginsWithin; Server.Ports.Now < end;)

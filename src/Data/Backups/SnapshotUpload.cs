@@ -5,7 +5,7 @@ namespace Slotwise.Data.Backups;
 
 static class SnapshotUpload
 {
-    /// <summary>Packs a server's copy into the store as it arrives.</summary>
+    /// <summary>Compresses a snapshot and uploads it to the store as it arrives.</summary>
     /// <returns>The size and the hash of the stored bytes.</returns>
     public static (long Size, string Sha256) Write(
         Snapshot snapshot,

@@ -3,13 +3,13 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Backups;
 
 /// <summary>
-/// A standby is backed up only after a whole copy. A copy that begins after this check deletes its surplus keys last,
-/// so the backup lacks none even then.
+/// Ensures that a standby is backed up only after a complete copy. A new copy that starts after this check deletes
+/// surplus keys last, so the backup misses no keys even then.
 /// </summary>
 static class StandbyCheck
 {
-    /// <param name="lostAt">A shard that came back empty lacks its keys until the follower has caught up.</param>
-    /// <returns>Why the backup is of no single moment of the source.</returns>
+    /// <param name="lostAt">When a shard last lost its keys. The follower must have synced since.</param>
+    /// <returns>Why the backup is not a point-in-time copy of the source.</returns>
     public static async Task<string> CutAsync(
         ConnectedCluster cluster, Cut cut, DateTimeOffset? lostAt, CancellationToken token)
     {
@@ -20,7 +20,7 @@ static class StandbyCheck
             throw Incomplete();
         }
 
-        // The forks may take long enough for a restore of the source to arrive.
+        // Check again afterwards, because a restore of the source may arrive while the servers fork.
         await cut.MakeAsync();
         return await master.AskAsync(FollowReport.Read, token) is { } later && later.SawRestoreAt != report.SawRestoreAt
             ? throw Incomplete()

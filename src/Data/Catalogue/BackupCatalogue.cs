@@ -11,8 +11,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
 
     const int LargestManifest = 4 << 20;
 
-    /// <summary>The whole backups whose ids begin so, the oldest first.</summary>
-    /// <param name="onBroken">Gets the error of each backup that has a manifest, and cannot be used.</param>
+    /// <summary>Lists the complete backups whose IDs have the prefix, oldest first.</summary>
+    /// <param name="onBroken">Receives the error of each backup that has a manifest but is unusable.</param>
     public IEnumerable<Manifest> List(string start, Action<TransferException> onBroken) =>
         ReadAll(start, (_, error) => onBroken(error));
 
@@ -36,7 +36,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         : throw new TransferException(
             Failure.NoSuchBackup, $"{store.Place} has no backup {id}: check the prefix, and see slotwise backup list");
 
-    /// <summary>All backups whose ids begin so, the oldest first. Their manifests lack the files' names.</summary>
+    /// <summary>Lists all backups with the ID prefix, oldest first. The manifests omit the file names.</summary>
     internal List<ListedBackup> Survey(string start) =>
     [
         .. from listed in Folders(start).Where(HasManifest).Select(TryRead)
@@ -46,8 +46,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     ];
 
     /// <summary>
-    /// The backups that retention counts. Broken ones do not count, as a later release may have written them. Nor do
-    /// those of a wrong clock.
+    /// Lists the backups that retention counts. It skips unreadable ones, which a later release may have written, and
+    /// those dated in the future.
     /// </summary>
     /// <param name="archived">The cluster's backups whose manifests are in an archive tier.</param>
     internal List<Manifest> ListOwn(BackupOwner owner, DateTimeOffset now, out List<BackupId> archived)
@@ -65,7 +65,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         bool IsOwn(BackupId id) => !id.IsPinned && owner.Owns(id);
     }
 
-    /// <summary>Reads the manifest in a folder. The folder's name counts as the id, as people rename copies.</summary>
+    /// <summary>Reads a folder's manifest. The folder name overrides its ID, because users rename copies.</summary>
     public Manifest Read(string folder)
     {
         var name = $"{folder}/{Manifest.FileName}";
@@ -102,7 +102,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
            select folder,
     ];
 
-    /// <summary>The manifest goes first, so that half a backup is never offered.</summary>
+    /// <summary>Deletes the files, manifest first, so that a partly deleted backup is never listed.</summary>
     internal void Delete(IEnumerable<StoredFile> folder)
     {
         foreach (var file in folder.OrderByDescending(IsManifest))
@@ -125,7 +125,9 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         }
     }
 
-    /// <summary>A week of history fills over a hundred pages. A listing for each first character avoids them.</summary>
+    /// <summary>
+    /// Lists files outside the history. If that is large (over 100 pages a week), it lists by first character instead.
+    /// </summary>
     List<StoredFile> ListBesideHistory(string start)
     {
         const string FirstCharacters = "0123456789abcdefghijklmnopqrstuvwxyz";
@@ -147,7 +149,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         return files;
     }
 
-    /// <summary>Thousands of manifests have to fit into a Job's memory.</summary>
+    /// <summary>Drops unneeded fields, so that thousands of manifests fit into a Job's memory.</summary>
     static ShardFile Shorten(ShardFile shard) => new("", string.Intern(shard.Slots), "", "", 0, 0, "", shard.Keys);
 
     internal static bool IsManifest(StoredFile file) =>
@@ -167,5 +169,5 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     }
 }
 
-/// <summary>A backup that has a manifest: that manifest, or why the backup cannot be used.</summary>
+/// <summary>A listed backup with its manifest, or with the reason why it is unusable.</summary>
 sealed record ListedBackup(BackupId Id, Manifest? Manifest, TransferException? Damage);

@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>The name of a backup's folder. It tells whose the folder is, also while there is no manifest.</summary>
-/// <param name="IsPinned">Made from a terminal. Retention neither counts nor deletes such a backup.</param>
+/// <summary>The name of a backup's folder. It identifies the owner even before there is a manifest.</summary>
+/// <param name="IsPinned">Whether the CLI made the backup. Retention neither counts nor deletes it.</param>
 public sealed partial record BackupId(BackupOwner Owner, DateTimeOffset StartedAt, bool IsPinned)
 {
     const string TimeFormat = "yyyyMMdd-HHmmss.fff";
 
-    /// <summary>Reads the name of a folder, or of a file that a backup writes. Null for any other name.</summary>
+    /// <summary>Parses the name of a backup's folder or file; null for any other name.</summary>
     public static BackupId? Parse(string name) => Pattern().Match(name) is { Success: true, Groups: var parts }
         && DateTimeOffset.TryParseExact(
             parts[2].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
@@ -25,8 +25,8 @@ public sealed partial record BackupId(BackupOwner Owner, DateTimeOffset StartedA
 }
 
 /// <summary>The cluster that makes a backup.</summary>
-/// <param name="Lineage">Tells namesakes apart. A cluster in a restored namespace has that of its original.</param>
-/// <param name="CreatedAt">In seconds since 1970.</param>
+/// <param name="Lineage">Distinguishes clusters of the same name. It survives a namespace restore.</param>
+/// <param name="CreatedAt">The creation time, in Unix seconds.</param>
 public sealed record BackupOwner(string Name, string Lineage, long CreatedAt)
 {
     public static BackupOwner Of(string name, string identity, DateTimeOffset createdAt) =>
@@ -35,6 +35,6 @@ public sealed record BackupOwner(string Name, string Lineage, long CreatedAt)
     /// <summary>A restored cluster inherits earlier backups only, as its original may still run elsewhere.</summary>
     public bool Owns(BackupId id) => id.Owner == this || (id.Owner.Lineage == Lineage && Follows(id));
 
-    /// <summary>Whether the backup is of this name, and from before this cluster was created.</summary>
+    /// <summary>Whether the backup has this cluster's name, and predates its creation.</summary>
     public bool Follows(BackupId id) => id.Owner.Name == Name && id.StartedAt.ToUnixTimeSeconds() <= CreatedAt;
 }

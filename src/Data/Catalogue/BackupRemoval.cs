@@ -2,19 +2,19 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>Deletes one backup that a user names, also a broken or an archived one.</summary>
+/// <summary>Deletes one backup that a user names, even a damaged or archived one.</summary>
 public sealed class BackupRemoval(IStore store, BackupId id, CancellationToken token)
 {
     readonly BackupCatalogue _catalogue = new(store, token);
 
-    /// <summary>Only those that a backup writes.</summary>
+    /// <summary>Lists the backup's files, ignoring any others in its folder.</summary>
     public List<StoredFile> ListFiles() => [.. _catalogue.Folders($"{id}/").SelectMany(folder => folder)];
 
-    /// <summary>All reasons why the backup has to stay, each with its remedy.</summary>
-    /// <param name="release">How a user ends a pin or a hold.</param>
+    /// <summary>Lists the reasons why the backup must be kept, each with its remedy.</summary>
+    /// <param name="release">The text that explains how to remove a pin or a hold.</param>
     public IEnumerable<string> ListObjections(SpareOrders orders, string release)
     {
-        // A restored cluster inherits backups, and has a record of its own.
+        // Check every owner: a restored cluster inherits backups, but records its own pins and holds.
         var owners = _catalogue.Folders($"{id.Owner.Name}-").Select(folder => folder.Key.Owner).Distinct();
         foreach (var owner in owners.Where(owner => owner.Owns(id) && !id.IsPinned))
         {
@@ -43,7 +43,7 @@ public sealed class BackupRemoval(IStore store, BackupId id, CancellationToken t
         }
     }
 
-    /// <summary>From then on, the backup is not offered.</summary>
+    /// <summary>Deletes the manifest, after which the backup is no longer listed.</summary>
     public void DeleteManifest() => _catalogue.Delete(ListFiles().Where(BackupCatalogue.IsManifest));
 
     public void DeleteRest()
@@ -56,7 +56,10 @@ public sealed class BackupRemoval(IStore store, BackupId id, CancellationToken t
         }
     }
 
-    /// <summary>Retention drops a broken backup from its records, and its own manifest may be the only one.</summary>
+    /// <summary>
+    /// Whether a damaged backup may be pinned or held. Retention drops it from its records, so only its own manifest
+    /// may say so.
+    /// </summary>
     bool MayBeSpared(List<Manifest> own, SpareOrders orders)
     {
         var recorded = own.Select(one => one.Spared).OfType<Spared>()

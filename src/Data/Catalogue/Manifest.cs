@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>What a backup consists of. It is written last. docs/contributing/formats.md describes each field.</summary>
+/// <summary>A backup's metadata, written last. docs/contributing/formats.md describes each field.</summary>
 public sealed record Manifest
 {
     public const string FileName = "manifest.json";
@@ -26,15 +26,15 @@ public sealed record Manifest
 
     public bool Encrypted { get; init; }
 
-    /// <summary>The RedisRestore that has made this backup, as the way to undo it.</summary>
+    /// <summary>The RedisRestore that took this backup so that it can be undone.</summary>
     public string? BeforeRestore { get; init; }
 
     /// <summary>
-    /// The last write of that restore's source, once the restore replaces all keys by this cluster's.
+    /// The time that the restore goes back to; set once it replaces all keys with this cluster's own.
     /// </summary>
     public DateTimeOffset? RestoresTo { get; init; }
 
-    /// <summary>Null until that restore begins to change keys, and up to commit efe4e315.</summary>
+    /// <summary>What that restore replaced; null until it changes keys, and up to commit efe4e315.</summary>
     public Replacement? ReplacedBy { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }
@@ -44,7 +44,7 @@ public sealed record Manifest
 
     public required IReadOnlyList<ShardFile> Shards { get; init; }
 
-    /// <summary>Null in a backup from a terminal, and in one of commit f3a98a99.</summary>
+    /// <summary>The backups protected from retention; null in CLI backups and those of commit f3a98a99.</summary>
     public Spared? Spared { get; init; }
 
     public long Keys => Shards.Sum(shard => shard.Keys);
@@ -63,7 +63,7 @@ public sealed record ShardFile(
 
 public enum Verification
 {
-    /// <summary>The checksums match, and the reader does not know the format.</summary>
+    /// <summary>The checksums match, but the RDB format is unknown, so no record was parsed.</summary>
     Checksums,
 
     /// <summary>The checksums match, and every record parses.</summary>

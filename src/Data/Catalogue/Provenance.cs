@@ -2,34 +2,34 @@ using Slotwise.Data.Rdb;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>What is known of a file that is no part of a backup, from its first bytes and its neighbours.</summary>
+/// <summary>What is known about a file outside a backup, from its header and the files next to it.</summary>
 sealed record Provenance
 {
     public static Provenance Unknown { get; } = new();
 
     public RdbOrigin Origin { get; init; }
 
-    /// <summary>The parts of the append-only file that the file stands for, in their order; none for a dump.</summary>
+    /// <summary>The parts of the append-only file that this file represents, in order; empty for an RDB dump.</summary>
     public IReadOnlyList<RdbFile> AofParts { get; init; } = [];
 
-    /// <summary>Of those parts, once they are replayed. No two replays give the same bytes.</summary>
+    /// <summary>The checksum of those parts, once replayed. The resulting RDB file differs with each replay.</summary>
     public ulong? Checksum { get; init; }
 
-    /// <summary>Whether it is what some server would load, and so not a part of a dump.</summary>
+    /// <summary>Whether the file is a server's complete data set, as opposed to one part of a dump.</summary>
     public bool IsWholeServer { get; init; }
 
-    /// <summary>By a dump's own word, or by the time of an append-only file's last part.</summary>
+    /// <summary>The save time in the RDB header, or the modification time of the newest AOF part.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     public ShardPlace? Shard { get; init; }
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The keys of a second that were not chosen, and that its files lack.</summary>
+    /// <summary>How many keys of a point-in-time restore were not selected, and so are not in its files.</summary>
     public long LeftOut { get; init; }
 }
 
-/// <summary>A server's place in its former cluster.</summary>
-/// <param name="Slots">Those of its shard.</param>
-/// <param name="Foreign">Those of other shards, unless it was importing them. Its keys there were not served.</param>
+/// <summary>A server's role and slots in its former cluster.</summary>
+/// <param name="Slots">Its shard's slots.</param>
+/// <param name="Foreign">Other shards' slots, except those it was importing. It served no keys in these.</param>
 sealed record ShardPlace(SlotSet Slots, SlotSet Foreign, bool IsMaster, long Epoch);

@@ -4,10 +4,10 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>An RDB file in a store: a plain one, or one of a backup.</summary>
+/// <summary>An RDB file in a store, either standalone or part of a backup.</summary>
 public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key)
 {
-    /// <summary>Keys of other slots do not count: they were on their way, or left over from a move.</summary>
+    /// <summary>The slots to read. Keys in other slots were being migrated, or left over from a migration.</summary>
     internal SlotSet Slots { get; init; } = SlotSet.Full;
 
     internal string? Sha256 { get; init; }
@@ -26,10 +26,10 @@ public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key
         }),
     ];
 
-    /// <summary>Whether a key counts. The notes of a follower do not.</summary>
+    /// <summary>Whether a key is in the file's slots, and is not one of the follower's own keys.</summary>
     internal bool Holds(ReadOnlySpan<byte> key, int slot) => Slots.Contains(slot) && !FollowKeys.IsOwn(key);
 
-    /// <summary>Reads the unpacked bytes. Whoever reads to the end has checked the manifest's hash.</summary>
+    /// <summary>Reads the decompressed bytes. Reading to the end also verifies the manifest's hash.</summary>
     internal T Read<T>(Func<Stream, T> read, TransferProgress? progress, CancellationToken token)
     {
         using var hash = Sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -6,10 +6,10 @@ namespace Slotwise.Data.Catalogue;
 /// <summary>Records in a pinned backup that its exact restore has begun to replace keys, and which.</summary>
 public sealed record Replacement
 {
-    /// <summary>The id of the restored backup or second; null for plain files.</summary>
+    /// <summary>The ID of the restored backup or point in time; null for plain files.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The source's last write; null unless it is of a cluster with this name and namespace.</summary>
+    /// <summary>The time of the source's last write; null unless it has this cluster's name and namespace.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     /// <summary>See <see cref="DigestOf"/>; null if the restore names neither keys nor slots.</summary>
@@ -19,7 +19,7 @@ public sealed record Replacement
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasExcept { get; init; }
 
-    /// <summary>Identifies a choice of keys. Patterns can be key names, and a manifest is never encrypted.</summary>
+    /// <summary>Hashes a key selection, because patterns can reveal key names and manifests are unencrypted.</summary>
     internal static string DigestOf(KeyChoice choice)
     {
         var text = $"{Join(choice.Patterns)} {Join(choice.Except)} {choice.Slots}";

@@ -2,21 +2,21 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>What retention has left.</summary>
-/// <param name="Since">From then on, all backups are there.</param>
-/// <param name="Older">The earlier backups that are there.</param>
+/// <summary>The backups that remain after retention has run.</summary>
+/// <param name="Since">All backups from this time on still exist.</param>
+/// <param name="Older">The IDs of earlier backups that still exist.</param>
 public sealed record Retained(DateTimeOffset Since, IReadOnlyList<string> Older, IReadOnlyList<Manifest> Held);
 
-/// <summary>Which backups stay: those that either limit keeps. Without a limit, all stay.</summary>
+/// <summary>The retention policy. A backup is kept if either limit covers it, or if there is no limit.</summary>
 public sealed record Retention(int? Last, int? Days)
 {
     public SpareOrders Orders { get; init; } = new();
 
     /// <summary>
-    /// Deletes a cluster's old backups, except the newest one, consistent one and one with keys, and those that are
-    /// <see cref="Spared"/>.
+    /// Deletes a cluster's old backups. It keeps the newest, the newest consistent, the newest non-empty, and those
+    /// that are <see cref="Spared"/>.
     /// </summary>
-    /// <returns>Null if none can have gone.</returns>
+    /// <returns>Null if there is no limit or no backup.</returns>
     public Retained? Apply(IStore store, BackupOwner owner, DateTimeOffset now, CancellationToken token)
     {
         var catalogue = new BackupCatalogue(store, token);
@@ -39,7 +39,7 @@ public sealed record Retention(int? Last, int? Days)
             catalogue.Folders($"{expired.Id}/").ForEach(catalogue.Delete);
         }
 
-        // A pinned backup may lie among deleted ones.
+        // Skip pinned backups here, because newer ones may have been deleted.
         var oldest = own.Except(old).ExceptBy(spared.Pinned, one => one.Id).MinBy(one => one.TakenAt) ?? own[^1];
         var older = catalogue.Folders($"{owner.Name}-").Where(BackupCatalogue.HasManifest).Select(folder => folder.Key)
             .Where(id => owner.Owns(id) && !id.IsPinned && id.StartedAt < oldest.TakenAt);

@@ -1,13 +1,13 @@
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>What the operator knows about backups that have to stay, and the store does not.</summary>
+/// <summary>The operator's input on which backups to protect, which the store does not have.</summary>
 public sealed record SpareOrders
 {
     public IReadOnlyList<string> Pinned { get; init; } = [];
 
     public IReadOnlyList<string> Unpinned { get; init; } = [];
 
-    /// <summary>These are neither held nor pinned any more, unless a RedisBackup still pins them.</summary>
+    /// <summary>Backups that are no longer held or pinned, unless a RedisBackup still pins them.</summary>
     public IReadOnlyList<string> Released { get; init; } = [];
 
     /// <summary>When the cluster last lost keys.</summary>
@@ -15,29 +15,29 @@ public sealed record SpareOrders
 }
 
 /// <summary>
-/// The backups that retention spares. Each manifest has this record as of its own backup, so a hold outlasts both the
-/// backups that showed the fall and every resource in Kubernetes.
+/// The backups that are exempt from retention. Each manifest stores this record, so a hold outlives both the backups
+/// that showed the drop in keys and every Kubernetes resource.
 /// </summary>
-/// <param name="Held">The last backups from before losses and sharp falls, the oldest first.</param>
-/// <param name="FellAt">The first backup after the last fall. Earlier ones are not compared again.</param>
-/// <param name="LostAt">The last loss that is accounted for.</param>
+/// <param name="Held">The last backups before each key loss or sharp drop in the key count, oldest first.</param>
+/// <param name="FellAt">The time of the first backup after the last drop. Earlier ones are not compared again.</param>
+/// <param name="LostAt">The last key loss that is accounted for.</param>
 public sealed record Spared(
     IReadOnlyList<string> Held,
     IReadOnlyList<string> Pinned,
     DateTimeOffset? FellAt = null,
     DateTimeOffset? LostAt = null)
 {
-    /// <summary>So many of the fullest are held, however often a cache empties.</summary>
+    /// <summary>How many of the largest backups stay held, however often a cache is emptied.</summary>
     const int MostFullest = 2;
 
-    /// <summary>Fewer keys come and go by chance in a single shard.</summary>
+    /// <summary>The minimum key count for a drop in a single shard to count. Smaller counts vary by chance.</summary>
     internal const int LeastOfShard = 100;
 
-    /// <summary>A script that deletes keys may run through several backups.</summary>
+    /// <summary>How far back drops are measured. A script that deletes keys may span several backups.</summary>
     static readonly TimeSpan FallsWithin = TimeSpan.FromDays(1);
 
-    /// <param name="own">The backups of one cluster, the oldest first.</param>
-    /// <param name="archived">Those that cannot be read now. They keep their pins and holds for their return.</param>
+    /// <param name="own">The backups of one cluster, oldest first.</param>
+    /// <param name="archived">The backups in an archive tier, which keep their pins and holds.</param>
     public static Spared Of(List<Manifest> own, SpareOrders orders, IReadOnlyList<BackupId>? archived = null)
     {
         var noted = own.FindLastIndex(backup => backup.Spared is not null);
@@ -62,7 +62,7 @@ public sealed record Spared(
         var candidates = own.FindAll(backup => held.Contains(backup.Id));
         string[] away = [.. (archived ?? []).Select(id => $"{id}")];
 
-        // Where the newest record is archived too, any of them may have been pinned.
+        // If the newest record is archived too, any archived backup may be pinned.
         var isRecordAway = archived?.Any(id => noted < 0 || id.StartedAt > own[noted].TakenAt) == true;
         var pinned = last.Pinned.Union(isRecordAway ? away : [])
             .Except(orders.Unpinned).Except(orders.Released).Union(orders.Pinned);
@@ -73,13 +73,13 @@ public sealed record Spared(
             orders.LostAt ?? last.LostAt);
     }
 
-    /// <summary>Whether more than half of the keys have gone.</summary>
+    /// <summary>Whether more than half of the keys are gone.</summary>
     public static bool IsSharpFall(long before, long after) => before > 2 * after;
 
-    /// <summary>The backup with which a fall may have begun that is not sharp yet; else the newest.</summary>
+    /// <summary>Returns the backup where a still gradual drop may have begun, or else the newest.</summary>
     public Manifest FindPeak(List<Manifest> own) => FindPeak(own, own.Count, own[^1].TakenAt, FellAt);
 
-    /// <summary>The newest of the first so many backups that has nearly as many keys as any recent one.</summary>
+    /// <summary>Among the first <c>count</c> backups, finds the newest with at least 90% of the recent peak.</summary>
     static Manifest FindPeak(List<Manifest> own, int count, DateTimeOffset now, DateTimeOffset? fellAt)
     {
         var recent = Enumerable.Range(1, count).Select(back => own[count - back])
@@ -90,7 +90,7 @@ public sealed record Spared(
         return recent.First(backup => backup.Keys >= most * 0.9);
     }
 
-    /// <summary>The fullest, the newest, and one that only a much smaller fall has followed.</summary>
+    /// <summary>Limits holds to the largest, the newest, and one followed only by much smaller backups.</summary>
     static List<Manifest> Limit(List<Manifest> held)
     {
         var fullest = held.OrderBy(backup => backup.Keys).TakeLast(MostFullest).ToList();
@@ -99,7 +99,7 @@ public sealed record Spared(
             : fullest;
     }
 
-    /// <summary>The backups from before a fall that ends with the one at the index; empty without a fall.</summary>
+    /// <summary>Returns the backups before a drop that ends at the index; empty if there is no drop.</summary>
     static List<Manifest> FindFuller(List<Manifest> own, int index, DateTimeOffset? fellAt)
     {
         var (previous, now) = (own[index - 1], own[index]);

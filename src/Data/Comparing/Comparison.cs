@@ -7,30 +7,30 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Comparing;
 
-/// <param name="Key">As redis-cli shows it, cut after 200 bytes.</param>
+/// <param name="Key">The key, escaped as by redis-cli and truncated to 200 bytes.</param>
 public sealed record Difference(string Key, string What);
 
 /// <param name="Keys">How many keys of the source were compared.</param>
-/// <param name="Unproven">Keys that changed at every look, and that the follower could not keep for a look.</param>
-/// <param name="IsCutShort">Whether there were too many differences to go on.</param>
+/// <param name="Unproven">Keys that changed at every check, and that the follower could not capture.</param>
+/// <param name="IsCutShort">Whether the comparison stopped early because of too many differences.</param>
 public sealed record ComparisonResult(
     long Keys, IReadOnlyList<Difference> Differences, IReadOnlyList<string> Unproven, bool IsCutShort)
 {
-    /// <summary>The source's keys outside the choice; null without a choice.</summary>
+    /// <summary>How many source keys are outside the key selection; null without a selection.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? LeftBehind { get; init; }
 }
 
 /// <summary>
-/// Compares a cluster with its source while writes go on. Most keys are equal at the first look. The others are looked
-/// at again after the follower has caught up, and those that never rest are compared at one offset of the stream.
+/// Compares a cluster with its source while writes continue. Most keys match at the first check. The rest are checked
+/// again after the follower catches up, and those that keep changing are compared at one replication offset.
 /// </summary>
 public sealed class Comparison : IDisposable
 {
     const int MostListed = 1000;
     const int MostProbedBytes = 16 << 20;
 
-    /// <summary>In milliseconds. A slot move and the stream of Redis 6 count a TTL from its arrival.</summary>
+    /// <summary>In milliseconds. Slot migration and Redis 6 replication send relative TTLs, which drift.</summary>
     const int TtlTolerance = 2000;
 
     static readonly SystemPorts Ports = SystemPorts.Instance;
@@ -44,7 +44,7 @@ public sealed class Comparison : IDisposable
     readonly Side _target;
     readonly HashSet<string> _doubted = [];
 
-    /// <summary>What differs; null for a key that stays unproven.</summary>
+    /// <summary>The difference for each reported key; null for a key that could not be verified.</summary>
     readonly Dictionary<string, string?> _listed = [];
 
     public Comparison(Func<SourceAddress> source, ServerList servers, CancellationToken token)
@@ -70,7 +70,9 @@ public sealed class Comparison : IDisposable
 
     public TransferProgress Progress { get; } = new();
 
-    /// <summary>Whether a choice that finds no key fails. The follower's own keys may have expired since.</summary>
+    /// <summary>
+    /// Whether to fail if the selection matches no key. Keys that the follower found may have expired.
+    /// </summary>
     public bool ChecksChoice { get; init; }
 
     /// <param name="sample">About how many random keys of each side are compared; null for all.</param>
@@ -134,7 +136,7 @@ public sealed class Comparison : IDisposable
     static string Quote(string key) =>
         string.Concat(key.Take(200).Select(one => one is < ' ' or > '~' or '\\' ? $"\\x{(int)one:x2}" : $"{one}"));
 
-    /// <returns>How many keys are listed by now.</returns>
+    /// <returns>How many keys have been reported so far.</returns>
     int Settle()
     {
         var found = new Dictionary<string, string?>();
@@ -219,8 +221,8 @@ public sealed class Comparison : IDisposable
         : Math.Abs((there.Expiry ?? 0) - (here.Expiry ?? 0)) > TtlTolerance ? "another TTL"
         : "";
 
-    /// <summary>Waits until the cluster has the writes from before now, by the follower's own clock.</summary>
-    /// <returns>Whether a follower applies the source's stream.</returns>
+    /// <summary>Waits until the cluster has all writes made before now, by the follower's clock.</summary>
+    /// <returns>Whether a follower is applying the source's replication stream.</returns>
     bool AwaitFollower()
     {
         var key = new ReportKey(_router, _token);

@@ -2,7 +2,7 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Comparing;
 
-/// <summary>One key as one side has it.</summary>
+/// <summary>The state of one key on the source or on the target.</summary>
 /// <param name="Type">Null if there is no such key.</param>
 sealed record KeyState(string? Type, UInt128 Hash, long? Expiry, long Length, RedisInfo? Place)
 {
@@ -13,12 +13,12 @@ sealed record KeyState(string? Type, UInt128 Hash, long? Expiry, long Length, Re
     }
 }
 
-/// <summary>The masters of the source or of the target. Keys are text with one character for each byte.</summary>
+/// <summary>Reads keys from the masters of the source or the target. Key names are Latin-1 strings.</summary>
 sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find, CancellationToken token) : IDisposable
 {
     readonly List<(Server Server, KeyReader Reader, SlotSet Slots)> _masters = [];
 
-    /// <summary>All keys in portions, or so many random ones.</summary>
+    /// <summary>Lists all keys, or a random sample of the given size, in batches.</summary>
     public IEnumerable<string[]> ListKeys(int? sample)
     {
         var before = find().ToList();
@@ -40,7 +40,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         }
     }
 
-    /// <summary>Random keys would seldom match, so even a sample is taken from a scan.</summary>
+    /// <summary>Lists matching keys. Even a sample comes from a scan, as random keys would seldom match.</summary>
     public IEnumerable<string[]> ListMatching(KeyChoice choice, long oneIn)
     {
         var number = Random.Shared.NextInt64(oneIn);
@@ -48,7 +48,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
             Array.FindAll(keys, key => choice.Matches(Encoding.Latin1.GetBytes(key)) && number++ % oneIn == 0));
     }
 
-    /// <summary>Keys whose slots are moving are left out.</summary>
+    /// <summary>Reads the state of keys, omitting those whose slots are migrating.</summary>
     public Dictionary<string, KeyState> Read(IReadOnlyCollection<string> keys, long soon, bool wantsPlace = false)
     {
         foreach (var (address, slots) in _masters.Count == 0 ? find() : [])
@@ -62,7 +62,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         var names = keys.Select(Encoding.Latin1.GetBytes).ToList();
         foreach (var (_, reader, slots) in _masters)
         {
-            // Never nothing, so that no connection is closed for being idle.
+            // Always read at least one key, so that no connection is closed as idle.
             var own = names.Where(key => slots.Contains(SlotHash.Of(key))).DefaultIfEmpty("-"u8.ToArray());
             if (wantsPlace)
             {
@@ -99,7 +99,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         }
     }
 
-    /// <summary>The next read asks for the masters anew.</summary>
+    /// <summary>Closes the connections. The next read discovers the masters again.</summary>
     public void Dispose()
     {
         foreach (var (server, reader, _) in _masters)
@@ -111,7 +111,7 @@ sealed class Side(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find
         _masters.Clear();
     }
 
-    /// <summary>Most keys of a small server are the follower's notes, so RANDOMKEY would seldom find another.</summary>
+    /// <summary>Samples keys. A small server is scanned, as RANDOMKEY would mostly return the follower's own.</summary>
     IEnumerable<byte[][]> Draw(Server server, int count, long all) =>
         (all < 4 * SlotSet.SlotCount
             ? server.ScanKeys(500, token).SelectMany(keys => keys).Shuffle()

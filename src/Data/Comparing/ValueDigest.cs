@@ -5,8 +5,8 @@ using Slotwise.Data.Rdb;
 namespace Slotwise.Data.Comparing;
 
 /// <summary>
-/// A hash of a value that is the same on every server, however that server encodes or orders the value. It is the sum
-/// of a hash for each element, so no value is held.
+/// Computes a hash of a value that does not depend on the server's encoding or element order. It is the sum of the
+/// elements' hashes, so the value is never buffered.
 /// </summary>
 /// <param name="soon">Hash fields that expire before this time are left out: one side may have dropped them.</param>
 sealed class ValueDigest(RdbInput input, long soon)
@@ -60,7 +60,7 @@ sealed class ValueDigest(RdbInput input, long soon)
         var isFirst = true;
         using var pieces = new ChunkWriter(4096, piece =>
         {
-            // PFCOUNT, which is a read, caches its result in the value.
+            // Skip a HyperLogLog's header, because even the read command PFCOUNT caches its result there.
             var skipped =
                 isFirst && piece.Count >= CountsHeader && piece.AsSpan().StartsWith("HYLL"u8) ? CountsHeader : 0;
             _element.Append(piece.AsSpan(skipped));
@@ -123,7 +123,7 @@ sealed class ValueDigest(RdbInput input, long soon)
         Repeat(() => Add(path, NextHash(), NextHash()));
     }
 
-    /// <summary>Entries, groups and who holds which entry. Times and counters differ even on a replica.</summary>
+    /// <summary>Hashes entries, groups and pending entries. Times and counters differ even on a replica.</summary>
     void ReadStream(RdbType type)
     {
         Repeat(() => ReadStreamNode(Next(), new Queue<ReadOnlyMemory<byte>>(Listpack.Entries(Next()))));
@@ -152,7 +152,9 @@ sealed class ValueDigest(RdbInput input, long soon)
         });
     }
 
-    /// <summary>A node begins with the fields that its entries may share. Ids count from the node's.</summary>
+    /// <summary>
+    /// Hashes a listpack node. It starts with the shared fields, and its IDs are relative to its own.
+    /// </summary>
     void ReadStreamNode(byte[] id, Queue<ReadOnlyMemory<byte>> items)
     {
         const int Deleted = 1;
@@ -221,7 +223,7 @@ sealed class ValueDigest(RdbInput input, long soon)
 
     long NextNumber() => (long)input.ReadNumber();
 
-    /// <summary>Adding zero turns -0 into 0, as packed sets do.</summary>
+    /// <summary>Reads a score. Adding zero turns -0 into 0, as the compact encodings do.</summary>
     long NextScore() => BitConverter.DoubleToInt64Bits(0.0 + BitConverter.Int64BitsToDouble(input.ReadInt64()));
 
     long NextHash()

@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Reads the list of an append-only file's parts.</summary>
+/// <summary>Parses the manifest of a multi-part append-only file.</summary>
 static partial class AofManifest
 {
-    /// <returns>The names of the base, and of the later parts in their order.</returns>
+    /// <returns>The file names of the base and of the incremental parts, in order.</returns>
     public static List<string> Parse(string text)
     {
         var parts = new List<string>();
@@ -44,7 +44,7 @@ static partial class AofManifest
 
     static TransferException Damaged() => TransferException.Damaged("is no valid manifest of an append-only file");
 
-    /// <summary>A server quotes a name with spaces, and writes bytes beyond ASCII as \xHH.</summary>
+    /// <summary>Unquotes a file name. Servers quote names with spaces, and escape non-ASCII bytes as \xHH.</summary>
     static string Unquote(string word) => word is ['"', .. var inner, '"']
         ? Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(Escape().Replace(inner, escape => escape.Length == 2
             ? escape.Value[1..]

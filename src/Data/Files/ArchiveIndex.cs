@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Files;
 
-/// <summary>The files of an archive, which are named as if the archive were a folder. None is unpacked.</summary>
+/// <summary>Lists an archive's files without extracting them, named as if the archive were a folder.</summary>
 sealed class ArchiveIndex(string archive)
 {
     public const int MostEntries = 10_000;
@@ -29,10 +29,10 @@ sealed class ArchiveIndex(string archive)
         }
     }
 
-    /// <summary>The place among all entries, from 0.</summary>
+    /// <summary>Returns the zero-based index of a file among all entries.</summary>
     public int NumberOf(string name) => _files[name].Number;
 
-    /// <summary>Of two entries with one name, the later counts, as in unpacking.</summary>
+    /// <summary>Validates and adds an entry. If two have the same name, the later wins, as in extraction.</summary>
     public void Add(string name, EntryKind kind, long size, DateTimeOffset changedAt)
     {
         const string PackAgain = "pack only the data folder";

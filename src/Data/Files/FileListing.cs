@@ -2,16 +2,16 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Lists the files of a store at any depth. What cannot be read is an error, and is never skipped.</summary>
+/// <summary>Lists a store's files recursively. Anything unreadable is an error, and is never skipped.</summary>
 static class FileListing
 {
     const int Deepest = 32;
 
-    /// <summary>Null for a store that is no directory of this machine.</summary>
+    /// <summary>Returns a file's local path; null if the store is not a local directory.</summary>
     public static string? LocalPath(IStore store, string name) =>
         store is DirectoryStore ? Path.Combine(store.Place, name) : null;
 
-    /// <param name="folder">Empty, or with a slash at its end. One that does not exist has no files.</param>
+    /// <param name="folder">Empty, or with a trailing slash. A missing folder has no files.</param>
     public static IEnumerable<ListedFile> Below(IStore store, string folder, CancellationToken token) =>
         LocalPath(store, folder) is { } path
             ? Walk(path, folder, Deepest, token)
@@ -22,7 +22,7 @@ static class FileListing
         store.SizeOf(name, token),
         LocalPath(store, name) is { } path ? File.GetLastWriteTimeUtc(path) : null);
 
-    /// <summary>Null for a file that is missing or forbidden, which a bucket does not tell apart.</summary>
+    /// <summary>Returns null if the file is missing or forbidden, which buckets do not distinguish.</summary>
     public static ListedFile? Find(IStore store, string name, CancellationToken token)
     {
         try
@@ -48,7 +48,7 @@ static class FileListing
             : Walk(Path.Combine(path, entry.Name), $"{folder}{entry.Name}/", depth - 1, token));
     }
 
-    /// <returns>Folders have no size.</returns>
+    /// <returns>The entries, with a null size for folders.</returns>
     static List<(string Name, long? Size, DateTime ChangedAt)> ReadFolder(string path)
     {
         try
@@ -81,6 +81,6 @@ sealed record ListedFile(string Name, long Size, DateTimeOffset? ChangedAt)
 
     public string OwnName => Path.GetFileName(Name);
 
-    /// <summary>Empty, or with a slash at its end.</summary>
+    /// <summary>The folder, which is empty or has a trailing slash.</summary>
     public string Folder => Name[..^OwnName.Length];
 }

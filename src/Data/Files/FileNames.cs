@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>The names that servers and their tools give to files. All are without a folder.</summary>
+/// <summary>Recognizes the file names that servers and their tools use. Names here have no folder.</summary>
 static partial class FileNames
 {
     public const string ManifestEnding = ".manifest";
     public const string NodesConf = "nodes.conf";
     public const string NodesJson = "nodes.json";
 
-    /// <summary>Without the ending of gzip, zstd or lz4.</summary>
+    /// <summary>Strips a gzip, zstd or lz4 extension.</summary>
     public static string Plain(string name) => Packed().Replace(name, "");
 
     public static bool IsDump(string name) => Plain(name).EndsWith(".rdb", StringComparison.OrdinalIgnoreCase);
@@ -22,17 +22,17 @@ static partial class FileNames
     public static bool IsUsual(string name) =>
         Plain(name) is "dump.rdb" or "appendonly.aof" or "appendonly.aof.manifest";
 
-    /// <summary>What a server was still writing, and what macOS adds to archives.</summary>
+    /// <summary>Whether it is a server's temporary file, or metadata that macOS adds to archives.</summary>
     public static bool IsLitter(string name) => Litter().IsMatch(name);
 
     public static bool IsOfBackup(string name) => OfBackup().IsMatch(name);
 
-    /// <summary>Also those that Slotwise cannot unpack.</summary>
+    /// <summary>Whether it is an archive, including formats that Slotwise cannot extract.</summary>
     public static bool IsArchive(string name) => Archive().IsMatch(Plain(name));
 
     public static bool MayHoldKeys(string name) => OfKeys().IsMatch(name) || IsArchive(name);
 
-    /// <summary>The manifest that a base or a later part belongs to; null for any other name.</summary>
+    /// <summary>Returns the manifest name for an AOF base or incremental part; null for any other name.</summary>
     public static string? ManifestOf(string name) =>
         Part().Match(Plain(name)) is { Success: true } part ? part.Groups[1].Value + ManifestEnding : null;
 

@@ -4,10 +4,10 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Tells by their first bytes what the files of one store are.</summary>
+/// <summary>Opens the files of one store, and detects their format from their first bytes.</summary>
 sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken token)
 {
-    /// <summary>A tar archive says what it is in its bytes 257 to 261.</summary>
+    /// <summary>How many bytes detection needs. A tar archive has its magic at bytes 257 to 261.</summary>
     const int TellingBytes = 262;
     const int LargestText = 4 << 20;
 
@@ -47,7 +47,7 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
     public RdbFile[] OpenBackup(string folder) =>
         RdbFile.AllOf(store, new BackupCatalogue(store, token).Read(folder.TrimEnd('/')), key, token);
 
-    /// <summary>A dump, or an append-only file in one piece.</summary>
+    /// <summary>Opens an RDB dump or a single-file AOF.</summary>
     public RdbFile OpenSingle(ListedFile file, Format format)
     {
         var isNamedAof = FileNames.IsAof(file.OwnName);
@@ -66,7 +66,7 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
         return Open(file) with { Provenance = provenance };
     }
 
-    /// <param name="find">Gives the file of a whole name, or null.</param>
+    /// <param name="find">Looks up a file by its full name, or returns null.</param>
     public RdbFile OpenManifest(ListedFile manifest, Func<string, ListedFile?> find)
     {
         var parts = Parse(manifest, AofManifest.Parse).ConvertAll(name => find(manifest.Folder + name)
@@ -77,7 +77,9 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
         return Open(manifest) with { Provenance = DescribeAof(parts) };
     }
 
-    /// <summary>A key may have the word ustar in it, and a tar's first name may begin with anything.</summary>
+    /// <summary>
+    /// Detects the format. Order matters: a key may contain "ustar", and a tar may start with any name.
+    /// </summary>
     static Format FormatOf(ReadOnlySpan<byte> start) => start switch
     {
         [] => Format.Empty,

@@ -3,13 +3,15 @@ using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Finds what servers would load from a folder or an archive, which may hold the data of many.</summary>
+/// <summary>Finds the files that servers would load from a folder or archive, which may hold several servers.</summary>
 sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener opener, List<string> warnings)
 {
     readonly Dictionary<string, ListedFile> _byName = listed.ToDictionary(file => file.Name);
     readonly List<ListedFile> _files = listed.FindAll(file => !FileNames.IsLitter(file.OwnName));
 
-    /// <summary>A server that is restarted with appendonly yes makes an empty file beside its full dump.</summary>
+    /// <summary>
+    /// Skips a dump in favor of an AOF. Throws if the AOF is empty, as after a restart with appendonly yes.
+    /// </summary>
     /// <returns>A warning.</returns>
     public static string LeaveOut(string name, RdbFile aof) => aof.Provenance.AofParts.All(one => one.Stored.Size == 0)
         ? throw Refuse($"the append-only file {aof.Stored.Name} is empty, and would hide {name}: name {name} itself")
@@ -62,7 +64,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
 
     static TransferException Refuse(string message) => new(Failure.BadFile, message);
 
-    /// <summary>The folder of a backup of Slotwise; null if there is none.</summary>
+    /// <summary>Returns the folder of a Slotwise backup; null if there is none.</summary>
     string? FindBackup() =>
         _files.Where(file => FileNames.IsOfBackup(file.OwnName)).Select(file => file.Folder).Distinct().ToList() switch
         {
@@ -76,7 +78,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
 
     bool IsNamed(string folder) => folder == "" || folder.TrimEnd('/') == place.TrimEnd('/');
 
-    /// <summary>A backup further down may be older than the files around it.</summary>
+    /// <summary>Opens a backup. One in a subfolder is refused if other data files exist, which may be newer.</summary>
     RdbFile[] OpenBackup(string folder)
     {
         var others = _files.FindAll(file => file.Folder != folder || !FileNames.IsOfBackup(file.OwnName));
@@ -90,7 +92,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         return opener.OpenBackup(folder);
     }
 
-    /// <summary>redis-cli writes nodes.json last.</summary>
+    /// <summary>Checks that a redis-cli cluster backup is complete, using nodes.json, which it writes last.</summary>
     void AssertEveryMasterIsThere()
     {
         foreach (var folder in _files.GroupBy(file => file.Folder, file => FileNames.Plain(file.OwnName)))
@@ -114,7 +116,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         }
     }
 
-    /// <summary>A server ignores the parts that its manifest does not list.</summary>
+    /// <summary>Whether a file may be loaded by itself. Like a server, this ignores unlisted AOF parts.</summary>
     bool IsCandidate(ListedFile file)
     {
         if (FileNames.ManifestOf(file.OwnName) is not { } manifest)
@@ -126,7 +128,9 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         return _byName.ContainsKey(file.Folder + manifest) ? false : throw FileOpener.OnlyPart(file.Name);
     }
 
-    /// <summary>Servers that share a folder have names such as dump-7001.rdb and appendonly-7001.aof.</summary>
+    /// <summary>
+    /// Whether the AOF replaces the file. Shared folders pair dump-7001.rdb with appendonly-7001.aof.
+    /// </summary>
     bool Supersedes(ListedFile aof, ListedFile file)
     {
         if (FileNames.IsDump(aof.OwnName) || HomeOf(aof) != file.Folder)
@@ -144,7 +148,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         return name == $"{stem}.rdb" || aof.OwnName == name + FileNames.ManifestEnding;
     }
 
-    /// <summary>Other files in a server's folder may be older copies, or those of other masters.</summary>
+    /// <summary>Refuses extra files in a server's folder, which may be older copies or other masters' files.</summary>
     void AssertIsClear(List<ListedFile> chosen)
     {
         if (chosen is [])
@@ -163,7 +167,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         }
     }
 
-    /// <summary>The folder in which the server ran.</summary>
+    /// <summary>Returns the working directory of the server that wrote the file.</summary>
     string HomeOf(ListedFile file)
     {
         if (!FileNames.IsManifest(file.OwnName) || file.Folder == "")
@@ -177,7 +181,9 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         return isInHome ? folder.Folder : file.Folder;
     }
 
-    /// <summary>A file of another name may be another server's than the nodes.conf beside it.</summary>
+    /// <summary>
+    /// Adds data from nodes.conf, but only for default file names: others may be from another server.
+    /// </summary>
     Provenance Complete(Provenance known, ListedFile file) => !FileNames.IsUsual(file.OwnName) ? known : known with
     {
         IsWholeServer = true,

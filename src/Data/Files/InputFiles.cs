@@ -7,17 +7,17 @@ using static Slotwise.Data.Files.FileOpener;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Turns what a user has named into RDB files, which can be read until this object ends.</summary>
+/// <summary>Resolves the inputs that a user names to RDB files, which are readable until this is disposed.</summary>
 public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, CancellationToken token) : IDisposable
 {
     readonly List<RdbFile> _found = [];
     readonly List<IStore> _opened = [];
     readonly List<string> _warnings = [];
 
-    /// <summary>The dumps that were named, though an append-only file lies beside them.</summary>
+    /// <summary>The dumps that were named although an append-only file is next to them.</summary>
     readonly List<(RdbFile Dump, RdbFile Aof)> _neighbours = [];
 
-    /// <summary>A file, a folder, an archive, a backup, or <c>latest</c>.</summary>
+    /// <summary>Adds a file, a folder, an archive, a backup, or <c>latest</c>.</summary>
     public void Add(IStore store, string name)
     {
         var folder = name is "" or [.., '/'] ? name : $"{name}/";
@@ -28,7 +28,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
             return;
         }
 
-        // Some stores answer for a folder as for an empty file.
+        // Some stores report a folder as an empty file.
         var file = name == folder ? null : FileListing.Find(store, name, token);
         if (file is { Size: > 0 } || File.Exists(path))
         {
@@ -48,7 +48,9 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
         }
     }
 
-    /// <summary>A pipe. It is kept in a temporary file, as all is checked before anything is written.</summary>
+    /// <summary>
+    /// Adds a pipe. It is spooled to a file, because all input is checked before anything is written.
+    /// </summary>
     public void Add(Stream pipe, string name)
     {
         progress.Begin($"reading {name}");
@@ -56,7 +58,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
         AddFile(store, store.File);
     }
 
-    /// <summary>Replays the append-only files, one after the other.</summary>
+    /// <summary>Returns all inputs as RDB files, replaying append-only files one at a time.</summary>
     public IReadOnlyList<RdbFile> Finish(IReadOnlyList<IReplayHost> hosts)
     {
         foreach (var (dump, aof) in _neighbours)
@@ -72,7 +74,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
             }
         }
 
-        // A shell's * names each part of an append-only file.
+        // Deduplicate, because a shell glob names every part of the same append-only file.
         var server = new TemporaryServer(hosts);
         var files = _found.GroupBy(Identify)
             .Select(same => ToDump(same.MaxBy(file => file.Provenance.Shard is not null)!, server))
@@ -140,7 +142,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
 
         ListedFile? Find(string name) => FileListing.Find(store, name, token);
 
-        // After an upgrade from Redis 6, the base has its old name.
+        // Looks for a manifest that lists this file. After an upgrade from Redis 6, the base keeps its old name.
         RdbFile? FindWhole()
         {
             var name = FileNames.ManifestOf(file.OwnName)

@@ -3,10 +3,12 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Reads what a former cluster has noted about its shards.</summary>
+/// <summary>Parses the topology files of a former cluster.</summary>
 static class NodeLists
 {
-    /// <summary>The place of the server that wrote a nodes.conf; null if the file does not tell.</summary>
+    /// <summary>
+    /// Returns the role and slots of the server that wrote a nodes.conf; null if the file lacks them.
+    /// </summary>
     public static ShardPlace? ParseConf(string text)
     {
         var table = ClusterNodesTable.Parse(text);
@@ -20,7 +22,7 @@ static class NodeLists
         return new ShardPlace(master.Slots, foreign, own.IsMaster, master.ConfigEpoch);
     }
 
-    /// <summary>The masters with slots in the nodes.json of <c>redis-cli --cluster backup</c>, by their ids.</summary>
+    /// <summary>Returns the IDs of masters with slots in the nodes.json of <c>redis-cli --cluster backup</c>.</summary>
     public static List<string> ParseJson(string text)
     {
         try

@@ -2,7 +2,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>Offers the files of an archive, or a temporary file, to all that reads from a store.</summary>
+/// <summary>Exposes the files of an archive, or a temporary file, as a read-only store.</summary>
 abstract class ReadOnlyStore(string place) : IStore
 {
     public string Place => place;

@@ -12,7 +12,7 @@ sealed class ScratchStore(string name, FileStream content) : ReadOnlyStore(name)
 
     public override IEnumerable<ListedFile> Files => [File];
 
-    /// <summary>For what cannot be read twice, or has to be read from its end.</summary>
+    /// <summary>Copies a stream to a temporary file, for input that must be read twice or needs seeking.</summary>
     public static FileStream Spool(Stream stream, CancellationToken token)
     {
         FileStream? file = null;

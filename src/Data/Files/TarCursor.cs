@@ -3,7 +3,7 @@ using Slotwise.Data.Catalogue;
 
 namespace Slotwise.Data.Files;
 
-/// <summary>One reading of a tar archive, which only moves forward.</summary>
+/// <summary>A forward-only reader of a tar archive.</summary>
 sealed class TarCursor : IDisposable
 {
     readonly Stream _stored;
@@ -27,10 +27,10 @@ sealed class TarCursor : IDisposable
         }
     }
 
-    /// <summary>The place of the current entry, from 0.</summary>
+    /// <summary>The zero-based index of the current entry.</summary>
     public int Number { get; private set; } = -1;
 
-    /// <summary>Null at the archive's end.</summary>
+    /// <summary>Moves to the next entry; null at the end of the archive.</summary>
     public TarEntry? Next()
     {
         try
@@ -61,7 +61,9 @@ sealed class TarCursor : IDisposable
             : throw TransferException.Damaged("is cut short");
     }
 
-    /// <summary>A wiped header looks like the archive's end. Reading on also checks the checksum of gzip.</summary>
+    /// <summary>
+    /// Checks that only zeros follow, as a zeroed header looks like the end. Also verifies gzip's CRC.
+    /// </summary>
     public void AssertNothingFollows()
     {
         var length = 0L;

@@ -6,12 +6,12 @@ using static Slotwise.Data.Files.ArchiveIndex;
 namespace Slotwise.Data.Files;
 
 /// <summary>
-/// Streams the files of a tar archive. A reader goes on where an earlier one has ended, so that reading all files in
-/// their order reads the archive once for each thread.
+/// Streams the files of a tar archive. A read resumes where an earlier one stopped, so reading all files in order reads
+/// the archive once per thread.
 /// </summary>
 sealed class TarStore : ReadOnlyStore
 {
-    /// <summary>Holds the manifest of an append-only file, and the properties that begin a dump.</summary>
+    /// <summary>How many bytes of each file are cached: enough for an AOF manifest or an RDB header.</summary>
     const int HeadLength = 1024;
 
     readonly RdbFile _archive;
@@ -20,7 +20,7 @@ sealed class TarStore : ReadOnlyStore
     readonly List<byte[]> _heads = [];
     readonly List<TarCursor> _idle = [];
 
-    /// <summary>Reads the archive to its end.</summary>
+    /// <summary>Indexes the archive by reading it to the end.</summary>
     public TarStore(RdbFile archive, TransferProgress progress, CancellationToken token)
         : base(archive.Stored.Name)
     {
@@ -98,7 +98,9 @@ sealed class TarStore : ReadOnlyStore
         }
     }
 
-    /// <summary>One spare cursor stays, as each server's base may lie behind its later parts.</summary>
+    /// <summary>
+    /// Reuses or opens a cursor. A spare is kept, as an AOF base may come after its incremental parts.
+    /// </summary>
     TarCursor TakeCursor(int before)
     {
         lock (_idle)

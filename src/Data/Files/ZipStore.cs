@@ -12,7 +12,7 @@ sealed class ZipStore : ReadOnlyStore
     readonly ArchiveIndex _index;
     readonly Lock _turn = new();
 
-    /// <param name="copy">Is closed with this object, or if the archive is refused.</param>
+    /// <param name="copy">The temporary copy. It is disposed with this object, or if the archive is rejected.</param>
     public ZipStore(string name, FileStream copy)
         : base(name)
     {
@@ -52,7 +52,7 @@ sealed class ZipStore : ReadOnlyStore
         };
     }
 
-    /// <summary>The library checks no checksum, and an append-only file has none of its own.</summary>
+    /// <summary>Reads an entry and verifies its CRC, which ZipArchive does not do. An AOF has no checksum.</summary>
     IEnumerable<ReadOnlyMemory<byte>> ReadChunks(ZipArchiveEntry entry)
     {
         using var plain = Call(entry.Open);

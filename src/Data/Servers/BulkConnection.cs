@@ -2,7 +2,7 @@ using System.Buffers.Text;
 
 namespace Slotwise.Data.Servers;
 
-/// <summary>Speaks RESP without holding a whole command or reply. Calls block until a cancellation closes it.</summary>
+/// <summary>Streams RESP without buffering complete commands or replies. Calls block; cancellation closes it.</summary>
 sealed class BulkConnection : IDisposable
 {
     readonly Stream _stream;
@@ -54,10 +54,10 @@ sealed class BulkConnection : IDisposable
 
     public void Flush() => _output.EndChunk();
 
-    /// <summary>The line that begins the next value, valid until the next read.</summary>
+    /// <summary>Reads the first line of the next value, which is valid until the next read.</summary>
     public RespLine ReadReply() => _input.ReadLine();
 
-    /// <summary>Reads a reply of one line: its number, or null if it has none.</summary>
+    /// <summary>Reads a one-line reply, and returns its number, or null if it has none.</summary>
     public long? ReadNumber(string what)
     {
         var reply = ReadReply();
@@ -71,7 +71,7 @@ sealed class BulkConnection : IDisposable
 
     public int Read(Span<byte> buffer) => _input.Read(buffer);
 
-    /// <summary>The next so many bytes, in pieces that share the buffer.</summary>
+    /// <summary>Reads the given number of bytes, in chunks that reuse the buffer.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> ReadExactly(long length, byte[] buffer)
     {
         for (int count; length > 0; length -= count)
@@ -81,7 +81,7 @@ sealed class BulkConnection : IDisposable
         }
     }
 
-    /// <summary>Ends a call that blocks on another thread.</summary>
+    /// <summary>Closes the connection, which interrupts a call that is blocked on another thread.</summary>
     public void Abort() => _stream.Dispose();
 
     public void Dispose()

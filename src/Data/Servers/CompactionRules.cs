@@ -1,9 +1,9 @@
 namespace Slotwise.Data.Servers;
 
-/// <summary>The rules of time series, which DUMP leaves out.</summary>
+/// <summary>Detects the compaction rules of time series, which DUMP omits.</summary>
 static class CompactionRules
 {
-    /// <summary>A series that may not be asked counts as one with rules.</summary>
+    /// <summary>Whether any of the keys has rules. If ACLs deny the query, a series is assumed to have some.</summary>
     public static bool MayBeAmong(IReadOnlyList<byte[]> keys, Server server, CancellationToken token)
     {
         var types = keys is [] ? [] : server.Send([.. keys.Select(key => new RedisCommand("TYPE", key))], token);

@@ -2,17 +2,17 @@ using System.Collections.Concurrent;
 
 namespace Slotwise.Data.Servers;
 
-/// <summary>Connections to a cluster in which every slot has one master, by that master's own word.</summary>
+/// <summary>Connections to a cluster in which exactly one master claims each slot.</summary>
 sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
 {
-    /// <summary>Long enough for a failover, and for a batch of slots that is on its way.</summary>
+    /// <summary>How long to wait for a stable cluster: enough for a failover or a batch of migrating slots.</summary>
     static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(60);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     readonly ConcurrentBag<Server> _opened = [];
     TransferException? _failure;
 
-    /// <summary>By their first slots.</summary>
+    /// <summary>The shards, ordered by their first slot.</summary>
     public IReadOnlyList<Shard> Shards { get; private set; } = [];
 
     public IReadOnlyList<Server> Masters => [.. Shards.Select(shard => shard.Master)];
@@ -44,7 +44,7 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Another connection to a server, which ends with this object at the latest.</summary>
+    /// <summary>Opens another connection to a server, which is closed with this object at the latest.</summary>
     public async Task<Server> ConnectAgainAsync(Server server, CancellationToken token)
     {
         var again = await server.ConnectAgainAsync(token);
@@ -55,7 +55,9 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
     public Task AssertUnchangedAsync(CancellationToken token) =>
         Task.WhenAll(Shards.Select(shard => shard.AssertUnchangedAsync(token)));
 
-    /// <summary>Until the work ends: servers with the directive timeout, and proxies, close idle connections.</summary>
+    /// <summary>
+    /// Pings until the work completes, because proxies and the timeout directive close idle connections.
+    /// </summary>
     public async Task KeepAliveAsync(Task work, CancellationToken token)
     {
         while (await Task.WhenAny(work, ports.DelayAsync(Second, CancellationToken.None)) != work)
@@ -102,7 +104,7 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
             _opened.Add(server);
             var node = (await server.AskAsync(ClusterCommands.Nodes, token)).Myself!;
 
-            // A master that is cut off, or has just restarted, may have been replaced.
+            // Ignore a master whose cluster state is not ok: if partitioned or just restarted, it may be replaced.
             return node.IsMaster && !(await server.AskAsync(ClusterCommands.Info, token)).IsOk ? null : (server, node);
         }
         catch (TransferException error)

@@ -2,14 +2,14 @@ using Slotwise.Data.Rdb;
 
 namespace Slotwise.Data.Servers;
 
-/// <summary>Reads keys by DUMP, without holding a value.</summary>
+/// <summary>Reads keys with DUMP, streaming each value instead of buffering it.</summary>
 sealed class KeyReader : IDisposable
 {
-    /// <summary>Replies that wait count against the server's maxmemory, and would make it evict keys.</summary>
+    /// <summary>The byte limit per pipeline. Pending replies count against maxmemory, and could evict keys.</summary>
     const int MostAskedBytes = 1 << 20;
     const int LongestText = 1 << 20;
 
-    /// <summary>A server runs a short pipeline without serving another client in between.</summary>
+    /// <summary>The key limit between offset checks. A server runs a short pipeline without interruption.</summary>
     const int MostBetweenPlaces = 20;
 
     readonly BulkConnection _connection;
@@ -19,17 +19,17 @@ sealed class KeyReader : IDisposable
     readonly CancellationToken _token;
     long _left;
 
-    /// <summary>Null until a place is wanted.</summary>
+    /// <summary>Whether the server allows transactions; null until a read with offsets needs to know.</summary>
     bool? _hasTransactions;
 
-    /// <summary>For a server that does not tell sizes: near the largest of the last values.</summary>
+    /// <summary>The assumed size if MEMORY USAGE is refused: close to the largest recent value.</summary>
     long _usual = MostAskedBytes;
 
     public KeyReader(Server server, CancellationToken token)
     {
         var own = server.ConnectAgainAsync(token).Await();
 
-        // So that eviction does not take every key for used. Servers before 7.2, and some services, refuse it.
+        // Keep these reads from affecting LRU and LFU eviction. Servers before 7.2, and some services, refuse this.
         var touches = own.Send([new("CLIENT", "NO-TOUCH", "ON")], token)[0].IsError;
         DisturbsEviction = touches && own.Info["maxmemory"] != "0"
             && own.Info["maxmemory_policy"]?.Split('-') is [_, "lru" or "lfu"];
@@ -40,15 +40,17 @@ sealed class KeyReader : IDisposable
         _types = TypesOf(server.Info);
     }
 
-    /// <summary>Whether the server evicts by use, and counts each reading as one.</summary>
+    /// <summary>Whether the server evicts by LRU or LFU, and counts these reads as accesses.</summary>
     public bool DisturbsEviction { get; }
 
     public static bool IsRedis6(RedisInfo info) => info.RedisVersion.StartsWith("6.", StringComparison.Ordinal);
 
-    /// <summary>A payload has its version at its end, and only the product decides what a type means.</summary>
+    /// <summary>
+    /// Returns the RDB type table by product, which suffices: a payload's version comes only at its end.
+    /// </summary>
     public static RdbVersion TypesOf(RedisInfo info) => new(info.IsValkey ? 80 : 0);
 
-    /// <summary>Leaves out keys whose slots are moving or gone.</summary>
+    /// <summary>Reads keys, omitting those whose slots are migrating or have moved.</summary>
     public void Read(IEnumerable<byte[]> keys, Action<DumpedKey> take)
     {
         foreach (var portion in Portion(keys))
@@ -60,9 +62,9 @@ sealed class KeyReader : IDisposable
         }
     }
 
-    /// <summary>Reads each key with its place in the server's history. Small keys of one slot share a place.</summary>
+    /// <summary>Reads each key with its replication offset. Small keys of one slot share an offset.</summary>
     /// <param name="settle">
-    /// Says whether the keys since its last call are of their place. If not, a write came in between.
+    /// Receives whether the offset is exact for the keys since its last call; false if a write intervened.
     /// </param>
     public void ReadWithPlaces(IEnumerable<byte[]> keys, Action<DumpedKey> take, Action<bool> settle)
     {
@@ -102,7 +104,9 @@ sealed class KeyReader : IDisposable
         }
     }
 
-    /// <summary>A full server refuses transactions, and some services refuse INFO in one.</summary>
+    /// <summary>
+    /// Tests MULTI with INFO. A server at maxmemory refuses transactions, and some services INFO in one.
+    /// </summary>
     bool AllowsTransactions()
     {
         using var trial = _connection.Server.ConnectAgainAsync(_token).Await();
@@ -143,7 +147,7 @@ sealed class KeyReader : IDisposable
         return refused;
     }
 
-    /// <summary>An equal place before and after proves as much as a transaction.</summary>
+    /// <summary>Reads without transactions. An equal offset before and after proves that no write intervened.</summary>
     void ReadBetweenPlaces(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> settle)
     {
         AskPlace();
@@ -167,7 +171,7 @@ sealed class KeyReader : IDisposable
 
     void AskPlace() => _connection.WriteCommand("INFO", "replication");
 
-    /// <summary>Only Redis 6 lacks PEXPIRETIME.</summary>
+    /// <summary>Sends TIME on Redis 6, which lacks PEXPIRETIME, so that PTTL can be made absolute.</summary>
     void AskTime()
     {
         if (_isRedis6)
@@ -185,7 +189,7 @@ sealed class KeyReader : IDisposable
         }
     }
 
-    /// <summary>The time from which the server's TTLs count, in milliseconds since 1970.</summary>
+    /// <summary>Returns the base time for the TTL replies, in Unix milliseconds.</summary>
     long ReadTime() => !_isRedis6 ? 0
         : _connection.ReadReply().Type == RespType.Error ? _connection.Server.Ports.Now.ToUnixTimeMilliseconds()
         : (ReadDigits() * 1000) + (ReadDigits() / 1000);
@@ -194,7 +198,7 @@ sealed class KeyReader : IDisposable
     {
         foreach (var key in keys)
         {
-            // -2: the key came into being between the two commands.
+            // -2 means that the key did not exist. If DUMP finds it, it was created between the two commands.
             var time = ReadAnswer();
             ReadValue(
                 new DumpedKey(key, time >= 0 ? time + now : null, place),
@@ -224,7 +228,7 @@ sealed class KeyReader : IDisposable
         take?.Invoke(key with { Value = new RdbValue(_input, type), Length = length });
         while (!_input.TakeUpTo(4096).IsEmpty)
         {
-            // The footer, and whatever the caller did not need.
+            // Discard the footer, and whatever the caller did not read.
         }
 
         _connection.ReadBlob(_left, target: []);
@@ -233,7 +237,7 @@ sealed class KeyReader : IDisposable
     bool HasRun(int commands) =>
         Enumerable.Range(0, commands).Count(_ => ReadAnswer(isQueued: true) is not null) == commands;
 
-    /// <summary>The number in the next line; -1 for none, and null where the key is elsewhere.</summary>
+    /// <summary>Returns the number in the next line; -1 if it has none, and null if the key was redirected.</summary>
     long? ReadAnswer(bool isQueued = false)
     {
         var reply = _connection.ReadReply();
@@ -282,7 +286,7 @@ sealed class KeyReader : IDisposable
     }
 }
 
-/// <param name="Expiry">In milliseconds since 1970.</param>
+/// <param name="Expiry">The expiry time, in Unix milliseconds.</param>
 sealed record DumpedKey(byte[] Name, long? Expiry, RedisInfo? Place)
 {
     /// <summary>Null if there is no such key.</summary>

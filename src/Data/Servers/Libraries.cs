@@ -3,7 +3,7 @@ namespace Slotwise.Data.Servers;
 /// <summary>
 /// The function libraries of a server. They belong to no slot, so they are compared and not replayed.
 /// </summary>
-/// <param name="Codes">By name, each byte as one character.</param>
+/// <param name="Codes">The source code by library name, as Latin-1 strings.</param>
 sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
 {
     const string Receipt = "slotwise_promoted";
@@ -15,8 +15,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     public string? LastRestore => Codes.GetValueOrDefault(HalfMark.Trace)?.Split('\'') is [.., var id, _] ? id : null;
 
     /// <summary>
-    /// A restore or a promotion gives a RedisCluster a library. So its follower needs the right to list libraries from
-    /// the start, and not only on that day.
+    /// Whether the server belongs to a RedisCluster. A restore or promotion adds a library there, so its follower must
+    /// be allowed to list libraries from the start instead of failing later.
     /// </summary>
     public static bool MustBeListed(RedisInfo info) =>
         info.ConfigFile.StartsWith($"{PodPaths.Run}/", StringComparison.Ordinal);
@@ -35,7 +35,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     }
 
     /// <summary>
-    /// Says that a master has all keys of the cluster that was closed with the token. It is lost with those keys.
+    /// Returns a command that marks a master as having all keys of the cluster that was closed with the token. If the
+    /// keys are lost, so is the mark.
     /// </summary>
     public static RedisCommand WriteReceipt(int token) => new("FUNCTION", "LOAD", "REPLACE", ReceiptOf(token));
 
@@ -51,7 +52,7 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
 
         foreach (var master in masters)
         {
-            // The operator's marks are there for the cluster's own standbys.
+            // Keep the operator's restore marks, which this cluster's own standbys need.
             var present = Read(master, token).Codes.ExceptBy([HalfMark.Library, HalfMark.Trace], one => one.Key);
             foreach (var other in present.Except(wanted))
             {

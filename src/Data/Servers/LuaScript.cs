@@ -2,12 +2,12 @@ using System.Security.Cryptography;
 
 namespace Slotwise.Data.Servers;
 
-/// <summary>A script that lies beside its caller's source file.</summary>
+/// <summary>A Lua script, embedded from a file next to its caller's source.</summary>
 sealed class LuaScript
 {
     readonly RedisArgument[] _head;
 
-    /// <param name="runsWhenFull">Whether a server above its maxmemory runs it too.</param>
+    /// <param name="runsWhenFull">Whether it also runs above maxmemory (the allow-oom flag).</param>
     public LuaScript(string file, bool runsWhenFull = false)
     {
         using var reader = new StreamReader(typeof(LuaScript).Assembly.GetManifestResourceStream(file)!);
@@ -22,7 +22,7 @@ sealed class LuaScript
         (SlotHash.Of(key), new([.. _head, 1, key, .. arguments]));
 
     /// <summary>
-    /// The second key never exists. So servers refuse the call while the slot's keys are on two masters.
+    /// Builds a call on a slot. Its second key never exists, so servers refuse the call while the slot is migrating.
     /// </summary>
     public (int Slot, RedisCommand Command) OnSlot(int slot, params ReadOnlySpan<RedisArgument> arguments)
     {

@@ -4,35 +4,33 @@ using System.Security.Cryptography;
 namespace Slotwise.Data.Servers;
 
 /// <summary>How one server of a cluster is reached.</summary>
-/// <param name="MemoryLimit">What its container may use; null without a limit.</param>
+/// <param name="MemoryLimit">Its container's memory limit; null if there is none.</param>
 public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCredentials? Login, long? MemoryLimit)
 {
-    /// <summary>Whether it is a server that is followed, whose failures have other remedies.</summary>
+    /// <summary>Whether the server belongs to a follower's source, whose errors name different remedies.</summary>
     public bool IsSource { get; init; }
 
-    /// <summary>Every connection selects the chosen database.</summary>
+    /// <summary>The key selection. Every connection selects its database.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 }
 
 /// <summary>Lists the servers of a cluster as they are now.</summary>
 public delegate Task<IReadOnlyList<ServerAddress>> ServerList(CancellationToken token);
 
-/// <summary>
-/// One connection to a server, and so to one process. Failures are a <see cref="TransferException"/>.
-/// </summary>
+/// <summary>A connection to one server process. Failures throw a <see cref="TransferException"/>.</summary>
 sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports) : IAsyncDisposable, IDisposable
 {
-    /// <summary>A server answers late while it forks or loads a large value.</summary>
+    /// <summary>The reply timeout. A server responds slowly while it forks or loads a large value.</summary>
     public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
 
     const string CheckLogin = "check spec.follow.user and spec.follow.passwordSecret";
 
     public ServerAddress Address => address;
 
-    /// <summary>Through which the connection was made.</summary>
+    /// <summary>The clock and network that the connection was opened with.</summary>
     public IPorts Ports => ports;
 
-    /// <summary>What the server said when the connection was made.</summary>
+    /// <summary>The server's INFO from when the connection was opened.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
     public static async Task<Server> ConnectAsync(ServerAddress address, IPorts ports, CancellationToken token)
@@ -71,7 +69,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
         return new TransferException(reason, $"{address.Name} {text}", error);
     }
 
-    /// <summary>Another connection to the same process.</summary>
+    /// <summary>Opens another connection, and throws if the server has restarted since.</summary>
     public async Task<Server> ConnectAgainAsync(CancellationToken token)
     {
         var again = await ConnectAsync(address, ports, token);
@@ -90,7 +88,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
     public async Task<RespValue> RunAsync(RedisCommand command, CancellationToken token) =>
         Check(command.Name, (await SendAsync([command], AnswerWithin, token))[0]);
 
-    /// <summary>An error is a reply like any other here.</summary>
+    /// <summary>Sends commands. Error replies are returned, not thrown.</summary>
     public async Task<IReadOnlyList<RespValue>> SendAsync(
         RedisCommand[] commands, TimeSpan timeout, CancellationToken token)
     {
@@ -127,7 +125,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
         return new TransferException(reason, $"{this} refuses {what} ({error}): {remedy}");
     }
 
-    /// <summary>The bare connection, for bulk data. No command may be sent by this object afterwards.</summary>
+    /// <summary>Detaches the raw stream for bulk data. This object must not send commands afterwards.</summary>
     public Stream TakeStream()
     {
         var stream = connection.TakeStream();

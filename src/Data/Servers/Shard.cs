@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Servers;
 
-/// <summary>A master with slots, its own line of CLUSTER NODES, and its replicas that answer.</summary>
+/// <summary>A master with slots, its own line of CLUSTER NODES, and its responding replicas.</summary>
 sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Replicas)
 {
     public static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
@@ -9,7 +9,7 @@ sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Repli
 
     public static bool HasOpenSlots(ClusterNode node) => node.Migrating.Count + node.Importing.Count > 0;
 
-    /// <summary>Fails if the master has lost its role or a slot, even for a moment.</summary>
+    /// <summary>Throws if the master has lost its role or a slot, even temporarily.</summary>
     public async Task AssertUnchangedAsync(CancellationToken token)
     {
         var now = (await Master.AskAsync(ClusterCommands.Nodes, token)).Myself!;
@@ -21,7 +21,7 @@ sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Repli
         }
     }
 
-    /// <summary>Waits until a replica has all that the master has now; false if that takes too long.</summary>
+    /// <summary>Waits until a replica reaches the master's current offset. Returns false on a timeout.</summary>
     public async Task<bool> TryCatchUpAsync(Server replica, TimeSpan within, CancellationToken token)
     {
         var goal = await Master.AskAsync(Replication, token);

@@ -1,15 +1,15 @@
 namespace Slotwise.Data.Servers;
 
 /// <summary>
-/// Brings commands to the owners of their slots, through failovers and slot moves. A command may be sent twice, so it
-/// has to be safe to repeat. Several threads share one router.
+/// Routes commands to the owners of their slots, retrying across failovers and slot migrations. A command may be sent
+/// twice, so it must be idempotent. The router is thread-safe.
 /// </summary>
-/// <param name="onRefresh">Gets the masters of each refresh, and whether a former one has fallen silent.</param>
+/// <param name="onRefresh">Receives the masters at each refresh, and whether a former one is unresponsive.</param>
 sealed class SlotRouter(
     ServerList servers, IReadOnlyList<LuaScript> scripts, Action<IReadOnlyList<ClusterNode>, bool>? onRefresh,
     IPorts ports, CancellationToken lifetime) : IDisposable
 {
-    /// <summary>Long enough for a failover.</summary>
+    /// <summary>How long commands are retried: enough for a failover.</summary>
     static readonly TimeSpan RepeatsFor = TimeSpan.FromSeconds(25);
 
     readonly Lock _refreshing = new();
@@ -19,16 +19,16 @@ sealed class SlotRouter(
 
     public IReadOnlyList<Server> Masters => [.. _owners.Masters.Select(master => master.Server)];
 
-    /// <summary>Changes with every failover and restart, after which writes may be missing.</summary>
+    /// <summary>Identifies the masters. It changes with every failover and restart, which may lose writes.</summary>
     public string Lineup => _owners.Lineup;
 
-    /// <summary>Connections of their own to all servers, which no other thread holds up.</summary>
+    /// <summary>Opens dedicated connections to all servers, which no other thread can block.</summary>
     public ConnectedCluster Connect(CancellationToken token) =>
         ConnectedCluster.OpenAsync(servers, ports, new TransferProgress(), token).Await();
 
     public Server? OwnerOf(int slot) => _owners.BySlot[slot];
 
-    /// <param name="lineup">The masters that alone may get the commands; null for any.</param>
+    /// <param name="lineup">The required lineup of masters; null to accept any.</param>
     public RespValue[] Run(
         IEnumerable<(int Slot, RedisCommand Command)> commands, CancellationToken token, string? lineup = null)
     {
@@ -61,7 +61,9 @@ sealed class SlotRouter(
         }
     }
 
-    /// <summary>Asks the known masters, and all other servers only if slots are missing.</summary>
+    /// <summary>
+    /// Rereads slot ownership from the known masters, and from other servers only if slots are missing.
+    /// </summary>
     public void Refresh(TimeSpan unlessWithin = default)
     {
         lock (_refreshing)
@@ -89,14 +91,14 @@ sealed class SlotRouter(
 
     public void Dispose() => _owners.Masters.ForEach(master => master.Server.Dispose());
 
-    /// <returns>The calls that have to be repeated.</returns>
+    /// <returns>The calls that must be retried.</returns>
     async Task<List<Call>> SendAsync(Server? owner, List<Call> calls, RespValue[] replies, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         var again = new List<Call>();
         try
         {
-            // Not with the caller's token: a cancelled batch would close the connection that others share.
+            // Not cancellable by the caller, because cancelling would close a connection that others share.
             var answers = owner is null
                 ? []
                 : await owner.SendAsync([.. calls.Select(call => call.Command)], Blocking.AnswerWithin, lifetime);

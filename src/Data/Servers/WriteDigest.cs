@@ -10,7 +10,7 @@ static class WriteDigest
 {
     static readonly RedisCommand<RedisInfo> Counters = ServerCommands.Info("server", "persistence");
 
-    /// <param name="masters">With the sections server and persistence.</param>
+    /// <param name="masters">Each master's INFO, with the server and persistence sections.</param>
     public static string Of(IEnumerable<RedisInfo> masters)
     {
         var counters = masters

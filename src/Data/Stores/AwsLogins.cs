@@ -4,12 +4,12 @@ using Amazon.SecurityToken.Model;
 
 namespace Slotwise.Data.Stores;
 
-/// <param name="Giver">Null for keys that are at hand.</param>
+/// <param name="Giver">The provider of the credentials; null for static keys.</param>
 sealed record AwsLogin(AWSCredentials Credentials, StoreLogin? Giver = null);
 
 /// <summary>
-/// Finds credentials in the order of AWS' own tools. The library's search would end at a metadata address, and finds
-/// STS by reflection, which a native program lacks.
+/// Resolves credentials in the same order as the AWS tools. The SDK's own chain would fall back to the instance
+/// metadata service, and loads STS by reflection, which Native AOT does not support.
 /// </summary>
 sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurityTokenServiceClient> connect)
 {
@@ -37,7 +37,7 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
             IsProgram = credentials is ProcessAWSCredentials,
         });
 
-    /// <summary>Where a person signs in, the AWS CLI has the session.</summary>
+    /// <summary>Gets credentials from the AWS CLI, which holds the session of an interactive sign-in.</summary>
     static AwsLogin FromCli(string profile)
     {
         var command = $"aws configure export-credentials --profile \"{profile}\"";
@@ -67,7 +67,7 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
         var keys =
             FromKeys(profile["aws_access_key_id"], profile["aws_secret_access_key"], profile["aws_session_token"]);
 
-        // As a source, a profile gives its keys and not its role. So it may be its own source.
+        // A source_profile supplies its keys instead of its role, so a profile may be its own source.
         if (profile["role_arn"] is { } role && (keys is null || visited is []))
         {
             return profile["mfa_serial"] is not null ? FromCli(profile.Name)

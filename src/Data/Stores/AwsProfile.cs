@@ -1,7 +1,7 @@
 namespace Slotwise.Data.Stores;
 
 /// <summary>
-/// A profile of ~/.aws/config and ~/.aws/credentials. The library's reader hides settings such as ca_bundle.
+/// A profile from ~/.aws/config and ~/.aws/credentials. The SDK's reader hides settings such as ca_bundle.
 /// </summary>
 sealed class AwsProfile
 {
@@ -34,7 +34,7 @@ sealed class AwsProfile
 
     public string Name { get; }
 
-    /// <summary>A nested setting has a dot, as in s3.addressing_style.</summary>
+    /// <summary>Returns a setting. Nested names use a dot, as in s3.addressing_style.</summary>
     public string? this[string setting] => _settings.GetValueOrDefault(setting);
 
     public static AwsProfile ChosenBy(StoreAddress address) =>
@@ -48,7 +48,7 @@ sealed class AwsProfile
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // As AWS' tools do: the variables may have all that is needed.
+            // Ignore an unreadable file, as the AWS tools do: environment variables may be enough.
             return [];
         }
     }

@@ -4,14 +4,14 @@ using Azure.Storage.Blobs;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>Sets the library up. Its own search for credentials would ask a metadata address.</summary>
+/// <summary>Configures the Azure SDK, whose default credential chain would query the metadata service.</summary>
 static class AzureClients
 {
     const string Scope = "https://storage.azure.com/.default";
 
     public static (BlobContainerClient Client, StoreLogin? Login) Create(StoreAddress address, string container)
     {
-        // The library's newest version of the API reaches some regions and emulators only months later.
+        // Pin the API version: the SDK's newest reaches some regions and emulators only months later.
         var options =
             new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03) { Retry = { MaxRetries = 0 } };
         var connection = address.Find("AZURE_STORAGE_CONNECTION_STRING");
@@ -43,7 +43,7 @@ static class AzureClients
     {
         try
         {
-            // The platform names the authority, so the public cloud need not be asked about it.
+            // The platform supplies the authority, so instance discovery against the public cloud is not needed.
             return new WorkloadIdentityCredential(new WorkloadIdentityCredentialOptions
             {
                 TokenFilePath = Get("AZURE_FEDERATED_TOKEN_FILE"),

@@ -3,14 +3,14 @@ using Slotwise.Data.History.Format;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>A directory of this machine, or of a mounted volume.</summary>
+/// <summary>A store in a local directory or on a mounted volume.</summary>
 sealed class DirectoryStore(string root) : IRangeStore
 {
     public string Place => root;
 
     public bool ListsByName => true;
 
-    /// <summary>One folder at a time, in the order of their names. A year of history has six million files.</summary>
+    /// <summary>Lists lazily, folder by folder in name order, as a year of history has six million files.</summary>
     public IEnumerable<StoredFile> List(string start, CancellationToken token) =>
         Call(() => ListFolders(start)).Order(StringComparer.Ordinal)
             .SelectMany(folder => Call(() => FilesIn(folder, start)));
@@ -40,12 +40,14 @@ sealed class DirectoryStore(string root) : IRangeStore
         file.Flush(flushToDisk: true);
         File.Move(file.Name, path, overwrite: true);
 
-        // .NET cannot flush a directory. Journalling file systems commit the new name with the file.
+        // .NET cannot fsync a directory. Journaling file systems commit the rename when the file is flushed.
         file.Flush(flushToDisk: true);
         return true;
     });
 
-    /// <summary>An archiver tries a full volume every few seconds, under ever new names.</summary>
+    /// <summary>
+    /// Writes a file, and cleans up on failure: an archiver retries a full volume often, with new names.
+    /// </summary>
     public void Put(string name, ArraySegment<byte> content, CancellationToken token)
     {
         try
@@ -80,7 +82,7 @@ sealed class DirectoryStore(string root) : IRangeStore
     {
     }
 
-    /// <summary>A file that only its user and group may read.</summary>
+    /// <summary>Creates a file that only its owner and group can read.</summary>
     public static FileStream Create(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
@@ -98,7 +100,7 @@ sealed class DirectoryStore(string root) : IRangeStore
         $"{error.Message.TrimEnd('.')}: check the path, its permissions and the free space",
         error);
 
-    /// <summary>The first backup makes the directory, so one that is missing is empty.</summary>
+    /// <summary>Lists matching folders. A missing directory counts as empty, as the first backup creates it.</summary>
     List<string> ListFolders(string start)
     {
         try
@@ -118,7 +120,7 @@ sealed class DirectoryStore(string root) : IRangeStore
         }
     }
 
-    /// <summary>A volume has lost+found, and another cluster may be deleting a folder.</summary>
+    /// <summary>Lists a folder. It tolerates lost+found, and a folder that another cluster is deleting.</summary>
     List<StoredFile> FilesIn(string folder, string start)
     {
         try
@@ -139,11 +141,11 @@ sealed class DirectoryStore(string root) : IRangeStore
             return [];
         }
 
-        // Exists would also be false for a file that may not be looked at.
+        // FileInfo.Exists would also be false if access is denied.
         static bool IsThere(FileInfo file) => (int)file.Attributes != -1;
     }
 
-    /// <summary>Who lists "orders-" does not mean the backups of orders-eu.</summary>
+    /// <summary>Whether a folder is unrelated to the listing, such as a backup of orders-eu for "orders-".</summary>
     static bool IsForeign(string folder, string start) => BackupId.Parse(folder) is { } id
         ? start.EndsWith('-') && start != $"{id.Owner.Name}-"
         : !start.StartsWith(HistoryNames.Start, StringComparison.Ordinal);

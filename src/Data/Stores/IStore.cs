@@ -1,31 +1,31 @@
 namespace Slotwise.Data.Stores;
 
 /// <summary>
-/// A place for files, whose names have slashes. Calls block, and fail with a <see cref="TransferException"/>.
+/// Storage for files with slash-separated names. Calls block, and throw a <see cref="TransferException"/>.
 /// </summary>
 public interface IStore : IDisposable
 {
-    /// <summary>For messages.</summary>
+    /// <summary>The store's location, for messages.</summary>
     string Place { get; }
 
     /// <summary>The endpoint of a bucket, which is empty for Amazon's default. Null for other stores.</summary>
     string? Server => null;
 
-    /// <summary>Whether a deletion has shown that the store keeps the file as a version.</summary>
+    /// <summary>Whether a deletion has shown that the store keeps deleted files as versions.</summary>
     bool KeepsDeleted => false;
 
-    /// <summary>Whether a listing has its folders in order, and files with other beginnings cost it nothing.</summary>
+    /// <summary>Whether listings are sorted by folder, and files outside the prefix add no cost.</summary>
     bool ListsByName => false;
 
-    /// <summary>The files whose names begin so. A store that cannot be read fails, and never looks empty.</summary>
+    /// <summary>Lists the files with a name prefix. An unreadable store throws, and never appears empty.</summary>
     IEnumerable<StoredFile> List(string start, CancellationToken token);
 
     long SizeOf(string name, CancellationToken token);
 
     Stream Read(StoredFile file, CancellationToken token);
 
-    /// <summary>The file gets its name only once it is whole and durable.</summary>
-    /// <param name="largestSize">Decides how large the parts of an upload are.</param>
+    /// <summary>Writes a file, which appears under its name only once it is complete and durable.</summary>
+    /// <param name="largestSize">An upper bound on the size, which determines the upload's part size.</param>
     void Write(string name, long largestSize, Action<Stream> write, CancellationToken token);
 
     /// <summary>Writes a small file with one request.</summary>
@@ -34,7 +34,7 @@ public interface IStore : IDisposable
 
     void Delete(string name, CancellationToken token);
 
-    /// <summary>Frees what killed writers have left outside of all files.</summary>
+    /// <summary>Aborts the multipart uploads that killed writers have left behind.</summary>
     void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token)
     {
     }

@@ -1,8 +1,8 @@
 namespace Slotwise.Data.Stores;
 
 /// <summary>
-/// The memory for the parts of all uploads. Each upload gets one buffer at any time, so that none waits for another.
-/// It gets more within its share of the budget. Buffers are used again, and let go when the last upload ends.
+/// A pool of part buffers for all uploads. Each upload can always get one buffer, so none blocks another, and more
+/// within its share of the budget. The pool is emptied when the last upload finishes.
 /// </summary>
 /// <param name="budget">In bytes.</param>
 sealed class PartBuffers(long budget)
@@ -14,7 +14,7 @@ sealed class PartBuffers(long budget)
     int _uploads;
     long _taken;
 
-    /// <summary>Half of the heap, which is three quarters of a container's memory limit.</summary>
+    /// <summary>The shared pool. It uses up to half of the heap, which is 75% of a container's memory limit.</summary>
     public static PartBuffers Shared { get; } =
         new(Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, LargestBudget));
 
@@ -38,7 +38,7 @@ sealed class PartBuffers(long budget)
     }
 
     /// <param name="held">How many buffers the upload has already.</param>
-    /// <returns>Null if it has to give one of them back first.</returns>
+    /// <returns>A buffer; null if the upload must return one first.</returns>
     public byte[]? TryTake(int size, int held)
     {
         lock (_lock)

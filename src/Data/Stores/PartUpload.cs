@@ -3,22 +3,22 @@ using System.Runtime.ExceptionServices;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>Sends one part of a file, on a thread of its own.</summary>
-/// <param name="index">The part's place in the file, from 0.</param>
-/// <returns>The name by which the store knows the part.</returns>
+/// <summary>Uploads one part of a file, on a dedicated thread.</summary>
+/// <param name="index">The zero-based index of the part.</param>
+/// <returns>The store's ID for the part.</returns>
 delegate string PartSender(int index, ArraySegment<byte> part, CancellationToken token);
 
 /// <summary>
-/// Cuts a file into parts, and keeps several under way: a server's fork lives until its copy is read, and must not wait
-/// for each answer of a distant store. The libraries' own parallel uploads share no memory between files.
+/// Splits a file into parts and uploads several in parallel. A server's fork lives until its snapshot is read, so it
+/// must not wait for each round trip to the store. The SDKs' parallel uploads share no memory between files.
 /// </summary>
 sealed class PartUpload : OneWayStream
 {
-    /// <summary>Enough for 200 MB/s at 200 ms for each part.</summary>
+    /// <summary>The limit on bytes in flight: enough for 200 MB/s at 200 ms per part.</summary>
     const int MostBytes = 40 << 20;
 
     /// <summary>
-    /// Parts share the link. On a slow one, fewer are under way, so that each stays far within its time limit.
+    /// The target time for the parts in flight. A slow link gets fewer at once, so each stays well within its timeout.
     /// </summary>
     static readonly TimeSpan AllArriveWithin = TimeSpan.FromSeconds(5);
 
@@ -43,12 +43,14 @@ sealed class PartUpload : OneWayStream
         buffers.Join();
     }
 
-    /// <summary>S3 takes at most 10,000 parts, of at least 5 MiB. Whole MiB let similar shards share buffers.</summary>
+    /// <summary>
+    /// Chooses a part size. S3 allows 10,000 parts of at least 5 MiB. Rounding lets shards share buffers.
+    /// </summary>
     public static int PartSize(long largestSize) =>
         (int)Math.Clamp(Math.Ceiling(largestSize / 10_000.0 / (1 << 20)), 5, 1024) << 20;
 
-    /// <summary>The first failure stops the other parts. None is under way when this returns or throws.</summary>
-    /// <returns>The names of the parts, in the file's order.</returns>
+    /// <summary>Uploads a file. The first failure cancels the other parts, and none is in flight afterwards.</summary>
+    /// <returns>The IDs of the parts, in order.</returns>
     public static List<string> Run(
         PartBuffers buffers, int partSize, Action<Stream> write, PartSender send, CancellationToken token)
     {
@@ -81,7 +83,7 @@ sealed class PartUpload : OneWayStream
         }
     }
 
-    /// <summary>Waits only for parts of this upload, each of which has its time limit.</summary>
+    /// <summary>Gets a buffer. It waits only for this upload's own parts, each of which has a timeout.</summary>
     byte[] TakeBuffer()
     {
         while (true)
@@ -159,7 +161,7 @@ sealed class PartUpload : OneWayStream
 
     void ThrowIfStopped()
     {
-        // The failure is stored before the stop, so it is read after it.
+        // The failure is stored before the cancellation, so it must be read after checking for that.
         if (_stop.IsCancellationRequested)
         {
             _failure?.Throw();

@@ -1,13 +1,13 @@
 namespace Slotwise.Data.Stores;
 
 /// <summary>
-/// What a <see cref="RelayedStore"/> and a <see cref="StoreRelay"/> exchange. A frame is a length and so many bytes. A
-/// request has a password, a verb, a name, an offset and a length. An answer begins with the name of its failure, which
-/// is empty for a success. The two sides may be of different releases.
+/// The protocol between a <see cref="RelayedStore"/> and a <see cref="StoreRelay"/>. Frames are length-prefixed. A
+/// request has a password, a verb, a name, an offset and a length. A response starts with the name of its failure,
+/// which is empty on success. The two sides may be different releases.
 /// </summary>
 static class RelayFrames
 {
-    /// <summary>Tunnels pass each write on as one message.</summary>
+    /// <summary>Sends a frame in a single write, because tunnels forward each write as one message.</summary>
     public static async Task WriteAsync(Stream stream, Action<BinaryWriter> write, CancellationToken token)
     {
         using var frame = new MemoryStream();

@@ -7,24 +7,24 @@ using Polly.Retry;
 namespace Slotwise.Data.Stores;
 
 /// <summary>
-/// What the remote stores share: small requests, each with a time limit and repeated alone, and words for failures.
+/// Runs the requests of remote stores, each with its own timeout and retries, and turns failures into messages.
 /// </summary>
-/// <param name="describe">The status and the code in an error of the store's library; null for any other error.</param>
+/// <param name="describe">Extracts the HTTP status and error code from an SDK exception; null for others.</param>
 sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code)?> describe)
 {
     const int RangeSize = 4 << 20;
 
     const int Attempts = 5;
 
-    /// <summary>A server drops a reader that has stalled for a minute.</summary>
+    /// <summary>The request timeout. A Redis server drops a snapshot reader that stalls for a minute.</summary>
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(50);
 
-    /// <summary>Of a first attempt: short, to leave time for a second. It grows where the store proves slow.</summary>
+    /// <summary>The first attempt's timeout: short, to leave time for a retry. It grows if the store is slow.</summary>
     double _firstSeconds = 15;
 
     public StoreLogin? Login { get; init; }
 
-    /// <summary>The clock for the delays between attempts, and for the time after which none begins.</summary>
+    /// <summary>The clock for the retry delays and the retry deadline.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Reads by ranges, so no connection has to outlast a slow reader.</summary>
@@ -39,11 +39,11 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
         }
     }
 
-    /// <param name="call">Is repeated, so it makes its request anew each time.</param>
+    /// <param name="call">The request. It may be retried, so it must build a new request each time.</param>
     public T Call<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
         Repeat(what, call, TimeSpan.FromSeconds(_firstSeconds), AnswerWithin, token);
 
-    /// <summary>For a request that may take minutes, and for which no server waits.</summary>
+    /// <summary>Runs a request that may take minutes, and that no Redis server is waiting for.</summary>
     public T CallPatiently<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
         Repeat(what, call, AnswerWithin, TimeSpan.FromMinutes(10), token);
 
@@ -84,7 +84,7 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
             token);
     }
 
-    /// <summary>Apart from the request, so that the store is not blamed. The libraries cache the answer.</summary>
+    /// <summary>Fetches credentials separately, so that errors do not blame the store. The SDKs cache them.</summary>
     void LogIn(CancellationToken token)
     {
         if (Login is not { } login)
@@ -129,7 +129,9 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
         }
     }
 
-    /// <summary>Messages have the store's code and not its text, which may quote a credential.</summary>
+    /// <summary>
+    /// Describes an error by the store's code. Its text is omitted, because it may quote a credential.
+    /// </summary>
     string DescribeCause(Exception error, TimeSpan? silence) =>
         describe(error) is ( > 0 and var status, var code) ? $"{status} {code}".TrimEnd()
         : silence is { } time ? $"no answer within {time.TotalSeconds:0} s"
@@ -137,7 +139,7 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
             ? error.GetBaseException().Message
         : "no valid answer";
 
-    /// <summary>S3 may put an error into an answer with the status 200.</summary>
+    /// <summary>Classifies an error as transient or permanent. S3 may return an error with status 200.</summary>
     Failure ReasonOf(Exception error)
     {
         var (status, code) = describe(error) ?? default;
@@ -163,9 +165,9 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
     };
 }
 
-/// <summary>Whoever gives a store's library its credentials.</summary>
+/// <summary>The provider of a store's credentials.</summary>
 sealed record StoreLogin(string Source, string Remedy, Func<CancellationToken, Task> Fetch)
 {
-    /// <summary>A program may ask a person, so it is not repeated.</summary>
+    /// <summary>Whether the provider is an external program. It may prompt the user, so it is not retried.</summary>
     public bool IsProgram { get; init; }
 }

@@ -1,14 +1,16 @@
 namespace Slotwise.Data.Stores;
 
-/// <summary>A store for a process that outlasts its credentials. Any thread may call it.</summary>
-/// <param name="readLogin">The credentials as they are now, in any form; null while they cannot be read.</param>
+/// <summary>A thread-safe store that is reopened when its credentials are rotated.</summary>
+/// <param name="readLogin">Returns the current credentials in any form; null while they are unreadable.</param>
 public sealed class RenewedStore(Func<IStore> open, Func<string?> readLogin) : IStore
 {
     readonly Lock _gate = new();
     string? _login = readLogin();
     IStore _store = open();
 
-    /// <summary>A request may still use it. Older ones are disposed of, and their callers try again.</summary>
+    /// <summary>
+    /// The previous store, which a request may still use. Older ones are disposed; their callers retry.
+    /// </summary>
     IStore? _former;
 
     public string Place => _store.Place;

@@ -7,7 +7,7 @@ using Amazon.SecurityToken;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>Sets the library up. Its own search for credentials and regions would ask a metadata address.</summary>
+/// <summary>Configures the AWS SDK, whose own credential and region lookup would query the metadata service.</summary>
 sealed class S3Clients
 {
     readonly StoreAddress _address;
@@ -37,7 +37,7 @@ sealed class S3Clients
         return Create(endpoint, isPathStyle);
     }
 
-    /// <summary>A client that takes the endpoint for the bucket's own URL; null where it cannot be that.</summary>
+    /// <summary>Creates a client that treats the endpoint as the bucket's own URL; null if it cannot be that.</summary>
     public AmazonS3Client? CreateForBucketUrl(string bucket)
     {
         if (EndpointOf("s3") is not { } endpoint)
@@ -53,7 +53,7 @@ sealed class S3Clients
             return Create(url.Uri, isPathStyle: true);
         }
 
-        // With a shorter name, the library would ask the parent domain.
+        // With a shorter bucket name, the SDK would send its requests to the parent domain.
         if (endpoint.HostNameType == UriHostNameType.Dns && bucket.Length >= 3
             && url.Host.Split('.', 2) is [var first, { Length: > 0 } parent] && first == bucket)
         {
@@ -91,7 +91,7 @@ sealed class S3Clients
         var config = Configure(new AmazonS3Config(), endpoint);
         config.ForcePathStyle = isPathStyle;
 
-        // A directory bucket also takes usual signatures. The library's sessions fail at any endpoint but Amazon's.
+        // Directory buckets also accept normal signatures. The SDK's session auth fails on non-Amazon endpoints.
         config.DisableS3ExpressSessionAuth = true;
 
         // Many compatible stores refuse the newer checksums.
@@ -125,12 +125,13 @@ sealed class S3Clients
             config.AuthenticationRegion = region;
         }
 
-        // RemoteCalls repeats requests. The library needs one repetition to allow for a wrong clock.
+        // RemoteCalls does the retrying. The SDK needs one retry of its own to correct clock skew.
         config.MaxErrorRetry = 1;
         var roots = (_address.Find("AWS_CA_BUNDLE") ?? _profile["ca_bundle"]) is { } file ? ReadRoots(file) : null;
         if (roots is not null && endpoint != EndpointOf("s3"))
         {
-            // An STS that is not the store has a public certificate, unless a proxy with the private CA is between.
+            // Also trust public roots: a separate STS has a public certificate, unless a private-CA proxy intercepts
+            // it.
             using var system = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
             roots.CustomTrustStore.AddRange(system.Certificates);
         }
@@ -139,7 +140,7 @@ sealed class S3Clients
         return config;
     }
 
-    /// <summary>They go by HTTPS_PROXY and NO_PROXY.</summary>
+    /// <summary>Creates the HTTP clients, which honor HTTPS_PROXY and NO_PROXY.</summary>
     sealed class StoreConnections(X509ChainPolicy? roots) : HttpClientFactory
     {
         public override HttpClient CreateHttpClient(IClientConfig clientConfig)
@@ -150,7 +151,7 @@ sealed class S3Clients
                 SslOptions = { CertificateChainPolicy = roots },
             };
 
-            // Nobody cancels a request to STS, and a silent one would hold up all later ones.
+            // STS requests are never cancelled, so without a timeout a hung one would block all later ones.
             var timeout = clientConfig is AmazonS3Config ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(20);
             return new HttpClient(handler) { Timeout = timeout };
         }

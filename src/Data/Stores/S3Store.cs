@@ -36,7 +36,7 @@ sealed class S3Store : IRangeStore
 
     public bool ListsByName => !IsDirectoryBucket(_bucket);
 
-    /// <summary>A bucket of S3 Express lists only whole folders, and takes no MD5.</summary>
+    /// <summary>Whether it is an S3 Express bucket, which lists only by folder prefix and accepts no MD5.</summary>
     public static bool IsDirectoryBucket(string bucket) => bucket.EndsWith("--x-s3", StringComparison.Ordinal);
 
     public IEnumerable<StoredFile> List(string start, CancellationToken token)
@@ -54,7 +54,7 @@ sealed class S3Store : IRangeStore
         }
         while (request.ContinuationToken is not null);
 
-        // The library takes any XML, such as a proxy's page, for an empty bucket.
+        // The SDK parses any XML, such as a proxy's error page, as an empty bucket.
         async Task<ListObjectsV2Response> ReadPageAsync(CancellationToken limit)
         {
             var page = await client.ListObjectsV2Async(request, limit);
@@ -117,7 +117,7 @@ sealed class S3Store : IRangeStore
             }
             catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchKey")
             {
-                // An attempt whose answer was lost has deleted it.
+                // An earlier attempt deleted it, but its response was lost.
                 return false;
             }
         }
@@ -128,7 +128,7 @@ sealed class S3Store : IRangeStore
         const string What = "list the unfinished uploads in";
         var client = Connect(token);
 
-        // MinIO finds uploads only by a whole name, or without any.
+        // MinIO lists uploads only for an exact key, or without a prefix.
         var uploads = _calls.Call(What, limit => ListAsync(ListablePrefix(start), limit), token)
             ?? _calls.Call(What, limit => ListAsync(prefix: null, limit), token)
             ?? [];
@@ -149,7 +149,7 @@ sealed class S3Store : IRangeStore
             catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchUpload"
                 || (prefix is null && error.StatusCode == HttpStatusCode.Forbidden))
             {
-                // The answers of rclone for a bucket that never had an upload, and of a policy for one prefix.
+                // NoSuchUpload: rclone, if the bucket never had an upload. Forbidden: a policy limited to one prefix.
                 return null;
             }
         }
@@ -176,7 +176,9 @@ sealed class S3Store : IRangeStore
     string ListablePrefix(string start) =>
         _prefix + (IsDirectoryBucket(_bucket) ? start[..(start.LastIndexOf('/') + 1)] : start);
 
-    /// <summary>Consoles show URLs with the bucket's name in them. But a host may also just share that name.</summary>
+    /// <summary>
+    /// Probes whether the endpoint is a bucket URL, as consoles show them, or merely contains the bucket's name.
+    /// </summary>
     AmazonS3Client Connect(CancellationToken token) => _chosen ??=
         _forBucketUrl is not null && _calls.Call("list", IsBucketUrlAsync, token) ? _forBucketUrl : _forStoreUrl;
 

@@ -5,7 +5,7 @@ using Amazon.S3.Model;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>One file on its way to S3, in parts or at once.</summary>
+/// <summary>Uploads one file to S3, in parts or with a single request.</summary>
 sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, string key, string what)
 {
     static readonly TimeSpan AbortsWithin = TimeSpan.FromSeconds(5);
@@ -75,7 +75,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
 
         async Task<string> SendAsync(CancellationToken limit)
         {
-            // With the library's signed chunks, some stores refuse the part and others store the signatures too.
+            // With the SDK's chunked signing, some stores reject the part and others store the signatures as data.
             var request = new UploadPartRequest
             {
                 BucketName = bucket,
@@ -97,7 +97,9 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         calls.CallPatiently(what, limit => CompleteAsync(parts, limit), token);
     }
 
-    /// <summary>By its id, as not every store lists its uploads. Where this fails, the next backup tries.</summary>
+    /// <summary>
+    /// Aborts by upload ID, as not every store lists uploads. If this fails, the next backup retries.
+    /// </summary>
     public void TryAbort()
     {
         using var end = new CancellationTokenSource(AbortsWithin);
@@ -129,7 +131,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         }
         catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchUpload")
         {
-            // An attempt whose answer was lost may have completed it.
+            // An earlier attempt may have completed it, with its response lost.
             if (!await IsWholeAsync(limit))
             {
                 throw;

@@ -1,16 +1,16 @@
 namespace Slotwise.Data.Stores;
 
-/// <summary>Where a store is. Its credentials come from the environment, under their usual names.</summary>
+/// <summary>The location of a store. Its credentials come from the usual environment variables.</summary>
 /// <param name="Place">A directory, <c>s3://BUCKET/PREFIX</c> or <c>azure://CONTAINER/PREFIX</c>.</param>
 public sealed record StoreAddress(string Place)
 {
-    /// <summary>Whether S3 has the bucket in the path. By default it has, with an endpoint of the user's.</summary>
+    /// <summary>Whether S3 uses path-style addressing. The default is true with a custom endpoint.</summary>
     public bool? IsPathStyle { get; init; }
 
-    /// <summary>A profile of AWS' tools. Unlike AWS_PROFILE, it comes before keys in the environment.</summary>
+    /// <summary>An AWS profile. Unlike AWS_PROFILE, it takes precedence over keys in the environment.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>How S3 encrypts new files. By default aws:kms with a key, and else as the bucket does.</summary>
+    /// <summary>How S3 encrypts new files. The default is aws:kms if there is a key, or else the bucket's.</summary>
     public string? ServerSideEncryption { get; init; }
 
     public string? KmsKeyId { get; init; }
@@ -41,7 +41,7 @@ public sealed record StoreAddress(string Place)
         };
     }
 
-    /// <summary>A variable without the line break that editors add; null if it is empty.</summary>
+    /// <summary>Reads an environment variable without the newline that editors add; null if it is empty.</summary>
     internal string? Find(string variable) => Environment(variable)?.Trim() is { Length: > 0 } value ? value : null;
 
     static TransferException Refuse(string cause) =>

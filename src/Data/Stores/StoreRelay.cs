@@ -3,23 +3,23 @@ using System.Security.Cryptography;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>Lends a store that only a pod can reach to the one terminal that knows the password.</summary>
+/// <summary>Proxies a store that only a pod can reach to the CLI process that knows the password.</summary>
 public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDisposable
 {
     const int LongestRequest = 16 << 10;
 
-    /// <summary>A terminal that was killed cannot delete its pod.</summary>
+    /// <summary>The idle time after which the relay exits, because a killed CLI cannot delete its pod.</summary>
     static readonly TimeSpan EndsUnusedAfter = TimeSpan.FromMinutes(10);
 
     readonly CancellationTokenSource _unused = new(EndsUnusedAfter);
 
-    /// <summary>Opened at the first request, so that the terminal hears of a failure.</summary>
+    /// <summary>The store. It is opened at the first request, so that the CLI receives any failure.</summary>
     readonly Lazy<IRangeStore> _store = new(address.OpenForRanges);
 
     public static string HashOf(string password) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
 
-    /// <summary>Ends only by an <see cref="OperationCanceledException"/>.</summary>
+    /// <summary>Serves until it throws an <see cref="OperationCanceledException"/>.</summary>
     public async Task ServeAsync(TcpListener listener, CancellationToken token)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(token, _unused.Token);
@@ -38,7 +38,7 @@ public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDis
         }
     }
 
-    /// <summary>Any failure closes the connection, and the terminal opens another.</summary>
+    /// <summary>Serves one connection. Any failure closes it, and the CLI reconnects.</summary>
     async Task ServeAsync(Socket socket, CancellationToken token)
     {
         await using var stream = new NetworkStream(socket, ownsSocket: true);
