@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Slotwise.Applications;
 
 /// <summary>
-/// Sends commands to a cluster through StackExchange.Redis. A command's first argument is its key or shard channel.
-/// What no server has carried out is repeated until <see cref="ApplicationClientOptions.Timeout"/>. What may have been
-/// carried out is repeated only if <see cref="RedisCallOptions.IsIdempotent"/> allows it.
+/// Sends commands to a cluster through StackExchange.Redis. A command's first argument is its key or shard channel. A
+/// command that no server has executed is retried until <see cref="ApplicationClientOptions.Timeout"/>. One that may
+/// have been executed is retried only if <see cref="RedisCallOptions.IsIdempotent"/> is set.
 /// </summary>
 public sealed class ApplicationClient : IAsyncDisposable
 {
@@ -42,13 +42,13 @@ public sealed class ApplicationClient : IAsyncDisposable
         return new ApplicationClient(watch, options.Timeout);
     }
 
-    /// <summary>At the address that it announces; null if no master is known for the slot.</summary>
+    /// <summary>Returns the announced address of a slot's master; null if none is known.</summary>
     public RedisEndpoint? MasterOf(int slot) => _watch.Membership.MasterOf(slot)?.Endpoint;
 
     public async Task<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
         (await AskAsync(command, RedisCallOptions.Default, cancellationToken)).Reply;
 
-    /// <summary>One reply per command, which may be a server's error. The commands may run in any order.</summary>
+    /// <summary>Returns one reply per command, which may be an error. The commands may run in any order.</summary>
     public async Task<IReadOnlyList<RespValue>> ExecuteAsync(
         IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken = default)
     {
@@ -61,7 +61,7 @@ public sealed class ApplicationClient : IAsyncDisposable
         return replies;
     }
 
-    /// <summary>Also tells which server replied, by the address that it announces.</summary>
+    /// <summary>Executes a command, and also returns the announced address of the server that replied.</summary>
     public async Task<(RespValue Reply, RedisEndpoint Server)> AskAsync(
         RedisCommand command, RedisCallOptions options, CancellationToken cancellationToken = default)
     {
@@ -79,8 +79,8 @@ public sealed class ApplicationClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Listens to a shard channel, in place of any earlier listener. When the cluster changes, the subscription may end
-    /// without notice, and messages may arrive twice.
+    /// Subscribes to a shard channel, replacing any earlier handler. When the topology changes, the subscription may be
+    /// dropped silently, and messages may arrive twice.
     /// </summary>
     public Task<bool> TrySubscribeAsync(string channel, Action<ReadOnlyMemory<byte>> receive) =>
         _watch.UseAsync(multiplexer => multiplexer.TrySubscribeAsync(channel, receive));
@@ -117,7 +117,7 @@ public sealed class ApplicationClient : IAsyncDisposable
         var attempt = await _watch.UseAsync(multiplexer => multiplexer.SendAsync(command, options.ReadFrom));
         Interlocked.Add(ref _redirects, attempt.Redirects);
 
-        // A master that is cut off does not know of its successor. Its old values would look like lost writes.
+        // A partitioned master does not know that it was replaced. Its stale values would look like lost writes.
         if (options is { IsIdempotent: true, ReadFrom: ReadFrom.Master }
             && attempt is { Failure: null, FollowedAsk: false }
             && !_watch.Membership.OwnsSlots(attempt.Server))

@@ -1,15 +1,15 @@
 namespace Slotwise.Applications;
 
-/// <summary>What came of giving a command to the library once.</summary>
+/// <summary>The result of sending a command through StackExchange.Redis once.</summary>
 /// <param name="Server">The last member to which it was sent.</param>
 sealed record Attempt(ListedMember Server, RespValue Reply, RedisException? Failure)
 {
     public int Redirects { get; init; }
 
-    /// <summary>The server answered for a slot that it is still importing.</summary>
+    /// <summary>Whether an ASK redirection led to a server that is still importing the slot.</summary>
     public bool FollowedAsk { get; init; }
 
-    /// <summary>Whether another server, or the same one later, may do better.</summary>
+    /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
     public bool MayPass => Failure is RedisConnectionException
         or RedisServerException { Code: "MOVED" or "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN" };
 

@@ -4,8 +4,8 @@ using Polly.Retry;
 namespace Slotwise.Applications;
 
 /// <summary>
-/// Repeats a command after 5 ms, and doubles that delay up to 100 ms. All commands share one pipeline, as thousands of
-/// them fail together during a failover.
+/// Retries a command with exponential backoff from 5 ms to 100 ms. All commands share one pipeline, because thousands
+/// of them fail together during a failover.
 /// </summary>
 static class CommandRetry
 {
@@ -22,8 +22,8 @@ static class CommandRetry
         })
         .Build();
 
-    /// <param name="first">The attempt that has already failed. The pipeline takes it as its own first one.</param>
-    /// <param name="timeLeft">The time until the caller's timeout. No delay reaches beyond it.</param>
+    /// <param name="first">The attempt that has already failed. The pipeline counts it as its first.</param>
+    /// <param name="timeLeft">The time until the caller's timeout, which no delay exceeds.</param>
     /// <returns>The last attempt, which may have failed too.</returns>
     public static async Task<Attempt> RunAsync(
         Attempt first,

@@ -1,6 +1,6 @@
 namespace Slotwise.Applications;
 
-/// <summary>Opens connections as every other command does: with our TLS, our login and through port-forwards.</summary>
+/// <summary>Opens connections as the other CLI commands do, with our TLS, credentials and port-forwards.</summary>
 sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions options)
 {
     static readonly RedisCommand Echo = new("ECHO", "");
@@ -8,10 +8,10 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
 
     readonly NodesFromSlots _nodes = new();
 
-    /// <summary>False once a seed has refused it.</summary>
+    /// <summary>Whether the user may send ECHO; false once a seed has denied it.</summary>
     public bool MayEcho { get; private set; } = true;
 
-    /// <summary>Asks all seeds at once, and believes the first that knows of slots.</summary>
+    /// <summary>Queries all seeds in parallel, and uses the first reply that has assigned slots.</summary>
     public async Task<Membership> DiscoverAsync(IEnumerable<RedisEndpoint> seeds, CancellationToken cancellationToken)
     {
         using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -29,7 +29,8 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
     }
 
     /// <summary>
-    /// Checks who answers. A pod of another cluster may have the address, and the library would take over its slots.
+    /// Connects and verifies the server's identity. Another cluster's pod may have the address now, and
+    /// StackExchange.Redis would adopt its slot map.
     /// </summary>
     public async Task<Stream> OpenAsync(ListedMember member, Membership membership, CancellationToken cancellationToken)
     {

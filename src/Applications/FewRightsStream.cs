@@ -5,8 +5,8 @@ using System.Text;
 namespace Slotwise.Applications;
 
 /// <summary>
-/// The connection of a user who may not send ECHO or CLUSTER NODES. The library connects only after a sign of life, and
-/// applies CLUSTER SLOTS only after CLUSTER NODES. So it gets answers in place of these two refusals.
+/// A connection for a user who may not send ECHO or CLUSTER NODES. StackExchange.Redis needs a successful probe to
+/// connect, and applies CLUSTER SLOTS only after CLUSTER NODES. So this replaces both errors with synthetic replies.
 /// </summary>
 sealed class FewRightsStream(Stream server, RedisEndpoint endpoint, NodesFromSlots nodes) : Stream
 {
@@ -15,7 +15,7 @@ sealed class FewRightsStream(Stream server, RedisEndpoint endpoint, NodesFromSlo
     readonly ArrayBufferWriter<byte> _received = new();
     ReadOnlyMemory<byte> _unread;
 
-    /// <summary>The library asks for them right before every CLUSTER NODES.</summary>
+    /// <summary>The last CLUSTER SLOTS reply, which the library requests right before every CLUSTER NODES.</summary>
     RespValue _slots;
 
     public override bool CanRead => true;
@@ -67,7 +67,7 @@ sealed class FewRightsStream(Stream server, RedisEndpoint endpoint, NodesFromSlo
         base.Dispose(disposing);
     }
 
-    /// <summary>Also keeps the reply's bytes. Null when the server has hung up.</summary>
+    /// <summary>Reads one reply and keeps its raw bytes; null when the server has closed the connection.</summary>
     async ValueTask<RespValue?> ReceiveAsync(CancellationToken cancellationToken)
     {
         _received.ResetWrittenCount();
@@ -110,7 +110,7 @@ sealed class FewRightsStream(Stream server, RedisEndpoint endpoint, NodesFromSlo
             return $"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n";
         }
 
-        // A refusal is a sign of life too.
+        // Fake a successful TIME probe, because even an error proves that the server is alive.
         return Refuses(reply, "time") ? "*2\r\n:0\r\n:0\r\n" : null;
     }
 

@@ -1,9 +1,9 @@
 namespace Slotwise.Applications;
 
-/// <summary>Between the library's commands, replies and failures, and ours.</summary>
+/// <summary>Converts commands, replies and exceptions between StackExchange.Redis and our types.</summary>
 static class LibraryForms
 {
-    /// <summary>The first is the key, by which the library chooses the server.</summary>
+    /// <summary>Converts the arguments. The first is the key, by which the library chooses the server.</summary>
     public static List<object> ArgumentsOf(RedisCommand command)
     {
         List<object> arguments = [(Library.RedisKey)command.Arguments[1].ToArray()];
@@ -15,7 +15,7 @@ static class LibraryForms
         return arguments;
     }
 
-    /// <summary>In the forms of RESP2: maps and sets are arrays.</summary>
+    /// <summary>Converts a reply to RESP2 types, in which maps and sets are arrays.</summary>
     public static RespValue ReplyOf(Library.RedisResult result) => result.Resp2Type switch
     {
         _ when result.IsNull => RespValue.Null,
@@ -26,7 +26,7 @@ static class LibraryForms
         _ => RespValue.Blob((byte[])result!),
     };
 
-    /// <summary>The library may leave the name of the format before a verbatim string.</summary>
+    /// <summary>Returns a reply's text, without the verbatim string prefix that the library may leave.</summary>
     public static string TextOf(Library.RedisResult result)
     {
         const string Format = "txt:";

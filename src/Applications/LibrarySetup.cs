@@ -3,25 +3,25 @@ using Polly.Retry;
 
 namespace Slotwise.Applications;
 
-/// <summary>How StackExchange.Redis is set up and connected.</summary>
+/// <summary>Configures and connects StackExchange.Redis.</summary>
 static class LibrarySetup
 {
     static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// HELLO and ECHO tell the library enough. An application's user often may not send the others, and a server with a
-    /// full disk refuses PING.
+    /// Disables commands that the library does not need, as HELLO and ECHO suffice. An application's user is often
+    /// denied the others, and a server with a full disk rejects PING.
     /// </summary>
     static readonly Library.CommandMap Commands =
         Library.CommandMap.Create(["CLIENT", "CONFIG", "INFO", "PING", "SENTINEL", "TIME"], available: false);
 
-    /// <summary>The library then sends TIME, which <see cref="FewRightsStream"/> answers if it is refused.</summary>
+    /// <summary>The map without ECHO. The library sends TIME, which <see cref="FewRightsStream"/> can answer.</summary>
     static readonly Library.CommandMap CommandsWithoutEcho =
         Library.CommandMap.Create(["CLIENT", "CONFIG", "INFO", "PING", "SENTINEL", "ECHO"], available: false);
 
     /// <summary>
-    /// The library waits its whole timeout for a member that is down. So it gets little time at first, and more only if
-    /// no member has answered. It connects to the others later.
+    /// Connects to the cluster. The library waits its full timeout for a member that is down, so the timeout starts
+    /// short, and grows only if no member has responded. The other members are connected later.
     /// </summary>
     public static async Task<Connection> ConnectAsync(
         Membership membership, Dialer dialer, RedisConnectionOptions options, CancellationToken cancellationToken)
@@ -45,7 +45,7 @@ static class LibrarySetup
         return await pipeline.ExecuteAsync(_ => TryConnectAsync(), cancellationToken)
             ?? throw new RedisTimeoutException(membership.Members[0].Endpoint, "not connected");
 
-        // The result is null if the time was too short. It throws if the dial has failed for every member.
+        // Returns null if the timeout was too short. Throws if connecting has failed for every member.
         async ValueTask<Connection?> TryConnectAsync()
         {
             var tunnel = new MemberTunnel(membership, dialer);
@@ -82,7 +82,7 @@ static class LibrarySetup
             AsyncTimeout = (int)commandTimeout.TotalMilliseconds,
             SyncTimeout = (int)commandTimeout.TotalMilliseconds,
 
-            // With the defaults, the pause after a failover would be the library's and not the cluster's.
+            // With the defaults, the library's delays would add to the downtime after a failover.
             BacklogPolicy = Library.BacklogPolicy.FailFast,
             HeartbeatInterval = TimeSpan.FromMilliseconds(100),
             ReconnectRetryPolicy = new Library.LinearRetry(100),

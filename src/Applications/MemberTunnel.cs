@@ -4,25 +4,25 @@ using System.Net.Sockets;
 
 namespace Slotwise.Applications;
 
-/// <summary>Gives the library its connections, and only those to the members.</summary>
+/// <summary>Supplies StackExchange.Redis with its connections, but only to known cluster members.</summary>
 sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Configuration.Tunnel
 {
     readonly ConcurrentDictionary<(EndPoint, Library.ConnectionType), Stream> _streams = [];
     readonly ConcurrentDictionary<ListedMember, RedisException> _failures = [];
     volatile bool _isClosed;
 
-    /// <summary>Why the first member was not reached, once that has failed with every member.</summary>
+    /// <summary>The first member's connection error, once all members have failed; otherwise null.</summary>
     public RedisException? Failure =>
         _failures.Count == membership.Members.Count ? _failures[membership.Members[0]] : null;
 
-    /// <summary>None, so that the library opens no socket.</summary>
+    /// <summary>Returns null, so that the library opens no socket itself.</summary>
     public override ValueTask<EndPoint?> GetSocketConnectEndpointAsync(
         EndPoint endpoint, CancellationToken cancellationToken) => ValueTask.FromResult<EndPoint?>(null);
 
     public override async ValueTask<Stream?> BeforeAuthenticateAsync(
         EndPoint endpoint, Library.ConnectionType connectionType, Socket? socket, CancellationToken cancellationToken)
     {
-        // The library connects again from within its handling of a failure, and is not ready for another one yet.
+        // Yield, because the library reconnects inside its failure handler and cannot handle another failure there.
         await Task.Yield();
         var member = membership.At(endpoint) ?? throw new IOException($"{endpoint} is not known yet");
         try
@@ -43,7 +43,7 @@ sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Config
         }
     }
 
-    /// <summary>Ends the connections to a member. The library then opens new ones.</summary>
+    /// <summary>Closes the connections to a member. The library then opens new ones.</summary>
     public void HangUp(ListedMember member)
     {
         foreach (var type in Enum.GetValues<Library.ConnectionType>())

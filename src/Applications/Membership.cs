@@ -2,8 +2,8 @@ using System.Net;
 
 namespace Slotwise.Applications;
 
-/// <param name="Address">By which the library knows it. It finds no replicas of a master that it knows by name.</param>
-/// <param name="Endpoint">With TLS the hostname, which the certificate has.</param>
+/// <param name="Address">The IP endpoint for the library, which finds no replicas of a master known by name.</param>
+/// <param name="Endpoint">Where to connect. With TLS this uses the hostname, to match the certificate.</param>
 sealed record ListedMember(NodeId Id, EndPoint Address, RedisEndpoint Endpoint);
 
 /// <summary>The servers of a cluster, as one of them lists them.</summary>
@@ -25,15 +25,15 @@ sealed class Membership
         Masters = [.. Members.Where(OwnsSlots)];
     }
 
-    /// <summary>The one that was asked comes first, if it is known.</summary>
+    /// <summary>The servers. The one that was queried comes first, if it is listed.</summary>
     public IReadOnlyList<ListedMember> Members { get; }
 
     public IReadOnlyList<ListedMember> Masters { get; }
 
-    /// <summary>False from a server that has left the cluster, or has not joined it yet.</summary>
+    /// <summary>Whether any slot is assigned; false if the queried server has left or not yet joined.</summary>
     public bool HasSlots => Masters.Count > 0;
 
-    /// <summary>Grows with every failover. Always 0 for a user who may not send CLUSTER NODES.</summary>
+    /// <summary>The highest config epoch, which grows with every failover; 0 if CLUSTER NODES is denied.</summary>
     public long Epoch => _table.Nodes.Max(node => node.Slots.IsEmpty ? 0 : node.ConfigEpoch);
 
     public ListedMember? At(EndPoint? address) => Members.FirstOrDefault(member => member.Address.Equals(address));

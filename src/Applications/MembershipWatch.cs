@@ -3,8 +3,8 @@ using System.Threading.Channels;
 namespace Slotwise.Applications;
 
 /// <summary>
-/// Keeps a multiplexer that fits the cluster. By itself the library looks at the slots at most every five seconds, but
-/// a master that has handed over ends after one.
+/// Keeps the multiplexer in step with the cluster's topology. StackExchange.Redis refreshes its slot map at most every
+/// five seconds, but a master exits one second after a handover.
 /// </summary>
 sealed class MembershipWatch(
     Membership first, IReadOnlyList<RedisEndpoint> seeds, Dialer dialer, ApplicationClientOptions options)
@@ -21,7 +21,7 @@ sealed class MembershipWatch(
     Task _watching = Task.CompletedTask;
     Task _replacing = Task.CompletedTask;
 
-    /// <summary>The newest that a server has told.</summary>
+    /// <summary>The latest topology that a server has reported.</summary>
     public Membership Membership { get; private set; } = first;
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -73,7 +73,7 @@ sealed class MembershipWatch(
             var seen = await UseAsync(multiplexer => multiplexer.RefreshAsync(Membership.Epoch, _stopping.Token));
             Membership = seen ?? await TrySearchAsync() ?? Membership;
 
-            // Not awaited: a handover must be noticed meanwhile.
+            // Not awaited, so that a handover is still noticed in the meantime.
             if (_replacing.IsCompleted && !Membership.HasSameRolesAs(_current!.Membership))
             {
                 _replacing = TryReplaceAsync(Membership);
@@ -83,7 +83,7 @@ sealed class MembershipWatch(
         }
     }
 
-    /// <summary>So the pod that replaces one is connected before it becomes a master.</summary>
+    /// <summary>Polls while a server is unreachable, so its replacement is connected before it is promoted.</summary>
     async Task LookForMissingServersAsync()
     {
         using var timer = new PeriodicTimer(BetweenChecks);
@@ -121,7 +121,7 @@ sealed class MembershipWatch(
         }
         catch (Exception error) when (error is RedisException or OperationCanceledException)
         {
-            // The old connections serve on, and the next look tries again.
+            // The old connections keep serving, and the next poll retries.
         }
     }
 

@@ -4,21 +4,21 @@ using StackExchange.Redis.Profiling;
 namespace Slotwise.Applications;
 
 /// <summary>
-/// The library's multiplexer for one set of servers and masters. Others need a new one, because the library ties a
-/// hostname to its first address, goes on dialling addresses that are gone, and reads the slots again only after it
-/// has waited for every server.
+/// A ConnectionMultiplexer for one set of servers and masters. A topology change needs a new one, because the library
+/// binds a hostname to its first address, keeps dialing addresses that are gone, and rereads the slots only after
+/// waiting for every server.
 /// </summary>
 sealed class Multiplexer
 {
     static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Only a profile tells which server answered.</summary>
+    /// <summary>The current command's profiling session, the only way to learn which server replied.</summary>
     static readonly ThreadLocal<ProfilingSession?> Profile = new();
 
     readonly Library.ConnectionMultiplexer _redis;
     readonly MemberTunnel _tunnel;
 
-    /// <summary>Who last took over a slot is asked about the cluster first, and who last failed last.</summary>
+    /// <summary>The order for topology queries: the latest redirect target first, the latest to fail last.</summary>
     readonly ConcurrentDictionary<ListedMember, long> _ranks = [];
     long _lastRank;
     int _holders = 1;
@@ -37,7 +37,7 @@ sealed class Multiplexer
 
     public void Hold() => Interlocked.Increment(ref _holders);
 
-    /// <summary>The last holder closes it, so no command loses its answer. Its creator is the first holder.</summary>
+    /// <summary>Drops a reference; the creator has the first. The last one closes it, so no reply is lost.</summary>
     public async ValueTask ReleaseAsync()
     {
         if (Interlocked.Decrement(ref _holders) == 0)
@@ -81,7 +81,7 @@ sealed class Multiplexer
         }
     }
 
-    /// <summary>Asks the members until one knows of this epoch.</summary>
+    /// <summary>Queries the members until one reports at least this epoch; null if none does.</summary>
     public async Task<Membership?> RefreshAsync(long epoch, CancellationToken cancellationToken)
     {
         foreach (var member in Membership.Members.OrderBy(_ranks.GetValueOrDefault).Where(IsConnected))
@@ -115,7 +115,7 @@ sealed class Multiplexer
     {
         try
         {
-            // With its own method for CLUSTER NODES, the library would route by an old CLUSTER SLOTS again.
+            // Send a raw command: the library's CLUSTER NODES method would reapply a stale CLUSTER SLOTS reply.
             var server = _redis.GetServer(member.Address);
             await server.ClusterSlotsAsync(Library.CommandFlags.FireAndForget); // for FewRightsStream
             var reply = await server.ExecuteAsync("CLUSTER", "NODES").WaitAsync(AnswersWithin, cancellationToken);
@@ -155,7 +155,7 @@ sealed class Multiplexer
             AskFirst(server);
         }
 
-        // Else a late MOVED would make the library send the command again, after newer writes.
+        // Disconnect, or a late MOVED would make the library resend the command after newer writes.
         if (failure is RedisTimeoutException)
         {
             _tunnel.HangUp(server);

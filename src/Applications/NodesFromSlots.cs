@@ -4,16 +4,16 @@ using System.Text;
 
 namespace Slotwise.Applications;
 
-/// <summary>Writes CLUSTER NODES from what CLUSTER SLOTS and ASK tell. It has no epochs and no "myself".</summary>
+/// <summary>Synthesizes CLUSTER NODES from CLUSTER SLOTS and ASK replies, without epochs or "myself".</summary>
 sealed class NodesFromSlots
 {
-    /// <summary>CLUSTER SLOTS leaves out a master that is importing its first slot.</summary>
+    /// <summary>The ASK targets. CLUSTER SLOTS omits a master that is importing its first slot.</summary>
     readonly ConcurrentDictionary<string, bool> _importers = [];
 
     public void AddImporter(string address) => _importers[address] = true;
 
     /// <param name="slots">Ranges, each as [first, last, master, replicas...].</param>
-    /// <param name="asked">Who told them.</param>
+    /// <param name="asked">The server that reported them.</param>
     public string Write(RespValue slots, RedisEndpoint asked)
     {
         if (slots.Items.IsEmpty)
@@ -43,7 +43,7 @@ sealed class NodesFromSlots
 
     static string? IdOf(RespValue node) => node.Items[2].AsText();
 
-    /// <summary>A node is [preferred host, port, id, its other names].</summary>
+    /// <summary>Parses a server's entry, which is [preferred host, port, ID, other names].</summary>
     static (string Ip, string Port, string Hostname) AddressOf(RespValue node, RedisEndpoint asked)
     {
         var preferred = Known(node.Items[0]);
@@ -57,7 +57,7 @@ sealed class NodesFromSlots
 
     static string? Known(RespValue name) => name.AsText() is { Length: > 0 } text and not "?" ? text : null;
 
-    /// <summary>Its id is not known, so one is made from its address.</summary>
+    /// <summary>Formats a master without slots. Its node ID is unknown, so one is derived from its address.</summary>
     static string LineWithoutSlots(string address)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(address)));

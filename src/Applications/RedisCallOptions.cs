@@ -1,13 +1,13 @@
 namespace Slotwise.Applications;
 
-/// <summary>What a caller knows of its commands that a client cannot see.</summary>
+/// <summary>Per-call options that the client cannot infer from the command.</summary>
 public sealed record RedisCallOptions
 {
     public static readonly RedisCallOptions Default = new();
 
     public ReadFrom ReadFrom { get; init; }
 
-    /// <summary>The commands may run twice, as reads may, and are sent again after a broken connection.</summary>
+    /// <summary>Whether the command is safe to run twice, and so may be resent after a broken connection.</summary>
     public bool IsIdempotent { get; init; }
 }
 
@@ -16,6 +16,6 @@ public enum ReadFrom
     /// <summary>For writes, and for reads that must see all acknowledged writes.</summary>
     Master,
 
-    /// <summary>A replica, else the master. It may return old values, or none while the slot is being moved.</summary>
+    /// <summary>A replica, or else the master. It may return stale values, or none during a slot migration.</summary>
     Replica,
 }

@@ -2,10 +2,10 @@ using Slotwise.Redis.Relays;
 
 namespace Slotwise.Gateway;
 
-/// <summary>From a node's hostname or address to its pod, and from there to the address of the pod's route.</summary>
+/// <summary>Translates a server's hostname or IP to its pod, and then to that pod's external address.</summary>
 sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressBook
 {
-    /// <summary>For so long an address that a refresh did not explain delays no other reply.</summary>
+    /// <summary>How long an IP that a refresh did not resolve is cached, so that it delays no other reply.</summary>
     static readonly TimeSpan UnknownFor = TimeSpan.FromSeconds(10);
 
     readonly Dictionary<string, long> _unknownSince = [];

@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Gateway;
 
-/// <summary>What the gateway knows of one client's connection, and the two ways to end it.</summary>
+/// <summary>The state of one client connection, which can be drained or aborted.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "others may end a connection that has just ended, and Cut releases the only timer")]
 sealed class ClientConnection(GatewayRoute route)
 {
@@ -12,7 +12,7 @@ sealed class ClientConnection(GatewayRoute route)
     volatile bool _isPlain;
     int _isDraining;
 
-    /// <summary>As it was when the client came.</summary>
+    /// <summary>The route as it was when the client connected.</summary>
     public GatewayRoute Route => route;
 
     public CancellationToken Draining => _drain.Token;
@@ -21,10 +21,10 @@ sealed class ClientConnection(GatewayRoute route)
 
     public void NoteAsPlain() => _isPlain = true;
 
-    /// <summary>Whether these settings would let the client in, and lead it to the same pod.</summary>
+    /// <summary>Whether these settings would admit the client, and route it to the same pod.</summary>
     public bool Fits(LoadedSettings settings) => settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
 
-    /// <summary>Ends it between two commands, or else when the time is up.</summary>
+    /// <summary>Closes the connection between two commands, or at the timeout.</summary>
     public void Drain(TimeSpan timeout)
     {
         if (Interlocked.Exchange(ref _isDraining, 1) == 0)
@@ -34,6 +34,6 @@ sealed class ClientConnection(GatewayRoute route)
         }
     }
 
-    /// <summary>Ends it now.</summary>
+    /// <summary>Aborts the connection immediately.</summary>
     public void Cut() => _ = _cut.CancelAsync();
 }

@@ -2,10 +2,13 @@ using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The open connections, up to a limit. The oldest that has sent no command makes room for a new one, so silent strangers keep nobody out.</summary>
+/// <summary>
+/// The open connections, up to a limit. When full, it evicts the oldest that has sent no command, so that idle
+/// unauthenticated connections cannot lock clients out.
+/// </summary>
 sealed class ClientList(GatewayOptions options, SettingsFile settings)
 {
-    /// <summary>Room beyond the limit, in which health checks and the operator's question are still answered.</summary>
+    /// <summary>Headroom above the limit, for health checks and the operator's route probe.</summary>
     public const int Spare = 100;
 
     readonly Dictionary<ClientConnection, LinkedListNode<ClientConnection>> _all = [];
@@ -28,7 +31,7 @@ sealed class ClientList(GatewayOptions options, SettingsFile settings)
         }
     }
 
-    /// <summary>Whether a client that has sent its first command may have a server.</summary>
+    /// <summary>Admits a client that has sent its first command, unless the limit is reached.</summary>
     public bool TryAdmit(ClientConnection client)
     {
         lock (_all)

@@ -5,24 +5,24 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Gateway;
 
-/// <summary>What a client sends and is sent, decrypted. Its first bytes were read already, and are read again.</summary>
+/// <summary>A client's decrypted stream. It replays the first bytes, which were already read.</summary>
 /// <param name="first">The first bytes.</param>
 /// <param name="network">The connection.</param>
-/// <param name="encrypted">TLS over it; null for a plain client.</param>
-/// <param name="waitFor">Waits for a write that did not end at once.</param>
+/// <param name="encrypted">The TLS stream over it; null for a plaintext client.</param>
+/// <param name="waitFor">Awaits a write that did not complete synchronously.</param>
 sealed class ClientStream(
     ReadOnlyMemory<byte> first, NetworkStream network, SslStream? encrypted, Func<ValueTask, ValueTask> waitFor)
     : DuplexStream
 {
     static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
-    /// <summary>Takes what nobody reads.</summary>
+    /// <summary>A shared buffer for discarded input.</summary>
     static readonly byte[] Sink = new byte[16 << 10];
 
     readonly Stream _rest = encrypted ?? (Stream)network;
     ReadOnlyMemory<byte> _first = first;
 
-    /// <summary>Ends the connection in order. To close it with unread bytes would reset it, and the client could lose its last reply.</summary>
+    /// <summary>Closes gracefully. Unread input would cause a TCP reset, which could drop the last reply.</summary>
     public async Task EndAsync(string lastLine, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Slotwise.Gateway;
 
-/// <summary>All that a gateway logs. What clients can cause, or what repeats itself, is said once a minute at most.</summary>
+/// <summary>The gateway's log messages. Recurring or client-triggered ones are throttled to one a minute.</summary>
 sealed partial class GatewayLog(ILogger logger)
 {
     const string MoreRoom = "raise spec.access.gateway.replicas, or the memory limit in spec.access.gateway.resources";
@@ -52,7 +52,7 @@ sealed partial class GatewayLog(ILogger logger)
 
     public void Refused(EndPoint? client, string reason) => Warn(nameof(Refused), $"The client at {client} was refused: {reason}");
 
-    /// <summary>Without the error's message, which could quote what was relayed.</summary>
+    /// <summary>Logs an unexpected exception without its message, which could quote client data.</summary>
     public void Broke(Exception error) => Warn(nameof(Broke), $"A connection ended with {error.GetType().Name} {error.StackTrace}");
 
     void Warn(string kind, string text)

@@ -3,15 +3,15 @@ using Slotwise.Redis.Relays;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The gateway: it follows its settings, and leads each client of a route to that route's server.</summary>
+/// <summary>The gateway. It reloads its settings, and proxies each client to the server of its route.</summary>
 sealed class GatewayServer : IDisposable
 {
-    /// <summary>In the words of Redis, which clients know.</summary>
+    /// <summary>The same error that Redis sends, so that clients recognize it.</summary>
     const string IsFull = "-ERR max number of clients reached\r\n";
 
     static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>A gateway that ends and reaches no server serves nobody, as when its cluster is deleted.</summary>
+    /// <summary>How long shutdown is delayed if no server is reachable, as when the cluster is deleted.</summary>
     static readonly TimeSpan StaysWithoutServers = TimeSpan.FromSeconds(3);
     static readonly TimeSpan UnreadyFor = TimeSpan.FromSeconds(3);
 
@@ -27,7 +27,7 @@ sealed class GatewayServer : IDisposable
     readonly ClientList _clients;
     readonly Listeners _listeners;
 
-    /// <param name="waitFor">Is told why the gateway is not ready, and null once it is.</param>
+    /// <param name="waitFor">Receives why the gateway is not ready, and null once it is.</param>
     public GatewayServer(GatewayOptions options, Action<string?> waitFor, GatewayLog log)
     {
         (_options, _waitFor, _log) = (options, waitFor, log);
@@ -40,7 +40,7 @@ sealed class GatewayServer : IDisposable
         _listeners = new Listeners(Accept, log);
     }
 
-    /// <summary>Serves until it is asked to end, and then until its clients are drained.</summary>
+    /// <summary>Serves until shutdown is requested, and then drains the clients.</summary>
     public async Task RunAsync(CancellationToken ending)
     {
         _waitFor($"{_options.SettingsFile} has not been read");
@@ -91,12 +91,15 @@ sealed class GatewayServer : IDisposable
                 isReady = ReportReadiness(areOpen);
             }
 
-            // The finder ends only with an error, which ends the gateway.
+            // The finder completes only with an exception, which terminates the gateway.
             await await Task.WhenAny(finding, Task.Delay(SettingsFile.Interval, CancellationToken.None));
         }
     }
 
-    /// <summary>A host that has no other pod of the gateway passes connections on to one that ends, but only while that is ready.</summary>
+    /// <summary>
+    /// Waits out the shutdown delay, staying ready until its last seconds. A node without another gateway pod forwards
+    /// connections to a terminating one only while that is ready.
+    /// </summary>
     async Task StayAsync()
     {
         var unready = _options.ShutdownDelay < UnreadyFor ? _options.ShutdownDelay : UnreadyFor;
@@ -166,9 +169,9 @@ sealed class GatewayServer : IDisposable
         }
         catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
         {
-            // One side has gone, or its time was up.
+            // One side has disconnected or timed out.
         }
-#pragma warning disable CA1031 // one connection ends no other
+#pragma warning disable CA1031 // One failed connection must not affect the others.
         catch (Exception error)
 #pragma warning restore CA1031
         {

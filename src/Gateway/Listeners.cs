@@ -2,12 +2,12 @@ using System.Net.Sockets;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The ports of the routes.</summary>
-/// <param name="serve">Takes over a connection that came to a port. It must not block.</param>
+/// <summary>Listens on the ports of the routes.</summary>
+/// <param name="serve">Takes over an accepted connection. It must not block.</param>
 /// <param name="log">The log.</param>
 sealed class Listeners(Action<Socket, int> serve, GatewayLog log) : IDisposable
 {
-    /// <summary>After a failure to accept, as when no file descriptor is left.</summary>
+    /// <summary>The delay after a failed accept, such as when no file descriptor is left.</summary>
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     readonly Dictionary<int, Socket> _open = [];
@@ -54,7 +54,7 @@ sealed class Listeners(Action<Socket, int> serve, GatewayLog log) : IDisposable
             }
             catch (SocketException error) when (error.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
             {
-                // The client has left already.
+                // The client has already disconnected.
             }
             catch (SocketException error)
             {

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Gateway;
 
-/// <summary>One content of the settings file, checked and ready for look-ups.</summary>
+/// <summary>One version of the settings file, validated and indexed.</summary>
 sealed class LoadedSettings
 {
     readonly GatewaySettings _file;
@@ -14,7 +14,7 @@ sealed class LoadedSettings
     readonly string _hostSuffix;
     readonly NodeNames _names;
 
-    /// <exception cref="FormatException">Why the content cannot be used. It quotes no secret.</exception>
+    /// <exception cref="FormatException">The content is invalid. The message contains no secret.</exception>
     public LoadedSettings(ReadOnlySpan<byte> json, LoadedSettings? former)
     {
         _file = GatewaySettings.Parse(json) ?? throw new FormatException("it is no JSON, or a field is missing or has the wrong type");
@@ -46,7 +46,7 @@ sealed class LoadedSettings
 
     public string Stamp { get; }
 
-    /// <summary>Null where nothing is encrypted.</summary>
+    /// <summary>The TLS settings; null if TLS is off.</summary>
     public LoadedTls? Tls { get; }
 
     public bool RequiresTls => _file.Tls?.Mode == TlsMode.Required;
@@ -61,11 +61,13 @@ sealed class LoadedSettings
 
     public int ServerPort => Tls is null ? ClusterPorts.Data : ClusterPorts.Tls;
 
-    /// <summary>The client Service, whose address is never stale, and the headless one, which names every pod.</summary>
+    /// <summary>
+    /// The client Service, whose address is never stale, and the headless one, which lists every pod.
+    /// </summary>
     public IReadOnlyList<string> Services =>
         [$"{ClusterNames.ClientService(_file.Cluster)}.{_file.Namespace}.svc", $"{ClusterNames.NodesService(_file.Cluster)}.{_file.Namespace}.svc"];
 
-    /// <summary>Every cluster has this pod, and all servers have one certificate. So its name also fits a server that is not known yet.</summary>
+    /// <summary>A pod that every cluster has. Servers share a certificate, so its name validates any of them.</summary>
     public string FirstPod => ClusterNames.Pod(_file.Cluster, 0, 0);
 
     public GatewayRoute? RouteAt(int listenPort) => _byPort.GetValueOrDefault(listenPort);
@@ -74,13 +76,13 @@ sealed class LoadedSettings
 
     public string AnswerOf(GatewayRoute route) => _file.AnswerOf(route, Stamp);
 
-    /// <summary>The pod's hostname, which the servers' certificate has.</summary>
+    /// <summary>Returns the pod's hostname, which the servers' certificate covers.</summary>
     public string HostOf(string pod) => ClusterNames.StableHost(new(_file.Namespace, _file.Cluster), pod);
 
-    /// <summary>Null for a hostname of no pod of this cluster.</summary>
+    /// <summary>Returns the pod for a hostname; null if it is not in this cluster.</summary>
     public string? PodOf(string hostname) => hostname.EndsWith(_hostSuffix, StringComparison.Ordinal) ? hostname[..^_hostSuffix.Length] : null;
 
-    /// <summary>Null for a node of no pod of this cluster.</summary>
+    /// <summary>Returns the pod for a CLUSTER NODES entry; null if it is not in this cluster.</summary>
     public string? PodOf(ClusterNode node) => _names.PodOf(node);
 
     public override string ToString() => $"{_file}, {_file.Tls?.ToString() ?? "no TLS"}";

@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The certificates of the settings, read once for all handshakes with clients and servers.</summary>
+/// <summary>The certificates of the settings, parsed once for all handshakes with clients and servers.</summary>
 sealed class LoadedTls
 {
     readonly GatewayTls _texts;
@@ -15,11 +15,11 @@ sealed class LoadedTls
     readonly Identity _current;
     readonly Identity? _former;
 
-    /// <exception cref="CryptographicException">A text cannot be read.</exception>
+    /// <exception cref="CryptographicException">A certificate or key cannot be parsed.</exception>
     public LoadedTls(GatewayTls texts, LoadedTls? former)
     {
         _texts = texts;
-        _ = Policy(); // roots that cannot be read fail here, and not in every handshake
+        _ = Policy(); // Invalid roots fail here instead of in every handshake.
         var identity = new ClientCertificate(texts.Certificate, texts.Key);
         _current = new Identity(identity, identity.Load());
         _former = former?._current.Texts == _current.Texts ? former._former : former?._current;
@@ -29,12 +29,12 @@ sealed class LoadedTls
     }
 
     /// <summary>
-    /// What a server is shown, in the order in which it is tried; null is nothing. Servers get new files at another moment than the gateway,
-    /// and one that asks for a certificate refuses one that has expired, or whose root it does not know yet.
+    /// The client certificates to try with a server, in order; null means none. Servers get new files at a different
+    /// time than the gateway, and reject a certificate that has expired or whose root they do not trust yet.
     /// </summary>
     public IReadOnlyList<Identity?> Identities { get; }
 
-    /// <summary>For the handshake with a client.</summary>
+    /// <summary>Returns the options for the handshake with a client.</summary>
     public SslServerAuthenticationOptions ForClient() => new()
     {
         ServerCertificateContext = _current.Context,
@@ -43,11 +43,11 @@ sealed class LoadedTls
         CertificateChainPolicy = Policy(),
         AllowRenegotiation = false,
 
-        // A resumed session has lost the intermediates that the client sent.
+        // A resumed session lacks the intermediate certificates that the client sent.
         AllowTlsResume = _texts.ClientCertificates == ClientCertificates.None,
     };
 
-    /// <summary>For a client's connection to a server.</summary>
+    /// <summary>Returns the options for connecting to a server on behalf of a client.</summary>
     public SslClientAuthenticationOptions ForServer(string hostname, Identity? identity) => new()
     {
         TargetHost = hostname,
@@ -56,7 +56,7 @@ sealed class LoadedTls
         RemoteCertificateValidationCallback = IsTrustedServer,
     };
 
-    /// <summary>The same for the gateway's own connection.</summary>
+    /// <summary>Returns the options for the gateway's own connection to a server.</summary>
     public RedisTls ForLogin(string hostname, Identity? identity) =>
         new(_texts.Authorities) { ServerName = hostname, Certificate = identity?.Texts, Pinned = _pinnedText };
 
@@ -66,11 +66,11 @@ sealed class LoadedTls
         TrustedRoots.Accepts(shown, chain, errors)
         || (shown is null && _texts.ClientCertificates != ClientCertificates.Required);
 
-    /// <summary>The cluster's own certificate is trusted also when it has expired.</summary>
+    /// <summary>Validates a server's certificate. The cluster's own is trusted even after it has expired.</summary>
     bool IsTrustedServer(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
         TrustedRoots.Accepts(shown, chain, errors)
         || (errors == SslPolicyErrors.RemoteCertificateChainErrors && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(shown!.GetRawCertData())));
 
-    /// <summary>A certificate with its key, as text and as read.</summary>
+    /// <summary>A certificate with its key, both as text and parsed.</summary>
     public sealed record Identity(ClientCertificate Texts, SslStreamCertificateContext Context);
 }

@@ -6,19 +6,22 @@ using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Gateway;
 
-/// <summary>Tells by a connection's first bytes what it is: TLS, plain, the operator's question, or a health check. No server hears of it yet.</summary>
+/// <summary>
+/// Classifies a connection by its first bytes, before any server is contacted: TLS, plaintext, the operator's route
+/// probe, or a health check.
+/// </summary>
 sealed class Reception(GatewayOptions options, SettingsFile settings, SlowClients slow, GatewayLog log)
 {
     const byte TlsHandshake = 0x16;
 
-    /// <summary>Most first commands fit.</summary>
+    /// <summary>The size of the first read, which holds most first commands.</summary>
     const int FirstBytes = 256;
 
     const string TlsIsRequired = "-ERR this cluster requires TLS: connect to the same port with TLS, as redis-cli --tls does\r\n";
 
     static readonly byte[] Question = Encoding.ASCII.GetBytes(GatewaySettings.Question);
 
-    /// <summary>The client's commands, once the first has begun. Null for a connection that needs no server, or gets none.</summary>
+    /// <summary>Returns the client's stream once a command begins; null if it needs no server or is refused.</summary>
     public async Task<ClientStream?> ReceiveAsync(NetworkStream network, ClientConnection client)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(client.Draining, client.Ending);
@@ -53,7 +56,7 @@ sealed class Reception(GatewayOptions options, SettingsFile settings, SlowClient
             return null;
         }
 
-        // Noted first: settings that come after the check must find it.
+        // Set the flag before the check, so that a concurrent settings reload sees it.
         client.NoteAsPlain();
         if (settings.Current.RequiresTls)
         {

@@ -3,10 +3,10 @@ using System.Net.Sockets;
 
 namespace Slotwise.Gateway;
 
-/// <summary>Keeps the map of the servers current. It asks those that it knows, and searches the Services for those that are missing.</summary>
+/// <summary>Keeps the server map current by polling known servers, and resolving Services for missing ones.</summary>
 sealed class ServerFinder
 {
-    /// <summary>So many servers are tried in one round.</summary>
+    /// <summary>How many servers are tried in one round.</summary>
     const int MaxAsked = 4;
 
     static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(3);
@@ -37,7 +37,7 @@ sealed class ServerFinder
 
     public bool HasReachedServer => _map != ServerMap.Empty;
 
-    /// <summary>Whether no server of the cluster answered when the last ones were asked.</summary>
+    /// <summary>Whether no server responded in the last round.</summary>
     public bool IsCutOff => _isCutOff;
 
     /// <summary>Runs until the gateway stops.</summary>
@@ -53,7 +53,7 @@ sealed class ServerFinder
         }
     }
 
-    /// <summary>Asks a server now, as the map seems to be stale. The wait is short, also if none answers.</summary>
+    /// <summary>Refreshes a map that seems stale. The wait is short, even if no server responds.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         _asksAnother = _missesServer = true;
@@ -61,7 +61,7 @@ sealed class ServerFinder
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Asks for CLUSTER NODES, and takes the answer into the map.</summary>
+    /// <summary>Sends CLUSTER NODES, and merges the reply into the map.</summary>
     public async Task<ClusterNodesTable> AskAsync(RedisConnection connection)
     {
         var table = await connection.ExecuteAsync(ClusterCommands.Nodes, _stopping);
@@ -88,7 +88,9 @@ sealed class ServerFinder
         }
     }
 
-    /// <summary>Stays with one server while that sees nothing wrong. One that does may be cut off itself, and have old news.</summary>
+    /// <summary>
+    /// Polls the same server until it reports a failure, when it may itself be partitioned and stale.
+    /// </summary>
     async Task<bool> AskKnownAsync()
     {
         var stays = !_asksAnother && _source?.Endpoint.Port == _settings.Current.ServerPort;
@@ -145,7 +147,9 @@ sealed class ServerFinder
 
     ValueTask DropSourceAsync() => Interlocked.Exchange(ref _source, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Gossip does not tell of a server that has not joined, nor of any when all have restarted at once.</summary>
+    /// <summary>
+    /// Finds servers through DNS, as gossip misses those not yet joined, and all after a full restart.
+    /// </summary>
     async Task SearchAsync()
     {
         while (true)
@@ -165,7 +169,7 @@ sealed class ServerFinder
         }
     }
 
-    /// <returns>Why no server answered there; null if one did, or if all are known.</returns>
+    /// <returns>Why no server responded there; null if one did, or if all are known.</returns>
     async Task<string?> SearchAtAsync(string name)
     {
         IPAddress[] addresses;

@@ -3,11 +3,13 @@ using System.Net.Sockets;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The clients of one pod at one address. While there are any, it watches that the server is still there.</summary>
+/// <summary>The clients of one pod at one IP. While there are any, it checks that the server is alive.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "a semaphore without a wait handle holds nothing")]
 sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFinder finder, GatewayLog log)
 {
-    /// <summary>Hundreds of handshakes at once would all be late, and so would the witness.</summary>
+    /// <summary>
+    /// The limit on concurrent dials. Hundreds of handshakes would all be slow, and delay the witness.
+    /// </summary>
     const int MaxDials = 8;
 
     static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
@@ -15,7 +17,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
     static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>A server whose host answers may be busy with one command for so long, unless the cluster gives up on it first.</summary>
+    /// <summary>How long a busy server on a live node may be unresponsive, unless the cluster fails it first.</summary>
     static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
@@ -35,8 +37,10 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
 
     public void NoteUse() => _usedAt = TimeProvider.System.GetTimestamp();
 
-    /// <summary>Clients take turns. Those who wait behind a dial that timed out fail with it, so nobody waits long for a server that is lost.</summary>
-    /// <exception cref="RedisException">The pod's server is not there, or is not that member.</exception>
+    /// <summary>
+    /// Connects a client. Those queued behind a timed-out dial fail too, so none waits for a lost server.
+    /// </summary>
+    /// <exception cref="RedisException">The pod's server is unreachable, or is not that member.</exception>
     public async Task<Stream> ConnectAsync(NodeId? member, CancellationToken cancellationToken)
     {
         var cameAt = TimeProvider.System.GetTimestamp();
@@ -77,7 +81,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         }
     }
 
-    /// <summary>Ends when no client has come for a while.</summary>
+    /// <summary>Probes the server, and aborts its clients if it is lost. Returns once the link is idle.</summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
         var heardAt = TimeProvider.System.GetTimestamp();
@@ -99,7 +103,9 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         }
     }
 
-    /// <summary>A host that answers ends the connections of a server that has ended. One that is lost ends none.</summary>
+    /// <summary>
+    /// Probes the server and its node. A live node resets a dead server's connections; a lost one cannot.
+    /// </summary>
     async Task<(bool IsSilent, bool HasHost)> ProbeAsync(CancellationToken cancellationToken)
     {
         try

@@ -1,6 +1,6 @@
 namespace Slotwise.Gateway;
 
-/// <summary>A connection as the gateway's own user. The password proves that the server belongs to the cluster.</summary>
+/// <summary>A connection as the gateway's own user. The login proves that the server is in this cluster.</summary>
 /// <param name="Connection">The connection.</param>
 /// <param name="Identity">The certificate that the server has accepted; null for none.</param>
 sealed record ServerLogin(RedisConnection Connection, LoadedTls.Identity? Identity)
@@ -13,7 +13,7 @@ sealed record ServerLogin(RedisConnection Connection, LoadedTls.Identity? Identi
         IsSpared = true,
     };
 
-    /// <exception cref="RedisConnectionException">Why the first certificate did not do, if none did.</exception>
+    /// <exception cref="RedisConnectionException">The first certificate's error, if all have failed.</exception>
     public static async Task<ServerLogin> OpenAsync(LoadedSettings settings, string pod, string ip, CancellationToken cancellationToken)
     {
         RedisConnectionException? first = null;

@@ -1,13 +1,13 @@
 namespace Slotwise.Gateway;
 
-/// <summary>Where a pod's server was last heard of. That is a hint and no proof.</summary>
+/// <summary>The last known address of a pod's server. It is only a hint.</summary>
 /// <param name="Pod">The pod.</param>
 /// <param name="Ip">Its address.</param>
-/// <param name="Member">Its node, if that has not failed and serves slots as a master or a replica.</param>
+/// <param name="Member">Its node ID, if it is healthy and serves slots as a master or a replica.</param>
 /// <param name="HasFailed">Whether the cluster has declared it failed.</param>
 sealed record ServerPlace(string Pod, string Ip, NodeId? Member = null, bool HasFailed = false);
 
-/// <summary>Which pod has which address, from all that servers have said so far. It never changes.</summary>
+/// <summary>An immutable map between pods and IPs, merged from all CLUSTER NODES replies so far.</summary>
 sealed class ServerMap
 {
     public static readonly ServerMap Empty = new([], []);
@@ -25,20 +25,20 @@ sealed class ServerMap
 
     public IReadOnlyList<ServerPlace> Members { get; }
 
-    /// <summary>A server that knows of no slots has not joined, and knows nothing about the others.</summary>
+    /// <summary>Whether a server has joined. One that knows no slots knows nothing about the others either.</summary>
     public static bool HasJoined(ClusterNodesTable table) => table.Nodes.Any(node => !node.Slots.IsEmpty);
 
     public ServerPlace? Find(string pod) => _byPod.GetValueOrDefault(pod);
 
     public bool HasPlaceAt(string ip) => PodAt(ip) is { } pod && Find(pod)?.Ip == ip;
 
-    /// <summary>The pod that a server means by this address.</summary>
+    /// <summary>Returns the pod that servers refer to by this IP.</summary>
     public string? PodAt(string ip) => _podByIp.GetValueOrDefault(ip);
 
-    /// <summary>With what one more server has said.</summary>
+    /// <summary>Returns a map with one more server's CLUSTER NODES merged in.</summary>
     public ServerMap With(ClusterNodesTable table, LoadedSettings settings)
     {
-        // Best first: of two nodes with one pod or one address, one is a former self.
+        // Sort the best entry first: if two have the same pod or address, one is a stale identity.
         var nodes = table.Nodes
             .Where(node => node.Ip.Length > 0 && !node.IsInHandshake && !node.HasNoAddress && settings.PodOf(node) is not null)
             .OrderByDescending(node => (node.IsMyself, IsHeard(node), !node.HasFailed, table.PongReceivedMs(node)))
@@ -48,7 +48,7 @@ sealed class ServerMap
         var hasJoined = HasJoined(table);
         var (byPod, podByIp) = (new Dictionary<string, ServerPlace>(), new Dictionary<string, string>());
 
-        // What the server hears now counts most, then what was known before, then what the server remembers.
+        // Precedence: the server's live links, then the existing map, then the server's stale entries.
         foreach (var (pod, node) in nodes.Where(said => IsHeard(said.Node)))
         {
             Add(new ServerPlace(pod, node.Ip, hasJoined && IsMember(node) ? node.Id : null, node.HasFailed));
@@ -79,7 +79,9 @@ sealed class ServerMap
         }
     }
 
-    /// <summary>A master that is back stays marked as failed for a while, though it answers pings.</summary>
+    /// <summary>
+    /// Whether an entry is live. A recovered master stays flagged as failed for a while, despite pongs.
+    /// </summary>
     static bool IsHeard(ClusterNode node) => node.IsMyself || (node.IsLinkUp && (node.PingSentMs == 0 || !(node.HasFailed || node.IsPossiblyFailing)));
 
     static bool IsMember(ClusterNode node) => !node.HasFailed && !node.IsPossiblyFailing && (node.IsReplica || !node.Slots.IsEmpty);

@@ -5,12 +5,16 @@ using System.Security.Authentication;
 namespace Slotwise.Gateway;
 
 /// <summary>
-/// Opens connections for clients to one address, and proves that they lead to one pod. A connection of the gateway's own is the witness: on it the server
-/// has taken the password and named the pod. If it was open before a client's connection and still answers after, both lead to the same process.
+/// Opens connections for clients to one IP, and verifies that they reach the expected pod. The witness is the gateway's
+/// own connection, on which the server accepted the password and named its pod. If it was open before a client's
+/// connection and still responds afterwards, both reach the same process.
 /// </summary>
 sealed class ServerWitness : IAsyncDisposable
 {
-    /// <summary>Which certificate a server accepts changes without notice, and with TLS 1.3 a handshake does not show it.</summary>
+    /// <summary>
+    /// How long an accepted client certificate is cached. Servers change what they accept without notice, and a TLS 1.3
+    /// handshake does not reveal a rejection.
+    /// </summary>
     static readonly TimeSpan IdentityLasts = TimeSpan.FromSeconds(5);
 
     readonly string _pod;
@@ -29,14 +33,14 @@ sealed class ServerWitness : IAsyncDisposable
         _tryIdentities = new SharedCall<Accepted>(TryIdentitiesAsync);
     }
 
-    /// <summary>Ends when the pod's server has answered.</summary>
-    /// <exception cref="RedisException">It has not.</exception>
+    /// <summary>Completes when the pod's server has responded.</summary>
+    /// <exception cref="RedisException">The server did not respond.</exception>
     public Task CheckAsync() => _check.NextAsync();
 
-    /// <summary>A connection on which nothing was sent.</summary>
-    /// <param name="member">The node that the server must be, and that must serve now; null for any.</param>
+    /// <summary>Opens a verified connection on which nothing has been sent.</summary>
+    /// <param name="member">The node ID that the server must have, and be serving with; null for any.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="RedisException">The pod's server is not there.</exception>
+    /// <exception cref="RedisException">The pod's server is not at this address.</exception>
     public async Task<Stream> ConnectAsync(NodeId? member, CancellationToken cancellationToken)
     {
         var before = _proof ?? (await _check.NextAsync().WaitAsync(cancellationToken)).Proof;
@@ -116,12 +120,12 @@ sealed class ServerWitness : IAsyncDisposable
             }
             catch (RedisServerException)
             {
-                // LOADING and BUSY come from the same process.
+                // An error such as LOADING or BUSY still proves that it is the same process.
                 return new Answer(proof, Serves: false);
             }
             catch (RedisConnectionException error) when (error is not RedisTimeoutException)
             {
-                // The server has ended, or has only closed the connection, as it does when its users change.
+                // The server has exited, or has only closed the connection, as it does when its users change.
             }
         }
 

@@ -2,12 +2,12 @@ using System.Buffers;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The settings as last read. The file is polled by its path, as a kubelet swaps a link above it.</summary>
+/// <summary>The settings as last read. The file is polled by path, as the kubelet swaps a symlink above it.</summary>
 sealed class SettingsFile(string path, GatewayLog log)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>The most that a Secret holds.</summary>
+    /// <summary>The maximum size of a Secret.</summary>
     const int MaxLength = 1 << 20;
 
     volatile LoadedSettings? _current;
@@ -16,7 +16,7 @@ sealed class SettingsFile(string path, GatewayLog log)
 
     public LoadedSettings Current => _current ?? throw new InvalidOperationException("no settings were read yet");
 
-    /// <summary>Whether there are new settings. A file that cannot be used leaves the former ones.</summary>
+    /// <summary>Rereads the file, and returns whether the settings changed. An invalid file is ignored.</summary>
     public bool Reload()
     {
         try

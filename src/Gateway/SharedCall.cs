@@ -1,8 +1,8 @@
 namespace Slotwise.Gateway;
 
-/// <summary>A call that runs once at a time, and whose result all who waited for it share.</summary>
+/// <summary>Runs a call one at a time, and shares each result among all callers that waited for it.</summary>
 /// <param name="call">The call.</param>
-/// <param name="pause">The least time from one start to the next.</param>
+/// <param name="pause">The minimum time between two starts.</param>
 sealed class SharedCall<T>(Func<Task<T>> call, TimeSpan pause = default)
 {
     readonly Lock _lock = new();
@@ -10,7 +10,7 @@ sealed class SharedCall<T>(Func<Task<T>> call, TimeSpan pause = default)
     Task _paused = Task.CompletedTask;
     Task<T>? _next;
 
-    /// <summary>The result of a call that starts after now, never of one that is under way.</summary>
+    /// <summary>Returns the result of a call that starts after now, never of one in progress.</summary>
     public Task<T> NextAsync()
     {
         lock (_lock)
@@ -20,7 +20,7 @@ sealed class SharedCall<T>(Func<Task<T>> call, TimeSpan pause = default)
         }
     }
 
-    /// <summary>Ends when all calls that were asked for so far have ended.</summary>
+    /// <summary>Completes when all calls requested so far have completed.</summary>
     public async Task IdleAsync() => await Volatile.Read(ref _last).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     async Task<T> RunAfterAsync(Task former)

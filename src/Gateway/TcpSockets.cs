@@ -3,19 +3,19 @@ using System.Net.Sockets;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The sockets on both sides of a relay.</summary>
+/// <summary>Creates and tunes the sockets on both sides of a relay.</summary>
 static class TcpSockets
 {
     /// <summary>
-    /// So much may wait in the kernel for a slow client, on each of its two sockets. The kernel's own limits are megabytes, and count as the pod's memory.
-    /// Bytes on their way to a client are not counted, so one that is far away is not slowed down.
+    /// The limit on queued bytes for each of a slow client's two sockets. The kernel's defaults are megabytes, and
+    /// count as the pod's memory. Bytes in flight to a client do not count, so a distant one is not throttled.
     /// </summary>
     const int MaxWaiting = 128 << 10;
 
     /// <summary>TCP_NOTSENT_LOWAT of Linux.</summary>
     const int NotSentLimit = 25;
 
-    /// <summary>On every address, of IPv4 and, where the kernel has it, of IPv6.</summary>
+    /// <summary>Listens on all IPv4 addresses, and on IPv6 if the kernel supports it.</summary>
     public static Socket Listen(int port)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -32,7 +32,7 @@ static class TcpSockets
         }
     }
 
-    /// <exception cref="SocketException">Also when the time is up.</exception>
+    /// <exception cref="SocketException">The connection failed or timed out.</exception>
     public static async Task<Socket> ConnectAsync(string ip, int port, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var address = IPAddress.Parse(ip);
@@ -58,7 +58,9 @@ static class TcpSockets
         }
     }
 
-    /// <summary>Small writes are not delayed, and an idle connection ends 45 s after its peer has vanished.</summary>
+    /// <summary>
+    /// Disables Nagle's algorithm, and sets keepalive to drop an idle connection to a dead peer in 45 s.
+    /// </summary>
     public static void Tune(Socket socket)
     {
         socket.NoDelay = true;

@@ -11,7 +11,7 @@ using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.CommandLine;
 
-/// <summary><c>slotwise crd</c>: the definitions of config/crd.</summary>
+/// <summary><c>slotwise crd</c>: prints or applies the CRDs of config/crd.</summary>
 static class CrdCommand
 {
     public static Command Build()
@@ -37,7 +37,9 @@ static class CrdCommand
         return command;
     }
 
-    /// <summary>An older definition would make the API server drop the fields that it does not know from every RedisCluster.</summary>
+    /// <summary>
+    /// Applies a CRD, but never downgrades: the API server would prune newer fields from all objects.
+    /// </summary>
     static async Task<string> ApplyAsync(KubernetesApi api, ResourceKind kind, CancellationToken cancellationToken)
     {
         var ours = KubernetesYaml.Read(kind.ReadDefinition()).Deserialize(V1Definition.JsonTypeInfo)!;
@@ -48,7 +50,7 @@ static class CrdCommand
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
-            // the apply creates it
+            // The apply below creates it.
         }
 
         if (live is not null && VersionOf(live) > VersionOf(ours))
@@ -56,13 +58,13 @@ static class CrdCommand
             return $"{ours.Metadata.Name} is left at version {VersionOf(live)}, which is later than {VersionOf(ours)}\n";
         }
 
-        // With the resource version, a definition that somebody wrote meanwhile is a conflict.
+        // Setting the resource version turns a concurrent write into a conflict.
         ours = ours with { Metadata = ours.Metadata with { ResourceVersion = live?.Metadata.ResourceVersion } };
         await api.ApplyAsync(ours, new ApplyOptions { FieldManager = "slotwise" }, cancellationToken);
         return $"{ours.Metadata.Name} is at version {VersionOf(ours)}\n";
     }
 
-    /// <summary>The first release did not note its version.</summary>
+    /// <summary>Returns the CRD's release; 0.0.0 for the first release, which did not annotate it.</summary>
     static Version VersionOf(V1Definition definition) =>
         ResourceKind.Release.Read(definition) ?? new(0, 0, 0);
 }

@@ -5,7 +5,7 @@ using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.CommandLine;
 
-/// <summary><c>slotwise gateway</c>: what the pods of NAME-gateway run.</summary>
+/// <summary><c>slotwise gateway</c>: the command that the NAME-gateway pods run.</summary>
 static class GatewayCommand
 {
     public static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(60);

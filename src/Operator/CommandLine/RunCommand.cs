@@ -10,7 +10,7 @@ static class RunCommand
 {
     const string LogLevelVariable = "SLOTWISE_LOG_LEVEL";
 
-    // The chart sets these variables, not the options: it may run an earlier image, which would refuse options that it does not know.
+    // The chart sets variables instead of options, because it may run an earlier image that rejects unknown options.
     const string MetricsPortVariable = "SLOTWISE_METRICS_PORT";
     const string MetricsAuthenticationVariable = "SLOTWISE_METRICS_AUTHENTICATION";
 

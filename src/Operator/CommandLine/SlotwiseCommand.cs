@@ -17,10 +17,10 @@ using Slotwise.Tools.Top;
 
 namespace Slotwise.Operator.CommandLine;
 
-/// <summary>The program: its commands, and what becomes of an error that none of them expected.</summary>
+/// <summary>The root command. It registers all subcommands, and reports the errors that they throw.</summary>
 static class SlotwiseCommand
 {
-    /// <summary>How long a command may take to end once it was asked to; a pass and the release of the lease fit in.</summary>
+    /// <summary>The shutdown timeout after a signal: enough to finish a reconcile and release the lease.</summary>
     static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(28);
 
     public static async Task<int> RunAsync(string[] args)
@@ -70,7 +70,9 @@ static class SlotwiseCommand
         }
     }
 
-    /// <summary>Users of kubectl also write <c>-n shop status orders</c>.</summary>
+    /// <summary>
+    /// Moves the command to the front, to accept kubectl's order, as in <c>-n shop status orders</c>.
+    /// </summary>
     static string[] CommandFirst(string[] args)
     {
         var command = 0;

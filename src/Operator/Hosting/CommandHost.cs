@@ -60,7 +60,7 @@ static class CommandHost
     /// <summary>Disposes the host with its services, some of which can only be disposed asynchronously.</summary>
     public static ValueTask DisposeAsync(this IHost host) => ((IAsyncDisposable)host).DisposeAsync();
 
-    /// <summary>Kestrel names the address only in the message.</summary>
+    /// <summary>Finds the port that is in use. Kestrel names the address only in the exception message.</summary>
     static HttpPort? FindTakenPort(IHost host, IOException error) => error.InnerException is AddressInUseException
         ? host.Services.GetServices<HttpPort>()
             .FirstOrDefault(port => error.Message.Contains($":{port.Number}:", StringComparison.Ordinal))

@@ -9,12 +9,12 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>What runs for one kind: its informers always, and its controller while this process leads.</summary>
+/// <summary>One resource kind's informers, which always run, and its controller, which runs on the leader.</summary>
 sealed record HostedKind(
     string Name, IReadOnlyList<IInformer> Informers, WorkQueue<NamespacedName> Queue,
     Func<CancellationToken, Task> RunAsync)
 {
-    /// <summary>Runs beside the last passes, when the operator is asked to end.</summary>
+    /// <summary>Cleanup that runs at shutdown, concurrently with the last reconciles.</summary>
     public Func<Task> EndAsync { get; init; } = () => Task.CompletedTask;
 }
 

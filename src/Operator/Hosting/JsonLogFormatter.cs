@@ -15,7 +15,7 @@ sealed class JsonLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterNam
 {
     public const string FormatterName = "slotwise-json";
 
-    // A log is no HTML: quotes and plus signs stay readable.
+    // Logs need no HTML escaping, so quotes and plus signs stay readable.
     static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>A log entry as one line for people: time, level, the cluster that it is about, and the message; an error's stack follows.</summary>
+/// <summary>Writes a log entry as readable text: time, level, cluster and message, then any stack trace.</summary>
 sealed class LineLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterName)
 {
     public const string FormatterName = "slotwise-line";

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>Logs for whoever reads them: a line of text in a terminal, a line of JSON anywhere else.</summary>
+/// <summary>Configures logging: plain text in a terminal, and JSON lines anywhere else.</summary>
 static class LogOutput
 {
     public static void Configure(ILoggingBuilder logging, LogLevel level, bool isTerminal)

@@ -2,13 +2,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>What a log entry says beside its message.</summary>
+/// <summary>Reads a log entry's level and scope values for the formatters.</summary>
 static class LogSubject
 {
-    /// <summary>Such as <c>information</c>: the words that --log-level takes.</summary>
+    /// <summary>Returns the level as --log-level spells it, such as <c>information</c>.</summary>
     public static string LevelName(LogLevel level) => level.ToString().ToLowerInvariant();
 
-    /// <summary>The names and values of the scopes around the entry, such as the cluster that a pass is about; of two with one name the inner counts.</summary>
+    /// <summary>
+    /// Collects the scopes' values, such as the reconciled cluster. Inner scopes override outer ones.
+    /// </summary>
     public static SortedDictionary<string, string> Read(IExternalScopeProvider? scopes)
     {
         var subject = new SortedDictionary<string, string>(StringComparer.Ordinal);

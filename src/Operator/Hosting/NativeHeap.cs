@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Slotwise.Operator.Hosting;
 
 /// <summary>
-/// Keeps the heap of glibc small, which holds OpenSSL's certificates and buffers. By default it has up to eight arenas
-/// for each of the host's processors. Threads come and go among them, and each arena stays as large as it ever was.
+/// Keeps the glibc heap small, which holds OpenSSL's certificates and buffers. By default it has up to eight arenas per
+/// CPU of the node. Short-lived threads spread over them, and each arena stays at its peak size.
 /// </summary>
 static class NativeHeap
 {

@@ -3,12 +3,12 @@ using System.Runtime.InteropServices;
 namespace Slotwise.Operator.Hosting;
 
 /// <summary>
-/// .NET hands OpenSSL the local time, which the C library converts back. .NET takes a TZ such as <c>KST-9</c> for UTC,
-/// while the C library applies that rule. Certificates would then be checked against a time that is hours off.
+/// Makes libc use the same time zone as .NET, which passes OpenSSL a local time that libc converts back. .NET treats a
+/// TZ such as <c>KST-9</c> as UTC while libc applies it, so certificate checks would be hours off.
 /// </summary>
 static class NativeTimeZone
 {
-    /// <summary>Has to run before other threads read the environment.</summary>
+    /// <summary>Sets TZ to UTC if .NET uses UTC. It must run before other threads read the environment.</summary>
     public static void AgreeWithRuntime()
     {
         if (OperatingSystem.IsLinux()

@@ -34,8 +34,8 @@ sealed class OperatorLoops(
     static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Only the first kind decides about readiness. After an upgrade of the image alone, a newer kind lacks its CRD or
-    /// its rights. Its controller then waits for its caches, and all others work.
+    /// The resource kinds. Only the first affects readiness: after an upgrade of the image alone, a newer kind lacks
+    /// its CRD or RBAC permissions. Its controller then waits for its caches, while the others work.
     /// </summary>
     public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds =
         [RedisClusterHosting.Host, RedisBackupHosting.Host, RedisRestoreHosting.Host];

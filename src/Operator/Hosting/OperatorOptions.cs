@@ -3,21 +3,20 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>How the operator is to run.</summary>
+/// <summary>The options of <c>slotwise run</c>.</summary>
 sealed record OperatorOptions
 {
     public required KubernetesConfiguration Kubernetes { get; init; }
 
-    /// <summary>The namespaces whose clusters are looked after; none means all.</summary>
+    /// <summary>The namespaces to watch; empty means all.</summary>
     public IReadOnlyList<string> Namespaces { get; init; } = [];
 
-    /// <summary>The namespaces in words.</summary>
+    /// <summary>The namespaces as text for the log.</summary>
     public string Scope => Namespaces.Count == 0 ? "all namespaces" : string.Join(", ", Namespaces);
 
-    /// <summary>Whether to work only while holding the lease.</summary>
+    /// <summary>Whether to reconcile only while holding the leader election lease.</summary>
     public bool LeaderElect { get; init; }
 
-    /// <summary>Where the lease is.</summary>
     public required string LeaderElectionNamespace { get; init; }
 
     /// <summary>The port of /healthz and /readyz; 0 for none.</summary>
@@ -26,7 +25,7 @@ sealed record OperatorOptions
     /// <summary>The port of /metrics; 0 for none.</summary>
     public int MetricsPort { get; init; }
 
-    /// <summary>Whether a scraper needs a token that the API server allows.</summary>
+    /// <summary>Whether a scraper needs a token that the API server authorizes.</summary>
     public bool AuthenticatesScrapers { get; init; } = true;
 
     public LogLevel LogLevel { get; init; } = LogLevel.Information;

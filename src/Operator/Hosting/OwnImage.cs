@@ -3,7 +3,10 @@ using Slotwise.Kubernetes.Models;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>The image that the operator runs, and gateways with it. Its pod tells it, however it was installed or mirrored. No pass waits for that.</summary>
+/// <summary>
+/// Finds the operator's own image, which gateways also run. It is read from the operator's pod, so it is correct for
+/// any installation or mirror. The read never blocks a reconcile.
+/// </summary>
 sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvider time)
 {
     const string Container = "slotwise";
@@ -15,11 +18,11 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
     long? _answeredAt;
     string? _image;
 
-    /// <summary>Gets each cluster that asked while the pod was being read.</summary>
+    /// <summary>Called for each cluster that asked while the pod was being read.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
-    /// <summary>The image is null for an operator that runs in no pod, or may not read it.</summary>
-    /// <returns>False until the API server has answered for the first time.</returns>
+    /// <summary>Gets the image, which is null if the operator runs in no pod, or may not read its pod.</summary>
+    /// <returns>False until the API server has responded for the first time.</returns>
     public bool TryFind(NamespacedName cluster, out string? image)
     {
         lock (_lock)
@@ -45,7 +48,7 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
         }
         catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
         {
-            // The cluster's condition says what to do.
+            // The image stays null, and the cluster's condition names the remedy.
         }
 
         List<NamespacedName> waiting;

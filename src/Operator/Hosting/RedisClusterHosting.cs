@@ -30,7 +30,7 @@ static class RedisClusterHosting
         routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
         jobs.Changed += cluster => controller.Queue.Add(cluster);
 
-        // A kubelet tells a second later that a process ended, and clients wait for a new master.
+        // Reconcile as soon as a connection is lost: the kubelet reports an exit a second later, while clients wait.
         redis.OnLost = uid =>
         {
             if (caches.FindClusterOf(uid) is { } cluster)

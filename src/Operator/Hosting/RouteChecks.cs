@@ -8,14 +8,18 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Operator.Hosting;
 
-/// <summary>Asks addresses where they lead, again and again, each on a new connection. No password is sent.</summary>
+/// <summary>
+/// Periodically probes which gateway route each address reaches, on a new connection and without a password.
+/// </summary>
 sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
 {
     const int MaxAnswerLength = 64;
 
     static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Hosts and load balancers take up a new Service within this time, and name servers forget that a name was unknown.</summary>
+    /// <summary>
+    /// The grace period for nodes and load balancers to pick up a new Service, and for negative DNS caches to expire.
+    /// </summary>
     static readonly TimeSpan WorksWithin = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan WhileNew = TimeSpan.FromSeconds(0.5);
@@ -25,7 +29,7 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
     readonly Lock _lock = new();
     readonly Dictionary<NamespacedName, Dictionary<RouteQuestion, Followed>> _clusters = [];
 
-    /// <summary>Gets the cluster of every answer that differs from the one before.</summary>
+    /// <summary>Called with the cluster whenever a probe's result changes.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     public IReadOnlyList<RouteCheck> Follow(NamespacedName cluster, IReadOnlyList<RouteQuestion> questions)

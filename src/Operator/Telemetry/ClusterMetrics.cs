@@ -5,15 +5,15 @@ using Slotwise.Reconcilers.Telemetry;
 
 namespace Slotwise.Operator.Telemetry;
 
-/// <summary>The figures of all clusters as metrics. A cluster's series end with it.</summary>
+/// <summary>Publishes the metrics of all clusters. A cluster's series are removed when it is deleted.</summary>
 /// <remarks>
-/// OpenTelemetry sets aside a fixed number of places for each metric, and never frees the place of a series that has ended. So the instruments are made anew
-/// when their spare places run low. Memory follows the size of the fleet, and no cluster is left out, however many came and went. That happens as a collection
-/// begins, because only a collection frees the former instruments.
+/// OpenTelemetry reserves a fixed number of series per metric, and never frees the entry of a removed one. So the
+/// instruments are recreated when spare capacity runs low: memory follows the fleet's size, and churn never drops a
+/// cluster. That happens at the start of a collection, because only a collection frees the old instruments.
 /// </remarks>
 sealed class ClusterMetrics : IFigureStore, IDisposable
 {
-    /// <summary>For clusters that appear during a collection.</summary>
+    /// <summary>The minimum spare capacity, for clusters that appear during a collection.</summary>
     const int LeastSpare = 16;
 
     readonly ConcurrentDictionary<NamespacedName, ClusterFigures> _clusters = [];
@@ -28,11 +28,11 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     {
         _time = time;
 
-        // Instruments are asked in the order in which they were made, so this one comes before those of the clusters.
+        // Instruments are observed in creation order, so this one runs before those of the clusters.
         _fleet.CreateObservableGauge("slotwise.clusters", BeginCollection, null, "RedisClusters that this process looks after.");
     }
 
-    /// <summary>How many series an instrument needs room for; null if it is none of these.</summary>
+    /// <summary>Returns an instrument's cardinality limit; null if it is not a cluster metric.</summary>
     public int? PlacesFor(Instrument instrument) => _places.TryGetValue(instrument.Name, out var places) ? places : null;
 
     public ClusterFigures? Find(NamespacedName cluster) => _clusters.GetValueOrDefault(cluster);
@@ -41,7 +41,7 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     {
         lock (_gate)
         {
-            // Other lost slots are another series.
+            // The lost slots are a label, so a change creates a new series.
             _spare -= figures.LostSlots == Find(cluster)?.LostSlots ? 0 : 1;
             var known = Find(cluster)?.Shards ?? [];
             _clusters[cluster] = figures;
@@ -70,7 +70,7 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
         }
     }
 
-    /// <summary>A new cluster brings at least one new shard, so spare shards bound both.</summary>
+    /// <summary>Recreates the instruments. Every new cluster adds a shard, so one spare count covers both.</summary>
     void Renew()
     {
         var clusters = _clusters.Count;
@@ -95,7 +95,7 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
             KeyValuePair<string, object?> ns = new("namespace", name.Namespace), cluster = new("rediscluster", name.Name);
             foreach (var (label, value) in series.Read(figures, now))
             {
-                // In the order of their names. OpenTelemetry keeps labels in any other order twice.
+                // Sort the labels by name, because OpenTelemetry stores them twice in any other order.
                 yield return series.Label is null ? new Measurement<long>(value, ns, cluster)
                     : string.CompareOrdinal(series.Label, cluster.Key) > 0
                         ? new Measurement<long>(value, ns, cluster, new(series.Label, label))

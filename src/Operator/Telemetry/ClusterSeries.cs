@@ -4,20 +4,25 @@ using Slotwise.Reconcilers.Telemetry;
 
 namespace Slotwise.Operator.Telemetry;
 
-/// <summary>One metric that every RedisCluster has. Prometheus sees its name with underscores, its unit and, for a counter, <c>_total</c>.</summary>
-/// <param name="Name">As OpenTelemetry names it.</param>
-/// <param name="Unit">As OpenTelemetry writes it; null for a plain number.</param>
+/// <summary>
+/// A metric that every RedisCluster has. Its Prometheus name has underscores, the unit and, for a counter,
+/// <c>_total</c>.
+/// </summary>
+/// <param name="Name">The OpenTelemetry name.</param>
+/// <param name="Unit">The OpenTelemetry unit; null for a plain number.</param>
 /// <param name="Help">What it measures.</param>
-/// <param name="Read">Its values for one cluster at a time, by <see cref="Label"/>.</param>
+/// <param name="Read">Returns one cluster's values at a given time, by <see cref="Label"/>.</param>
 sealed record ClusterSeries(string Name, string? Unit, string Help, Func<ClusterFigures, DateTimeOffset, IEnumerable<(string? Label, long Value)>> Read)
 {
     const string Bytes = "By";
     const string ShardLabel = "shard";
 
-    /// <summary>Scattered slots can take 40 KB, and a label over the collector's limit fails a whole scrape.</summary>
+    /// <summary>
+    /// The label length limit. Scattered slots can take 40 KB, and an oversized label fails a scrape.
+    /// </summary>
     const int LongestLabel = 200;
 
-    /// <summary>More than a status has.</summary>
+    /// <summary>An upper bound on the number of conditions in a status.</summary>
     const int MaxConditions = 24;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
@@ -102,7 +107,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
 
     public bool IsCounter { get; init; }
 
-    /// <summary>The label that tells its series within a cluster apart; null if there is only one.</summary>
+    /// <summary>The label that distinguishes its series within a cluster; null if there is only one.</summary>
     public string? Label { get; init; }
 
     /// <summary>How many series a cluster has at most, or a shard if <see cref="IsByShard"/>.</summary>

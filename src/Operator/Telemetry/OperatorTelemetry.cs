@@ -9,7 +9,7 @@ using Slotwise.Tools.CommandLine;
 
 namespace Slotwise.Operator.Telemetry;
 
-/// <summary>Collects the operator's metrics for a scraper, and sends metrics and traces by OTLP where OpenTelemetry's variables name an endpoint.</summary>
+/// <summary>Collects metrics for Prometheus, and exports metrics and traces by OTLP if an endpoint is set.</summary>
 sealed class OperatorTelemetry : IDisposable
 {
     const string Sources = "Slotwise.*";
@@ -17,10 +17,12 @@ sealed class OperatorTelemetry : IDisposable
     const string MetricsEndpoint = "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT";
     const string TracesEndpoint = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
 
-    /// <summary>For a metric that is not about clusters. The widest has some twenty verbs with four results.</summary>
+    /// <summary>
+    /// The cardinality limit of non-cluster metrics. The largest has about 20 verbs with four results.
+    /// </summary>
     const int MaxSeries = 128;
 
-    /// <summary>How long the last metrics and spans may take to leave. A collector that is down must not hold up the end.</summary>
+    /// <summary>The timeout for the final export, so that an unreachable collector cannot delay shutdown.</summary>
     const int FlushMilliseconds = 1000;
 
     readonly Meter _meter = new("Slotwise.Operator");
@@ -63,11 +65,11 @@ sealed class OperatorTelemetry : IDisposable
 
     public ClusterMetrics Clusters { get; }
 
-    /// <summary>The queue of passes while this process leads; else null.</summary>
+    /// <summary>The reconcile queue while this process is the leader; otherwise null.</summary>
     public WorkQueue<NamespacedName>? Queue { get; set; }
 
     /// <summary>Whether a scraper or a collector would read the telemetry.</summary>
-    /// <exception cref="UserErrorException">An endpoint is no URL.</exception>
+    /// <exception cref="UserErrorException">An endpoint is not a URL.</exception>
     public static bool HasReader(bool isScraped) => ReadExporters() is not (false, false) || isScraped;
 
     public void Dispose()
@@ -86,7 +88,7 @@ sealed class OperatorTelemetry : IDisposable
         return (both || metrics, both || traces);
     }
 
-    /// <summary>The library would ignore a wrong value and send to localhost.</summary>
+    /// <summary>Whether a valid endpoint is set. The SDK would ignore an invalid one and send to localhost.</summary>
     static bool IsSet(string variable) => Environment.GetEnvironmentVariable(variable) switch
     {
         null or "" => false,
@@ -94,7 +96,7 @@ sealed class OperatorTelemetry : IDisposable
         var text => throw new UserErrorException($"{variable}={text}: must be a URL that starts with http:// or https://, such as http://collector:4317"),
     };
 
-    /// <summary>OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES have the last word.</summary>
+    /// <summary>Sets the resource attributes, which OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES override.</summary>
     static void Describe(ResourceBuilder resource) =>
         resource.AddService("slotwise", serviceVersion: ProgramVersion.Text, serviceInstanceId: Environment.MachineName).AddEnvironmentVariableDetector();
 }

@@ -7,25 +7,27 @@ using Slotwise.Kubernetes.Models;
 
 namespace Slotwise.Operator.Telemetry;
 
-/// <summary>Whether a scraper may read the metrics: the API server must know its token, and allow its user to get /metrics.</summary>
+/// <summary>Authorizes scrapers of /metrics with a TokenReview and a SubjectAccessReview.</summary>
 sealed class ScraperCheck(IKubernetesApi kubernetes, TimeProvider time) : IDisposable
 {
     public const string Path = "/metrics";
 
     const string Scheme = "Bearer ";
 
-    /// <summary>So a scraper costs the API server one request a minute, and one that lost its right reads that much longer.</summary>
+    /// <summary>
+    /// How long an allowed token is cached. A scraper costs one API request a minute, and revocation takes this long.
+    /// </summary>
     static readonly TimeSpan Remembered = TimeSpan.FromMinutes(2);
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>When tokens were allowed, by their hashes. Refused ones are not kept, so strangers cannot fill it.</summary>
+    /// <summary>When tokens were allowed, by hash. Rejected ones are not cached, so attackers cannot fill it.</summary>
     readonly ConcurrentDictionary<string, long> _allowed = [];
 
-    /// <summary>One review at a time: whoever floods the port must not take the API server from the passes.</summary>
+    /// <summary>Serializes reviews, so that a flood of requests cannot starve reconciles of API capacity.</summary>
     readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>Why the scraper is turned away; null if it may read.</summary>
+    /// <summary>Returns why the scraper is rejected; null if it may read.</summary>
     public async Task<(HttpStatusCode Code, string Text)?> RefuseAsync(string? authorization, CancellationToken cancellationToken)
     {
         if (authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) != true || authorization[Scheme.Length..].Trim() is not { Length: > 0 } token)
