@@ -89,7 +89,7 @@ sealed class ServerFinder
     }
 
     /// <summary>
-    /// Polls the same server until it reports a failure, when it may itself be partitioned and stale.
+    /// Polls one known server, and switches once it reports a failure, because it may be the partitioned one itself.
     /// </summary>
     async Task<bool> AskKnownAsync()
     {
@@ -148,7 +148,7 @@ sealed class ServerFinder
     ValueTask DropSourceAsync() => Interlocked.Exchange(ref _source, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>
-    /// Finds servers through DNS, as gossip misses those not yet joined, and all after a full restart.
+    /// Finds servers through DNS. Gossip misses servers that have not joined, and all of them if they restart at once.
     /// </summary>
     async Task SearchAsync()
     {

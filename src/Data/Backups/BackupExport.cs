@@ -76,9 +76,7 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
         }
     }
 
-    /// <summary>
-    /// Copies an RDB file without the keys of other shards' slots, and Slotwise's keys and functions.
-    /// </summary>
+    /// <summary>Copies an RDB file, omitting keys of other shards and Slotwise's own keys and functions.</summary>
     static long CopyRecords(Stream plain, RdbFile file, FileStream output)
     {
         var checksum = new Crc64(RdbInput.Crc);

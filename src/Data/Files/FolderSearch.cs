@@ -129,7 +129,8 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
     }
 
     /// <summary>
-    /// Whether the AOF replaces the file. Shared folders pair dump-7001.rdb with appendonly-7001.aof.
+    /// Whether the AOF supersedes the dump. Servers that share a folder use names such as dump-7001.rdb and
+    /// appendonly-7001.aof.
     /// </summary>
     bool Supersedes(ListedFile aof, ListedFile file)
     {

@@ -46,7 +46,7 @@ sealed class KeyReader : IDisposable
     public static bool IsRedis6(RedisInfo info) => info.RedisVersion.StartsWith("6.", StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns the RDB type table by product, which suffices: a payload's version comes only at its end.
+    /// Returns the RDB type table. A payload's version comes last, but the types depend only on Redis versus Valkey.
     /// </summary>
     public static RdbVersion TypesOf(RedisInfo info) => new(info.IsValkey ? 80 : 0);
 
@@ -105,7 +105,7 @@ sealed class KeyReader : IDisposable
     }
 
     /// <summary>
-    /// Tests MULTI with INFO. A server at maxmemory refuses transactions, and some services INFO in one.
+    /// Tests INFO in a transaction. A server at maxmemory refuses transactions, and some services refuse INFO in one.
     /// </summary>
     bool AllowsTransactions()
     {

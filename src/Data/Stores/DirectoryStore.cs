@@ -46,7 +46,7 @@ sealed class DirectoryStore(string root) : IRangeStore
     });
 
     /// <summary>
-    /// Writes a file, and cleans up on failure: an archiver retries a full volume often, with new names.
+    /// Deletes the partial file on failure, as an archiver retries a full volume every few seconds under new names.
     /// </summary>
     public void Put(string name, ArraySegment<byte> content, CancellationToken token)
     {

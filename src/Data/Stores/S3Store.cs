@@ -177,7 +177,7 @@ sealed class S3Store : IRangeStore
         _prefix + (IsDirectoryBucket(_bucket) ? start[..(start.LastIndexOf('/') + 1)] : start);
 
     /// <summary>
-    /// Probes whether the endpoint is a bucket URL, as consoles show them, or merely contains the bucket's name.
+    /// Chooses the client by probing. Consoles show URLs that include the bucket, but a hostname may match by chance.
     /// </summary>
     AmazonS3Client Connect(CancellationToken token) => _chosen ??=
         _forBucketUrl is not null && _calls.Call("list", IsBucketUrlAsync, token) ? _forBucketUrl : _forStoreUrl;

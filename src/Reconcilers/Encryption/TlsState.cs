@@ -153,7 +153,7 @@ public sealed class TlsState
     public static bool HasOnlyTls(Member member) => member.Server.Config.GetValueOrDefault("port") == "0";
 
     /// <summary>
-    /// Whether the process exited before the operator recorded it. A recorded one proves the file works.
+    /// Whether the process exited before the operator recorded it. A recorded process proves that the TLS file works.
     /// </summary>
     bool HasEndedUnheard(PodObservation pod) => pod is { HasEnded: true, Restarts: > 0 }
         && !_view.Notes.Any(note => note.PodUid == pod.Uid && note.Restarts == pod.Restarts);

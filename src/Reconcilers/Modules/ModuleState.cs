@@ -122,7 +122,7 @@ public sealed class ModuleState
         .FirstOrDefault(lines => Held.All(file => Loads(lines, Held, file)));
 
     /// <summary>
-    /// Hashes what invalidates a search: a cursor is valid in one process only, and misses migrated keys.
+    /// Hashes what invalidates a search. A SCAN cursor is valid in one process only, and misses keys whose slot moves.
     /// </summary>
     string SubjectOfSearch()
     {

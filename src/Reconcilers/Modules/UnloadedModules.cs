@@ -34,7 +34,7 @@ public static class UnloadedModules
         };
 
     /// <summary>
-    /// Whether the pod lists its image's modules. With earlier releases' scripts, only the name is known.
+    /// Whether the pod reports its image's modules. Earlier releases' scripts do not, so only the image name helps.
     /// </summary>
     static bool Reports(ClusterObservation seen, PodObservation pod)
     {

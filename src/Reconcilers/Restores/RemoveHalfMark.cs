@@ -21,7 +21,8 @@ public sealed record RemoveHalfMark(ServerReference Master) : IRepair
             new StepOutcome(StepResult.Done, Description));
 
     /// <summary>
-    /// Plans the removals. A new master inherits the mark with another's functions, and no Job clears it without slots.
+    /// Plans the removals. A new master inherits the mark along with another master's functions, and no Job clears it
+    /// while that master has no slots.
     /// </summary>
     public static RuleResult Plan(ClusterView view)
     {
