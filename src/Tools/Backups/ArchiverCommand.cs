@@ -8,7 +8,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>What runs in the archiver's pod.</summary>
+/// <summary>The entry point of the archiver's pod.</summary>
 sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
 {
     static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(0.5);
@@ -35,10 +35,10 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     static ArchiveOrders ReadOrders() => JsonSerializer.Deserialize(
         JobCommand.ReadSecret(ArchiverObjects.OrdersKey), ArchiveJson.Default.ArchiveOrders)!;
 
-    /// <summary>Waits until the archiver has stored a further second, or has ended.</summary>
+    /// <summary>Waits until the archiver has stored another second of history, or has stopped.</summary>
     static async Task AwaitProgressAsync(Archiver archiver, Task running)
     {
-        // The first end of the history may be the work of another archiver.
+        // The first value of ArchivedUntil may come from another archiver.
         await AwaitAsync(() => archiver.Report.History.ArchivedUntil is not null, running);
         var first = archiver.Report.History.ArchivedUntil;
         await AwaitAsync(() => archiver.Report.History.ArchivedUntil > first, running);
@@ -63,7 +63,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         }
     }
 
-    /// <summary>Restores take the encryption key that the Secret has now, so the archive has to follow it.</summary>
+    /// <summary>Runs an archiver until the Secret's encryption key changes, as restores use the current key.</summary>
     async Task RunWithOneKeyAsync(IStore store, CancellationTokenSource stop)
     {
         var key = StoreSecrets.ReadKey();
@@ -75,7 +75,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         await using var ready = running.IsCompleted ? null : Open(ClusterPorts.ArchiverReady, archiver);
         await AwaitAsync(() => (StoreSecrets.ReadKey() ?? key) != key, running);
 
-        // An archiver that ends while its store is behind drops its spool.
+        // An archiver that stops before its uploads have caught up discards its spool.
         await AwaitProgressAsync(archiver, running);
         await AwaitAsync(() => ArchiveStatus.KeepsUp(new(archiver.Report)), running);
         await end.CancelAsync();
@@ -105,13 +105,16 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         }
         catch (Exception error) when (error is TransferException or IOException)
         {
-            // The kubelet may be exchanging the files. The last orders stand.
+            // The kubelet may be updating the mounted files. Keep the previous orders.
         }
 
         return _orders;
     }
 
-    /// <summary>A pod may outlast its cluster, and get the Secret of the next one of that name.</summary>
+    /// <summary>
+    /// Returns the value if the mounted Secret is still this cluster's, and otherwise stops the archiver. A pod can
+    /// outlive its cluster and get the Secret of a new one with the same name.
+    /// </summary>
     T IfStillOurs<T>(T read, CancellationTokenSource stop)
     {
         if (JobCommand.ReadSecret(ArchiverObjects.UidKey) == clusterUid

@@ -7,7 +7,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary><c>slotwise backup</c>. Given a directory or a URL, only creating needs Kubernetes.</summary>
+/// <summary><c>slotwise backup</c>. With a directory or a URL, only <c>create</c> needs Kubernetes.</summary>
 sealed class BackupCommand
 {
     readonly TransferOptions _options = new();

@@ -4,10 +4,10 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>What <c>slotwise backup list</c> says.</summary>
+/// <summary>Reads and formats the backups for <c>slotwise backup list</c>.</summary>
 static class BackupListing
 {
-    /// <summary>How many files are looked at, to find the folder that the user meant.</summary>
+    /// <summary>The maximum number of files scanned to suggest the folder that the user meant.</summary>
     const int MostSearched = 3000;
 
     public static Manifest[] Read(BackupSource source, Action<TransferException> onBroken, CancellationToken token)
@@ -53,7 +53,7 @@ static class BackupListing
         .EnumerateFiles(directory, "*", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 3 })
         .Take(MostSearched);
 
-    /// <summary>Finds nothing where a policy allows only one prefix.</summary>
+    /// <summary>Lists files of the entire bucket. Returns none if a policy allows only one prefix.</summary>
     static List<string> SearchBucket(string bucket, Func<string, IStore> open, CancellationToken token)
     {
         var files = new List<string>();

@@ -8,7 +8,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Where a command finds backups: in a store, or in that of a RedisCluster or of a RedisBackup.</summary>
+/// <summary>Opens the store that a command names: a directory, a URL, a RedisCluster or a RedisBackup.</summary>
 sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptions where) : IAsyncDisposable
 {
     (LiveApi Api, string Namespace)? _kubernetes;
@@ -18,10 +18,10 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 
     public IStore Store => _store!;
 
-    /// <summary>Null for a directory or a URL.</summary>
+    /// <summary>The store of the named resource, or null for a directory or a URL.</summary>
     public NamedStore? Named { get; private set; }
 
-    /// <summary>The kubeconfig is read at the first use.</summary>
+    /// <summary>The API client. The kubeconfig is loaded on first use.</summary>
     public LiveApi Api => (_kubernetes ??= Locate()).Api;
 
     public string Namespace => (_kubernetes ??= Locate()).Namespace;
@@ -30,7 +30,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 
     public static bool IsUrl(string text) => text.Contains("://", StringComparison.Ordinal);
 
-    /// <summary>Null for a URL or a directory, which comes before a resource of the same name.</summary>
+    /// <summary>Resolves a resource name. Returns null for a URL or a directory, which takes precedence.</summary>
     public async Task<NamedStore?> FindNamedAsync(string text, CancellationToken token) =>
         text.Length == 0 || IsUrl(text) || Directory.Exists(text) ? null : await FindResourceAsync(text, token);
 
@@ -47,7 +47,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
         _store = await _pod.OpenAsync(token);
     }
 
-    /// <summary>The id that the user has given, or else that of the RedisBackup.</summary>
+    /// <summary>Returns the backup ID that the user gave, or else that of the RedisBackup.</summary>
     public string? ChooseId(string? given) => Named?.Id is { } own && (given ?? own) != own
         ? throw new UserErrorException($"ID {given}: the RedisBackup is {own}: leave ID out, or name its cluster")
         : given?.TrimEnd('/') ?? Named?.Id;
@@ -71,7 +71,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
         return latest.Backup!;
     }
 
-    /// <summary>The key of the command line, or else that of the store's Secret.</summary>
+    /// <summary>Returns the encryption key from the command line, or else from the store's Secret.</summary>
     public async Task<EncryptionKey?> FindKeyAsync(Manifest backup, CancellationToken token)
     {
         var given = options.FindKey(result);

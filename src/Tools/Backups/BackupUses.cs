@@ -5,51 +5,51 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>What the resources of a Kubernetes have to do with one backup.</summary>
+/// <summary>Finds the Kubernetes resources that refer to one backup or may need it.</summary>
 /// <param name="Place">See <see cref="JobStores.PlaceOf"/>.</param>
 sealed record BackupUses(
     BackupId Id, string Place, IReadOnlyList<RedisCluster> Clusters, IReadOnlyList<RedisBackup> Backups)
 {
-    /// <summary>See <see cref="JobStores.ServerOf"/>. Null if it is unknown.</summary>
+    /// <summary>The store's endpoint (see <see cref="JobStores.ServerOf"/>), or null if unknown.</summary>
     public string? Server { get; init; }
 
-    /// <summary>A directory may be a mounted PVC.</summary>
+    /// <summary>Whether the store is a local directory, which may be a mounted PVC.</summary>
     public bool IsDirectory { get; init; }
 
     public IReadOnlyList<RedisRestore> Restores { get; init; } = [];
 
-    /// <summary>A RedisRestore that has not ended, and may read the backup or need it as its way back.</summary>
+    /// <summary>An unfinished RedisRestore that may read the backup or need it as its undo backup.</summary>
     public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsOpen).FirstOrDefault(restore =>
         restore.Status?.Source == $"{Id}" || restore.Status?.UndoBackup == $"{Id}"
         || (restore.Status?.Source is null && Clusters.Any(cluster =>
             NamespacedName.Of(cluster) == NamespacedName.Of(restore) with { Name = restore.Spec.Cluster }
             && MayRead(cluster, restore.Spec.ToRestoreFrom(cluster.Spec.Backup?.Store)))));
 
-    /// <summary>A cluster whose way back the backup may be, also when its RedisRestore is gone.</summary>
+    /// <summary>A restoring cluster whose undo backup this may be, even if its RedisRestore was deleted.</summary>
     public RedisCluster? Unfinished => Clusters.FirstOrDefault(cluster =>
         Id.IsPinned && cluster.Metadata.Name == Id.Owner.Name && MayBeHere(cluster.Spec.Backup?.Store, cluster)
         && cluster.Status?.Conditions.Any(condition => condition.Type == Conditions.Restoring) == true);
 
-    /// <summary>The RedisBackups that claim the files.</summary>
+    /// <summary>The RedisBackups that refer to exactly these files.</summary>
     public IEnumerable<RedisBackup> Claimants => Backups.Where(one => IsHere(StoreOf(one), one));
 
-    /// <summary>Those that claim either the files or a copy, as one store may have several addresses.</summary>
+    /// <summary>The RedisBackups that may refer to these files or to a copy: a store can have many addresses.</summary>
     public IEnumerable<RedisBackup> Doubtful =>
         from one in Backups
         let store = StoreOf(one)
         where IsDirectory ? store?.Volume is not null : MayBeHere(store, one) && !IsHere(store, one)
         select one;
 
-    /// <summary>The cluster of a namespace whose retention may look after the backup.</summary>
+    /// <summary>Finds the cluster in a namespace whose retention policy may cover the backup.</summary>
     public RedisCluster? FindOwner(string ns) => Clusters.FirstOrDefault(one =>
         NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeHere(one.Spec.Backup?.Store, one));
 
-    /// <summary>Whether a lastBackupTime may stay that of the backup, for lack of a RedisBackup.</summary>
+    /// <summary>Whether lastBackupTime may keep referring to the backup, as it has no RedisBackup to correct.</summary>
     public bool MayBeLastGood(string ns) =>
         !Id.IsPinned && !Claimants.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
             one => JobReport.Of(one)?.Backup is { } made && made.Id != $"{Id}" && made.TakenAt > Id.StartedAt);
 
-    /// <summary>A cluster whose restore has not ended, and may read the backup.</summary>
+    /// <summary>Finds a cluster whose unfinished <c>restoreFrom</c> may read the backup.</summary>
     public RedisCluster? FindRestoring(bool countsStalled) => Clusters.FirstOrDefault(cluster =>
         cluster is { Spec.RestoreFrom: { } source } and not { Status.Binding: not null }
         && (countsStalled || !IsStalled(cluster))
@@ -59,7 +59,7 @@ sealed record BackupUses(
     {
         var spare = BackupJob.SpareOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
 
-        // The pin of a RedisBackup is an objection of its own, with another remedy.
+        // A pinned RedisBackup is reported as a separate objection, with a different remedy.
         string[] named = [.. Claimants.Concat(Doubtful).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
         return new()
         {
@@ -70,7 +70,7 @@ sealed record BackupUses(
         };
     }
 
-    /// <summary>Corrects the reports that claim the files, or say that they are held.</summary>
+    /// <summary>Returns updates for the RedisBackups whose reports refer to the files or list them as held.</summary>
     public IEnumerable<NoteResult> ListCorrections(string ns)
     {
         var claimants = Claimants.ToList();
@@ -99,7 +99,7 @@ sealed record BackupUses(
     IEnumerable<RedisBackup> BackupsIn(string ns) =>
         Backups.Where(one => one.Metadata.NamespaceProperty == ns && one.Spec.Cluster == Id.Owner.Name);
 
-    /// <summary>Null for the RedisBackup of another id.</summary>
+    /// <summary>Returns the RedisBackup's store, or null if its backup has another ID.</summary>
     BackupStore? StoreOf(RedisBackup backup) =>
         JobReport.Of(backup)?.Backup is { } made && made.Id == $"{Id}" ? made.Store : null;
 
@@ -109,7 +109,7 @@ sealed record BackupUses(
     bool MayBeHere(BackupStore? store, IKubernetesObject user) =>
         store is not null && JobStores.PlaceOf(store, user.Metadata.NamespaceProperty!) == Place;
 
-    /// <summary>Any backup may have been the latest when a restore began.</summary>
+    /// <summary>Whether the restore may read the backup. Any backup may have been the latest when it began.</summary>
     bool MayRead(RedisCluster cluster, RedisClusterRestore source)
     {
         var ns = cluster.Metadata.NamespaceProperty!;

@@ -6,7 +6,6 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary><c>slotwise backup create NAME</c></summary>
 sealed class CreateBackupCommand
 {
     readonly ClusterArgument _cluster = new();

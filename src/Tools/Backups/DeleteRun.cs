@@ -4,10 +4,10 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Backups;
 
-/// <param name="Expired">The RedisBackups that had claimed the files.</param>
+/// <param name="Expired">The RedisBackups that referred to the deleted files.</param>
 sealed record DeleteResult(string Id, int Files, long Bytes, IReadOnlyList<string> Expired);
 
-/// <summary>Deletes a backup that nothing needs, and tells its RedisBackup. Another run can always go on.</summary>
+/// <summary>Deletes an unused backup and marks its RedisBackup as Expired. A rerun can always resume.</summary>
 sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, CancellationToken token)
 {
     readonly BackupRemoval _removal = new(source.Store, id, token);
@@ -17,7 +17,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
 
     bool IsDirectory => source.Named is null && !BackupSource.IsUrl(source.Store.Place);
 
-    /// <summary>No RedisBackup describes a backup from a terminal, and no pod reads a terminal's directory.</summary>
+    /// <summary>Whether the CLI made the backup in a local directory, so no RedisBackup or pod can use it.</summary>
     bool IsLocal => id.IsPinned && IsDirectory;
 
     public async Task<DeleteResult> RunAsync()
@@ -53,7 +53,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
 
         objections.ForEach(objection => Console.Error.WriteLine($"Warning: --force overrides that {objection}."));
 
-        // A dry run: who may not correct the RedisBackups deletes nothing.
+        // Dry-run first, so that a user who may not update the RedisBackups deletes nothing.
         await CorrectAsync(uses, ns, isDryRun: true);
         try
         {
@@ -87,7 +87,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         $"RedisBackup {backup.Metadata.Name} has that id in a store that may be another: run slotwise backup delete "
         + $"{backup.Metadata.Name} -n {backup.Metadata.NamespaceProperty}";
 
-    /// <summary>Where the backup was made. Namesakes in other namespaces may share the store.</summary>
+    /// <summary>Reads the backup's namespace. Same-named clusters in other namespaces may share the store.</summary>
     string? ReadNamespace()
     {
         try
@@ -203,7 +203,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         return uses;
     }
 
-    /// <summary>Adds the resources of one namespace, or of all. Null if the user may not list them.</summary>
+    /// <summary>Adds the resources of one namespace, or of all. Returns null if listing is forbidden.</summary>
     async Task<BackupUses?> AddAsync(BackupUses uses, string? ns)
     {
         try
@@ -224,7 +224,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         }
     }
 
-    /// <summary>An installation or a role of an earlier release does not know the kind.</summary>
+    /// <summary>Lists the RedisRestores. The CRDs or RBAC roles of an earlier release lack this kind.</summary>
     async Task<IReadOnlyList<RedisRestore>> ListRestoresAsync(string? ns)
     {
         try

@@ -16,13 +16,13 @@ sealed record HistoryListing(
 {
     public HistoryMix? Mixed { get; init; }
 
-    /// <summary>Of the last whole second.</summary>
+    /// <summary>The number of keys at the last complete second.</summary>
     public long Keys { get; init; }
 
-    /// <summary>A file that the oldest or the newest second lacks, although a range has that second.</summary>
+    /// <summary>Describes a missing file that the oldest or the newest second of the ranges needs.</summary>
     public string? Broken { get; init; }
 
-    /// <summary>A RedisBackup stands for one backup, and has no history.</summary>
+    /// <summary>Reads the store's histories. Returns none for a RedisBackup, which is a single backup.</summary>
     public static HistoryListing[] Read(
         BackupSource source, Action<TransferException> onBroken, CancellationToken token)
     {

@@ -6,7 +6,6 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary><c>slotwise import NAME FILE...</c></summary>
 sealed class ImportCommand
 {
     readonly ClusterArgument _cluster = new();
@@ -45,7 +44,7 @@ sealed class ImportCommand
     static async Task<IReadOnlyList<RdbFile>> ReplayAsync(
         InputFiles input, ClusterPictures pictures, CancellationToken token)
     {
-        // A wrong name or a missing password should not show only after a long replay.
+        // Fail on a wrong name or a missing password now, not after a long replay.
         await pictures.FindClientLoginAsync(token);
         using var api = pictures.Live.Api.OpenForWriting();
         await using var pod = new ReplayPod(api, await pictures.Live.ReadResourceAsync(token));

@@ -4,7 +4,7 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>Finds the store or the pipe behind each argument of <c>slotwise import</c>.</summary>
-/// <param name="from">The store of all that is no URL.</param>
+/// <param name="from">The store for arguments that are not URLs.</param>
 sealed class ImportSources(string from, Func<string, IStore> open) : IDisposable
 {
     readonly Dictionary<string, IStore> _stores = [];
@@ -45,7 +45,7 @@ sealed class ImportSources(string from, Func<string, IStore> open) : IDisposable
         ? Console.OpenStandardInput()
         : throw new UserErrorException("FILE is -, and standard input is a terminal: pipe a file into this command");
 
-    /// <summary>Such as /dev/stdin. Null for anything else, whose store says what is wrong with it.</summary>
+    /// <summary>Opens a pipe such as /dev/stdin. Returns null otherwise, leaving errors to the store.</summary>
     static FileStream? FindPipe(string path)
     {
         try
@@ -65,7 +65,7 @@ sealed class ImportSources(string from, Func<string, IStore> open) : IDisposable
         }
     }
 
-    /// <summary>Messages leave the URL out, as it may have a password or a signature.</summary>
+    /// <summary>Adds a file by URL. Errors omit the URL, as it may contain a password or a signature.</summary>
     void AddUrl(InputFiles input, string scheme, string rest)
     {
         if (scheme is not ("s3" or "azure") || rest.Split('/')[0].AsSpan().ContainsAny('@', ':') || rest.Contains('?'))

@@ -11,7 +11,7 @@ using Slotwise.Entities.Validation;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>What runs in the pod of a RedisRestore's Job.</summary>
+/// <summary>Runs an in-place restore in the pod of a RedisRestore's Job.</summary>
 static class InPlaceWork
 {
     const string WhereToGiveKey =
@@ -56,7 +56,7 @@ static class InPlaceWork
         }
     }
 
-    /// <summary>Makes the remedies of <c>spec.restoreFrom</c> fit a RedisRestore.</summary>
+    /// <summary>Rewrites an error's advice about <c>spec.restoreFrom</c> to apply to a RedisRestore.</summary>
     public static string Reword(TransferException error, InPlaceTask order)
     {
         const string Job = "spec.restoreFrom.job";

@@ -15,12 +15,12 @@ using Slotwise.Entities.Validation;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>What runs in the pod of a Job. A pod that is killed reports nothing, and Kubernetes replaces it.</summary>
+/// <summary>The entry point of a Job's pod. A killed pod reports nothing, and Kubernetes replaces it.</summary>
 static class JobCommand
 {
     public const string ReportFile = "/dev/termination-log";
 
-    /// <summary>Kubernetes cuts a longer report, which could not be parsed then.</summary>
+    /// <summary>Kubernetes truncates a longer termination message, which makes it unparsable.</summary>
     const int LongestReport = 4000;
 
     public static Command Build()
@@ -104,7 +104,7 @@ static class JobCommand
         };
         backup.Warnings.AddRange(task.Remark is null ? [] : [task.Remark]);
 
-        // Also before the copy, so that a lower spec.backup.keep frees a full store.
+        // Apply retention before the copy too, so that lowering spec.backup.keep frees a full store.
         var kept = DeleteOld();
         Manifest made;
         try
@@ -174,7 +174,8 @@ static class JobCommand
             ? $"{moment.Cluster} at {HistoryTime.Format(moment.At)}"
             : restore.Chosen.Backup?.Id ?? "the files";
 
-        // The operator starts no Job on keys without a mark, and no client can write. So an earlier pod wrote those.
+        // No result means that an earlier pod of the Job wrote the keys: the operator starts no Job on a cluster that
+        // has keys but no restore mark, and clients cannot write.
         if (result is null)
         {
             return new(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
@@ -194,7 +195,7 @@ static class JobCommand
 
     public static RestoreSource SourceOf(JobTask task, IStore store)
     {
-        // For the copy of a zip archive, and for the streams of a history. The pod can write nowhere else.
+        // Zip archives and history streams need temporary files. This is the pod's only writable directory.
         Environment.SetEnvironmentVariable("TMPDIR", JobObjects.LoaderDirectory);
         return new(store, FindKey(task.Store))
         {
@@ -228,7 +229,7 @@ static class JobCommand
             Failure.WrongKey,
             $"store.encryptionSecret: there is no key {secret.Key} in a Secret {secret.Name}: add it");
 
-    /// <summary>Read anew each time, as the kubelet brings new servers, passwords and certificates.</summary>
+    /// <summary>Lists the servers anew on each call, as the kubelet updates pods, passwords and certificates.</summary>
     public static ServerList ServersOf(NamespacedName cluster, string user) => _ =>
     {
         var servers = ReadServers();

@@ -2,7 +2,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>The store of a spec, as a pod reaches it.</summary>
+/// <summary>Converts the store in a spec to the address that a pod uses.</summary>
 static class JobStores
 {
     public const string KeepsDeleted =
@@ -20,11 +20,11 @@ static class JobStores
             Environment = name => Find(store, mount, name) ?? environment(name),
         };
 
-    /// <summary>For messages, and to tell whether two stores may have the same files.</summary>
+    /// <summary>Returns the store's location, for messages and to check whether two stores may share files.</summary>
     public static string PlaceOf(BackupStore store, string ns) =>
         Normalize($"{UrlOf(store) ?? $"PVC {ns}/{store.Volume?.ClaimName}"}/{store.Prefix}");
 
-    /// <summary>Tells apart buckets or containers of one name. For S3, it equals <see cref="IStore.Server"/>.</summary>
+    /// <summary>Distinguishes same-named buckets or containers. For S3, equals <see cref="IStore.Server"/>.</summary>
     public static string ServerOf(BackupStore store, string ns) => store.Azure?.CredentialsSecret is { } secret
         ? $"{ns}/{secret.Name}/{secret.ConnectionStringKey}"
         : ParseUrl(store.S3?.Endpoint ?? store.Azure?.Endpoint)?.AbsoluteUri ?? "";
@@ -41,7 +41,7 @@ static class JobStores
     {
         "AWS_ENDPOINT_URL_S3" => store.S3?.Endpoint,
 
-        // MinIO and Ceph are their own STS. An endpoint of Amazon's S3 is not.
+        // MinIO and Ceph serve STS on their S3 endpoint. Amazon S3 does not.
         "AWS_ENDPOINT_URL" when !IsOfAmazon(store.S3?.Endpoint) => store.S3?.Endpoint,
         "AWS_REGION" => store.S3?.Region,
         "AWS_CA_BUNDLE" when store.S3?.CaSecret is not null => mount.RootsFile,
@@ -51,7 +51,7 @@ static class JobStores
 
     static Uri? ParseUrl(string? text) => Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null;
 
-    /// <summary>A load balancer or a machine in Amazon's domain may be a MinIO.</summary>
+    /// <summary>Whether the endpoint is Amazon S3. A load balancer or VM under amazonaws.com may run MinIO.</summary>
     static bool IsOfAmazon(string? endpoint) =>
         ParseUrl(endpoint)?.Host.Split('.') is ([.., "amazonaws", "com"] or [.., "amazonaws", "com", "cn"]) and var host
         && host.Any(label => label.StartsWith("s3", StringComparison.Ordinal))

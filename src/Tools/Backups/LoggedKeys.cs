@@ -3,18 +3,18 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Brings the names of keys from a restore's Job to the terminal. No status may carry them.</summary>
+/// <summary>Passes key names from a restore Job to the CLI via the pod log. No status may contain them.</summary>
 sealed class LoggedKeys(LiveApi api, NamespacedName cluster, TextWriter terminal)
 {
     const string Prefix = "Warning: ";
     const int Lines = 100;
 
-    /// <summary>The operator deletes a Job that has reported. This gives the terminal several looks.</summary>
+    /// <summary>The delay that lets the CLI poll the log. The operator deletes a Job once it has reported.</summary>
     static readonly TimeSpan ReadWithin = TimeSpan.FromSeconds(5);
 
     readonly HashSet<string> _shown = [];
 
-    /// <summary>In the Job: logs the messages that name keys.</summary>
+    /// <summary>Logs the messages that contain key names. Runs in the Job.</summary>
     public static async Task WriteAsync(IEnumerable<string> messages, CancellationToken token)
     {
         if (messages.Where(KeyText.NamesKeys).ToList() is [_, ..] naming)
@@ -26,7 +26,7 @@ sealed class LoggedKeys(LiveApi api, NamespacedName cluster, TextWriter terminal
         }
     }
 
-    /// <summary>In the terminal: shows each of those messages once.</summary>
+    /// <summary>Prints each logged message once. Runs in the CLI.</summary>
     public async Task ShowAsync(string restore, CancellationToken token)
     {
         try

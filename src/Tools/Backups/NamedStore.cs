@@ -9,22 +9,22 @@ sealed record NamedStore(string Namespace, string Cluster, RedisClusterSpec? Spe
     public const string OfCluster = "rediscluster";
     public const string OfBackup = "redisbackup";
 
-    /// <summary>The cluster whose backups are meant; null for all.</summary>
+    /// <summary>The cluster whose backups are selected, or null for all.</summary>
     public string? Owner { get; init; } = Cluster;
 
-    /// <summary>The namespace whose latest backup is meant; null for any.</summary>
+    /// <summary>The namespace in which to find the latest backup, or null for any.</summary>
     public string? OwnerNamespace { get; init; } = Namespace;
 
     /// <summary>The backup that spec.restoreFrom names.</summary>
     public string? RestoredId { get; init; }
 
-    /// <summary>The backup of a RedisBackup.</summary>
+    /// <summary>The backup ID, if the named resource is a RedisBackup.</summary>
     public string? Id { get; init; }
 
     public string Place => JobStores.PlaceOf(Store, Namespace);
 
-    /// <param name="kind">Null for either.</param>
-    /// <returns>Null where nothing has the name.</returns>
+    /// <param name="kind">The resource kind, or null for either.</param>
+    /// <returns>Null if no resource has the name.</returns>
     public static async Task<NamedStore?> FindAsync(
         LiveApi api, string? kind, NamespacedName name, CancellationToken token)
     {

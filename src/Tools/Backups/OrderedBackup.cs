@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Backups;
 sealed record OrderedResult(
     string Resource, string Id, DateTimeOffset TakenAt, bool Consistent, long Keys, long Bytes, string? Verified);
 
-/// <summary>Has the operator make a backup, into the cluster's own store.</summary>
+/// <summary>Creates a RedisBackup and waits until the operator has written it to the cluster's store.</summary>
 static class OrderedBackup
 {
     static readonly TimeSpan NoticedWithin = TimeSpan.FromMinutes(1);

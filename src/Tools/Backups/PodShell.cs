@@ -4,7 +4,7 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Runs scripts in a container, as kubectl exec does. A message's first byte names its channel.</summary>
+/// <summary>Runs scripts in a container, like kubectl exec. A message's first byte is its channel.</summary>
 sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
 {
     const byte Input = 0;
@@ -14,8 +14,8 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
 
     static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
 
-    /// <param name="input">This protocol cannot end it, so the script has to know its length.</param>
-    /// <exception cref="IOException">The script has failed, or its end is unknown.</exception>
+    /// <param name="input">The exec protocol cannot close stdin, so the script must know the length.</param>
+    /// <exception cref="IOException">The script failed, or its outcome is unknown.</exception>
     public async Task RunAsync(string script, Stream? input, Stream output, CancellationToken token)
     {
         var exec = new ExecRequest(container, ["sh", "-c", script], HasInput: input is not null, HasTerminal: false);
@@ -49,7 +49,7 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
         }
     }
 
-    /// <summary>The status is the last message with content.</summary>
+    /// <summary>Receives output until the exit status, which is the last non-empty message.</summary>
     static async Task ReceiveAsync(WebSocket socket, Stream output, CancellationTokenSource silence)
     {
         var buffer = new byte[Piece];

@@ -5,12 +5,12 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Replays in a pod of the cluster's own image. The pod is made when it is first needed.</summary>
+/// <summary>Replays append-only files in a pod with the cluster's image. The pod is created on first use.</summary>
 sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, IAsyncDisposable
 {
     const string Folder = $"{JobObjects.LoaderDirectory}/{SidecarHost.FolderName}";
 
-    /// <summary>Short, so that no proxy takes the connection for idle.</summary>
+    /// <summary>Waits for the exit code, but only briefly, so that no proxy closes the connection as idle.</summary>
     const string AwaitExit =
         $"for i in 1 2 3 4 5 6 7 8 9 10; do cat {SidecarHost.ExitCode} 2> /dev/null && break; sleep 0.5; done";
 
@@ -76,7 +76,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
 
     public void Leave()
     {
-        // The next replay empties the folder, and the last one's files go with the pod.
+        // The next replay empties the folder, and the last replay's files are deleted with the pod.
     }
 
     public async ValueTask DisposeAsync()
@@ -166,7 +166,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         }
     }
 
-    /// <summary>The kubelet reports a container's end a moment after its commands have failed.</summary>
+    /// <summary>Describes why the pod terminated. The kubelet reports that shortly after an exec fails.</summary>
     async Task<string?> FindEndAsync(CancellationToken token)
     {
         await Task.Delay(TimeSpan.FromSeconds(2), token);

@@ -5,9 +5,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>
-/// Where an archiver gives its report. It speaks RESP, so the operator and the commands reach it as they reach servers.
-/// </summary>
+/// <summary>Serves the archiver's report over RESP, so the operator and the CLI can query it like a server.</summary>
 sealed class ReportPort : IAsyncDisposable
 {
     const int MostConnections = 32;
@@ -18,7 +16,7 @@ sealed class ReportPort : IAsyncDisposable
     readonly Func<string, ArchiveReport?> _reportFor;
     readonly Task _serving;
 
-    /// <param name="reportFor">Gets the uid in the question. Null for that of another cluster.</param>
+    /// <param name="reportFor">Returns the report for a cluster UID, or null if it is another cluster's.</param>
     public ReportPort(TcpListener listener, Func<string, ArchiveReport?> reportFor)
     {
         _listener = listener;
@@ -47,7 +45,7 @@ sealed class ReportPort : IAsyncDisposable
         },
     };
 
-    /// <summary>The oldest connection gives way, so forgotten ones never keep the operator out.</summary>
+    /// <summary>Accepts connections. At the limit it closes the oldest, so leaks never lock out the operator.</summary>
     async Task ServeAsync()
     {
         List<(Socket Socket, Task Talking)> open = [];
@@ -98,7 +96,7 @@ sealed class ReportPort : IAsyncDisposable
         catch (Exception error) when (error
             is SocketException or ObjectDisposedException or OperationCanceledException or RedisProtocolException)
         {
-            // Whoever asked sees a connection that ended.
+            // The client sees a closed connection.
         }
         finally
         {
@@ -106,7 +104,7 @@ sealed class ReportPort : IAsyncDisposable
         }
     }
 
-    /// <summary>Whoever lacks the uid does not even learn what listens here.</summary>
+    /// <summary>Answers a request. A client without the cluster's UID cannot even identify the service.</summary>
     RespValue Answer(RespValue question) =>
         question.Items is [var name, var uid] && name.AsText() == ArchiverObserver.Question
         && _reportFor(uid.AsText() ?? "") is { } report

@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>
-/// Keeps a Job off one processor of its host. Servers without a CPU request get a fiftieth of a Job's share, and would
-/// nearly stand still while the Job checks files on all processors.
+/// Keeps a Job off one CPU of its node. Servers without a CPU request get a fiftieth of a Job's share, and would starve
+/// while the Job checks files on all CPUs.
 /// </summary>
 static class SpareProcessor
 {
@@ -19,7 +19,7 @@ static class SpareProcessor
         using var own = Process.GetCurrentProcess();
         var others = own.ProcessorAffinity & (own.ProcessorAffinity - 1);
 
-        // Linux keeps the set for each thread, and a new thread inherits that of its creator.
+        // On Linux, affinity is per thread, and a new thread inherits it from its creator.
         foreach (var task in others == 0 ? [] : new DirectoryInfo("/proc/self/task").GetDirectories())
         {
             try
@@ -29,7 +29,7 @@ static class SpareProcessor
             }
             catch (Exception error) when (error is ArgumentException or InvalidOperationException or Win32Exception)
             {
-                // The thread has ended, or a sandbox forbids the call. The Job works either way.
+                // The thread has exited, or a sandbox forbids the call. The Job works either way.
             }
         }
     }

@@ -10,8 +10,8 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>
-/// A pod like a Job's, which lends its store to this terminal through a port-forward. A terminal cannot mount a PVC,
-/// and seldom has a Job's network and identity.
+/// A Job-like pod that gives the CLI access to a store through a port-forward. The CLI cannot mount a PVC, and seldom
+/// has a Job's network access and identity.
 /// </summary>
 sealed class StorePod(KubernetesApi api, NamedStore named) : IAsyncDisposable
 {
@@ -20,7 +20,7 @@ sealed class StorePod(KubernetesApi api, NamedStore named) : IAsyncDisposable
     readonly Tunnels _tunnels = new(api, named.Namespace);
     readonly TerminalPod _pod = new(api, named, "store");
 
-    /// <summary>What runs in the pod.</summary>
+    /// <summary>Builds the command that runs in the pod.</summary>
     public static Command BuildCommand()
     {
         var hash = new Argument<string>("HASH");

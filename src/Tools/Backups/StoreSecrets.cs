@@ -3,7 +3,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>The store's Secrets in the archiver's pod. The kubelet renews their files, but never a variable.</summary>
+/// <summary>Reads the store's Secrets in the archiver's pod. The kubelet updates files, but not variables.</summary>
 static class StoreSecrets
 {
     public static IStore OpenStore(BackupStore store)
@@ -15,11 +15,11 @@ static class StoreSecrets
         return new RenewedStore(address.Open, () => ReadLogin(store, logins));
     }
 
-    /// <summary>The bytes of the encryption key, to compare; null while there is none.</summary>
+    /// <summary>Reads the encryption key, to detect changes. Returns null if there is none.</summary>
     public static string? ReadKey() =>
         Read(JobObjects.KeyFile, Encoding.Latin1)?.TrimEnd('\r', '\n') is { Length: > 0 } key ? key : null;
 
-    /// <summary>Null while a part is missing, as when a Secret is deleted and made again.</summary>
+    /// <summary>Joins the credentials, or returns null if a part is missing, as while a Secret is recreated.</summary>
     static string? ReadLogin(BackupStore store, List<V1EnvVar> logins)
     {
         var parts = logins.ConvertAll(login =>
@@ -38,7 +38,7 @@ static class StoreSecrets
         }
         catch (IOException)
         {
-            // The kubelet is exchanging the files.
+            // The kubelet is updating the mounted files.
             return null;
         }
     }

@@ -4,8 +4,8 @@ using Slotwise.Tools.Plan;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>A pod that reaches a store for this terminal, and lasts until this object ends.</summary>
-/// <param name="role">A part of its name.</param>
+/// <summary>A pod that accesses a store for the CLI. Disposing this object deletes it.</summary>
+/// <param name="role">A part of the pod's name.</param>
 sealed class TerminalPod(KubernetesApi api, NamedStore named, string role) : IAsyncDisposable
 {
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
@@ -16,10 +16,10 @@ sealed class TerminalPod(KubernetesApi api, NamedStore named, string role) : IAs
 
     public string Name { get; } = $"{named.Cluster}-{role}-{Random.Shared.GetHexString(5, lowercase: true)}";
 
-    /// <summary>How soon to look at it again.</summary>
+    /// <summary>The delay before the next poll.</summary>
     public TimeSpan Backoff => ClusterView.Backoff(_age.Elapsed) * 2;
 
-    /// <param name="build">Gets the settings with an image, and whether this is OpenShift.</param>
+    /// <param name="build">Builds the pod from the settings, with the image set, and an is-OpenShift flag.</param>
     public async Task CreateAsync(Func<JobSettings, bool, V1Pod> build, CancellationToken token)
     {
         _image = named.Job.Image ?? await FindImageAsync(token);
@@ -38,8 +38,8 @@ sealed class TerminalPod(KubernetesApi api, NamedStore named, string role) : IAs
         }
     }
 
-    /// <summary>Fails if the pod does not start, or if Slotwise has ended in it without success.</summary>
-    /// <param name="mayTakeLong">Whether a container that runs may go on for longer than a start takes.</param>
+    /// <summary>Polls the pod once. Throws if it does not start, or if its container has failed.</summary>
+    /// <param name="mayTakeLong">Whether a running container may outlast the startup timeout.</param>
     /// <returns>The state of Slotwise's container.</returns>
     public async Task<V1ContainerState?> LookAsync(bool mayTakeLong, CancellationToken token)
     {

@@ -10,7 +10,7 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>What <c>backup</c> and <c>import</c> share: the way to a store and to servers, and the output.</summary>
+/// <summary>The store, server and output options that <c>backup</c> and <c>import</c> share.</summary>
 sealed class TransferOptions
 {
     public const string Places = "A directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
@@ -40,7 +40,7 @@ sealed class TransferOptions
         DefaultValueFactory = _ => "text",
     }.AcceptOnlyFromAmong("text", "json");
 
-    /// <summary>Servers are asked as an application asks them, directly or through the API server.</summary>
+    /// <summary>Lists the servers with an application's login, reached directly or through the API server.</summary>
     public static ServerList ServersOf(ClusterPictures cluster) => async token =>
     {
         var (login, picture) = (await cluster.FindClientLoginAsync(token), await cluster.ReadAsync(token));

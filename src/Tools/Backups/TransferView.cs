@@ -4,12 +4,12 @@ using Spectre.Console;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Shows progress on standard error: as a bar in a terminal, and else as a line now and then.</summary>
+/// <summary>Shows progress on standard error: as a bar in a terminal, otherwise as periodic lines.</summary>
 static class TransferView
 {
     static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(5);
 
-    /// <param name="describeRemains">Says what work that has failed or was interrupted has left behind.</param>
+    /// <param name="describeRemains">Describes what failed or interrupted work left behind.</param>
     public static async Task<T> ShowAsync<T>(
         TransferProgress progress, Func<Task<T>> run, Func<Task<string>> describeRemains)
     {

@@ -10,7 +10,6 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary><c>slotwise backup verify</c></summary>
 sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
 {
     readonly TransferOptions _options = new();
@@ -70,7 +69,9 @@ sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
         _options.Print(result, read, ManifestJson.Default.Manifest, TransferOptions.Describe);
     }
 
-    /// <summary>A key of this terminal stays here, and so does the replay then.</summary>
+    /// <summary>
+    /// Replays one second of a history. A local encryption key is never sent to a pod, so it forces a local replay.
+    /// </summary>
     async Task VerifySecondAsync(ParseResult result, BackupSource source, CancellationToken token)
     {
         var (time, given) = (result.GetValue(_time), result.GetValue(id));

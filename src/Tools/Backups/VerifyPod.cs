@@ -5,9 +5,7 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>
-/// Replays a second in a pod that has the image, the modules and the limits of the cluster's restores.
-/// </summary>
+/// <summary>Replays a history to one second, in a pod with the image, modules and limits of a restore.</summary>
 static class VerifyPod
 {
     const string Verified = "verified: ";
@@ -15,7 +13,7 @@ static class VerifyPod
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>What runs in the pod. Its last line is the result.</summary>
+    /// <summary>Builds the command that runs in the pod. Its last log line is the result.</summary>
     public static Command BuildCommand()
     {
         var ns = new Argument<string?>("NAMESPACE") { Arity = ArgumentArity.ZeroOrOne };
