@@ -3,7 +3,7 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Check;
 
-/// <summary><c>slotwise check NAME</c>: whether a cluster keeps what an application gives it.</summary>
+/// <summary><c>slotwise check NAME</c>: verifies that a cluster returns what a client writes to it.</summary>
 static class CheckCommand
 {
     const int MostKeys = 10_000_000;

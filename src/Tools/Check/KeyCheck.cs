@@ -4,12 +4,12 @@ namespace Slotwise.Tools.Check;
 
 /// <summary>Writes keys through a cluster client, as an application would, reads every one back, and removes them.</summary>
 /// <param name="client">Follows the cluster's redirections.</param>
-/// <param name="prefix">Begins every key; must be new, since the keys are removed in the end.</param>
+/// <param name="prefix">The prefix of every key. It must be unused, since the keys are deleted.</param>
 sealed class KeyCheck(ApplicationClient client, string prefix)
 {
     const int BatchSize = 1000;
 
-    /// <summary>So that a check that was interrupted leaves nothing for long; in seconds.</summary>
+    /// <summary>The keys' TTL in seconds, so that an interrupted check leaves nothing behind for long.</summary>
     const int Lifetime = 600;
 
     /// <returns>How many of the keys came back with what was written.</returns>

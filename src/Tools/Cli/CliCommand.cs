@@ -6,7 +6,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Cli;
 
-/// <summary><c>slotwise cli NAME</c>: the server's own prompt, or one command for some servers.</summary>
+/// <summary><c>slotwise cli NAME</c>: opens the server's own CLI, or sends one command to some servers.</summary>
 sealed class CliCommand
 {
     readonly ClusterArgument _cluster = new();
@@ -92,7 +92,7 @@ sealed class CliCommand
         }
     }
 
-    /// <summary>Null if the command's key decides.</summary>
+    /// <summary>Returns the servers that the options select, or null to route the command by its key.</summary>
     List<AskedServer>? Choose(ParseResult result, ClusterPicture picture, List<AskedServer> servers)
     {
         if (!result.GetValue(_masters) && !result.GetValue(_all))
@@ -100,7 +100,7 @@ sealed class CliCommand
             return result.GetValue(_pods) is [_, ..] pods ? servers.FindAll(server => pods.Contains(server.Pod)) : null;
         }
 
-        // A shard that is passed over must show as a failure.
+        // A shard without a selected server must be reported as a failure.
         var chosen = servers.FindAll(server => server.IsMaster || result.GetValue(_all));
         var missing = Enumerable.Range(0, picture.Spec.Shards).Union(servers.Select(server => server.Shard))
             .Except(chosen.Select(server => server.Shard))

@@ -6,12 +6,13 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Cli;
 
-/// <summary>Starts the client of a server's image in one of the cluster's pods.</summary>
+/// <summary>Starts redis-cli or valkey-cli in one of the cluster's pods.</summary>
 static class PodPrompt
 {
     /// <summary>
-    /// The password comes on standard input, in octal and in short lines, which a terminal leaves as they are. The mark
-    /// is printed before and after it. The limit ends a client whose reply would take the server's memory.
+    /// Reads the password from stdin, as short octal lines that a terminal does not alter, and starts the client. A
+    /// marker byte is printed before and after the read. The ulimit kills a client before a large reply can use up the
+    /// server's memory.
     /// </summary>
     const string Script = """
         client=$(command -v valkey-cli || echo redis-cli)
@@ -69,7 +70,7 @@ static class PodPrompt
         bool IsMaster(PodPicture pod) => picture.MasterOf(pod.Shard)?.Name == pod.Name;
     }
 
-    /// <summary>Half of what the server leaves. A server that has not told is taken to leave the least.</summary>
+    /// <summary>Returns half of the container's memory headroom, or the minimum if the server did not answer.</summary>
     static long RoomIn(PodPicture pod) => pod.Node is { } node
         ? Math.Min(MostMemory, ContainerMemory.Of(node.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
         : LeastMemory;

@@ -8,7 +8,7 @@ namespace Slotwise.Tools.Cli;
 /// <summary>Connects this terminal to the script of <see cref="PodPrompt"/>.</summary>
 sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
 {
-    // A message's first byte names its channel.
+    // A message's first byte is its channel.
     const byte Input = 0;
     const byte Output = 1;
     const byte Status = 3;
@@ -19,7 +19,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
 
     (int Width, int Height) _size;
 
-    /// <param name="secret">Is sent at the first mark. Its echo, up to the second mark, is not shown.</param>
+    /// <param name="secret">Sent at the first marker byte. Its echo, up to the second, is hidden.</param>
     public async Task<int> RunAsync(string secret, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
@@ -60,13 +60,13 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
                 return;
             }
 
-            // Reading the input cannot be cancelled, and ends with the process.
+            // Reading stdin cannot be cancelled, so the task runs until the process exits.
             limit.CancelAfter(Timeout.Infinite);
             _ = Task.Run(() => isTerminal ? SendKeysAsync() : SendLinesAsync(), token);
         }
     }
 
-    /// <summary>The exit code of the client, which has printed its own error.</summary>
+    /// <summary>Returns the client's exit code. The client has already printed any error.</summary>
     static int Conclude(JsonNode? status) => $"{status?["status"]}" == "Success" ? 0
         : int.TryParse($"{status?["details"]?["causes"]?[0]?["message"]}", out var code) ? code
         : throw new UserErrorException($"the prompt has failed: {status?["message"]}");
@@ -96,7 +96,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
         }
     }
 
-    /// <summary>This protocol cannot close the input.</summary>
+    /// <summary>Forwards piped input and then <c>quit</c>, as the exec protocol cannot close stdin.</summary>
     async Task SendLinesAsync()
     {
         await using var input = Console.OpenStandardInput();
@@ -121,7 +121,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
     ValueTask SendAsync(byte channel, byte[] bytes) =>
         socket.SendAsync(new ReadOnlyMemory<byte>([channel, .. bytes]), WebSocketMessageType.Binary, true, default);
 
-    /// <summary>The next message with content.</summary>
+    /// <summary>Receives the next non-empty message.</summary>
     async Task<(byte Channel, Memory<byte> Bytes)> ReceiveAsync(CancellationToken token)
     {
         for (var message = new ArrayBufferWriter<byte>(); ;)

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Slotwise.Tools.Cli;
 
-/// <summary>Prints a reply with a line for each item. A pipe gets the bytes as they are, as from redis-cli.</summary>
+/// <summary>Prints a reply, one item per line. A pipe gets the raw bytes, as with redis-cli.</summary>
 static class ReplyText
 {
     public static void Print(RespValue reply, string label)
@@ -29,7 +29,7 @@ static class ReplyText
         var nothing = !isTerminal ? "" : reply.IsNull ? "(nil)" : "(empty)";
         var bytes = reply.Bytes.IsEmpty ? Encoding.UTF8.GetBytes(reply.AsText() ?? nothing) : reply.Bytes;
 
-        // Such as INFO, whose lines end in CR LF.
+        // Verbatim strings, such as INFO's reply, have CR LF line endings.
         var isProse = reply.Kind == RespKind.VerbatimString;
         bytes = isProse ? bytes.TrimEnd("\r\n"u8) : bytes;
         foreach (var range in bytes.Split((byte)'\n'))

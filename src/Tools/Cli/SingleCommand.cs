@@ -5,8 +5,8 @@ using Slotwise.Tools.Traffic;
 namespace Slotwise.Tools.Cli;
 
 /// <summary>
-/// Sends one command from this process. In a pod, its arguments would reach the API server's audit log, and a large
-/// reply would take the server's memory. Only a redirection makes it send the command again.
+/// Sends one command from this process, and resends it only after a redirection. Run in a pod, its arguments would
+/// reach the API server's audit log, and a large reply would use the server's memory.
 /// </summary>
 sealed class SingleCommand(byte[][] words)
 {
@@ -29,7 +29,7 @@ sealed class SingleCommand(byte[][] words)
     public static bool NeverEnds(string name) =>
         name.ToUpperInvariant() is "MONITOR" or "SUBSCRIBE" or "PSUBSCRIBE" or "SSUBSCRIBE" or "SYNC" or "PSYNC";
 
-    /// <summary>False if that is not known.</summary>
+    /// <summary>Whether the command is known to be read-only.</summary>
     public async Task<bool> OnlyReadsAsync(IEnumerable<AskedServer> servers, CancellationToken token) =>
         await DescribeAsync(servers, token) is { } call && OnlyReads(call);
 
@@ -50,7 +50,7 @@ sealed class SingleCommand(byte[][] words)
         return hasFailed ? 1 : 0;
     }
 
-    /// <summary>Begins at the first master that answers.</summary>
+    /// <summary>Sends the command to the first responsive master, and follows redirections.</summary>
     public async Task<int> FollowAsync(ClusterPicture picture, List<AskedServer> servers, CancellationToken token)
     {
         var server = servers.MinBy(one => (one.Slots.IsEmpty, !one.IsMaster))!;
@@ -84,7 +84,7 @@ sealed class SingleCommand(byte[][] words)
 
     static bool OnlyReads(Call call) => call.Flags.Contains("readonly") || Questions.Contains(call.Name.Split('|')[^1]);
 
-    /// <summary>Null if no server tells.</summary>
+    /// <summary>Looks up the command's flags and key. Returns null if no server reports them.</summary>
     async Task<Call?> DescribeAsync(IEnumerable<AskedServer> servers, CancellationToken token)
     {
         foreach (var server in servers.OrderBy(one => one.Slots.IsEmpty).Take(3))
@@ -99,7 +99,7 @@ sealed class SingleCommand(byte[][] words)
         return null;
     }
 
-    /// <summary>A failure becomes an error reply.</summary>
+    /// <summary>Sends the command. A failure is returned as an error reply.</summary>
     async Task<RespValue> SendAsync(AskedServer server, string? before, CancellationToken token)
     {
         try

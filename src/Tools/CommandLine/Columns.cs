@@ -1,12 +1,12 @@
 namespace Slotwise.Tools.CommandLine;
 
-/// <summary>Tables of figures with one line for each row. Names that do not fit lose their middle.</summary>
+/// <summary>Formats tables of numbers with one line per row. Long names are shortened in the middle.</summary>
 static class Columns
 {
     const string Gap = "  ";
 
-    /// <summary>Empty without rows.</summary>
-    /// <param name="headings">That of a column of figures begins with <c>&gt;</c>.</param>
+    /// <summary>Returns the table, or an empty string if it has no rows.</summary>
+    /// <param name="headings">A leading <c>&gt;</c> marks a numeric column.</param>
     public static string Write(string[] headings, IEnumerable<string[]> body, int width)
     {
         List<string[]> rows = [Array.ConvertAll(headings, heading => heading.TrimStart('>')), .. body];

@@ -4,13 +4,13 @@ using Slotwise.Kubernetes.LeaderElection;
 
 namespace Slotwise.Tools.CommandLine;
 
-/// <summary>What the user is told when a command fails.</summary>
+/// <summary>The error messages of failed commands.</summary>
 static class ErrorText
 {
     public const string NotInstalled =
         "RedisCluster is not known to the API server: apply config/crd first (kubectl apply -f config/crd)";
 
-    /// <summary>One line; null for an error that only a defect of this program explains.</summary>
+    /// <summary>Returns a one-line message, or null for an exception that indicates a bug.</summary>
     public static string? TryDescribe(Exception error) => error switch
     {
         UserErrorException or KubernetesConfigurationException or KubernetesUnreachableException or LeadershipLostException => OneLine(error.Message),
@@ -25,7 +25,7 @@ static class ErrorText
     /// <summary>Whether the API server does not know the kind at all, as opposed to having no object of that name.</summary>
     public static bool IsKindUnknown(KubernetesApiException error) => error.IsNotFound && string.IsNullOrEmpty(error.Status.Details?.Name);
 
-    /// <summary>What a 404 for a RedisCluster means.</summary>
+    /// <summary>Converts a 404 for a RedisCluster to a user error.</summary>
     public static UserErrorException NoCluster(NamespacedName name, KubernetesApiException error) => new(
         IsKindUnknown(error)
             ? NotInstalled

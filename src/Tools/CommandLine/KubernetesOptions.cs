@@ -2,7 +2,7 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.CommandLine;
 
-/// <summary>Where the API server is: options that every command which talks to it has.</summary>
+/// <summary>The kubeconfig options of every command that uses the API server.</summary>
 sealed class KubernetesOptions
 {
     readonly Option<string?> _kubeconfig = new("--kubeconfig")
@@ -23,7 +23,7 @@ sealed class KubernetesOptions
         command.Add(_context);
     }
 
-    /// <summary>Those that were given, for a command line of kubectl.</summary>
+    /// <summary>Returns the given options as kubectl arguments.</summary>
     public IEnumerable<string> Given(ParseResult result) =>
         new[] { _kubeconfig, _context }.SelectMany(option => result.GetValue(option) is { } value ? new[] { option.Name, value } : []);
 

@@ -1,9 +1,9 @@
 namespace Slotwise.Tools.CommandLine;
 
-/// <summary>How a command logs in to the servers. Without these options password and roots are read from the cluster's Secrets.</summary>
+/// <summary>The options for logging in to servers. The password and CA default to the cluster's Secrets.</summary>
 sealed class LoginOptions
 {
-    /// <summary>As much as a Secret holds: a bundle of roots has hundreds of kilobytes.</summary>
+    /// <summary>The size limit of a Secret. A CA bundle can have hundreds of kilobytes.</summary>
     const int LongestFile = 1 << 20;
 
     readonly Option<string?> _user = new("--user") { Description = "The user to log in as [default: default]", HelpName = "NAME" };
@@ -32,7 +32,7 @@ sealed class LoginOptions
         AddTlsTo(command);
     }
 
-    /// <summary>For a command that does not log in.</summary>
+    /// <summary>Adds only the TLS options, for a command that does not log in.</summary>
     public void AddTlsTo(Command command)
     {
         command.Add(_rootsFile);
@@ -58,7 +58,7 @@ sealed class LoginOptions
         };
     }
 
-    /// <summary>The user that was named without a password; null if none was.</summary>
+    /// <summary>Returns the user that was given without a password, or null.</summary>
     public string? FindBareUser(ParseResult result) =>
         result.GetValue(_passwordFile) is null && result.GetValue(_user) is { } user and not "default" ? user : null;
 

@@ -2,7 +2,7 @@ namespace Slotwise.Tools.CommandLine;
 
 static class NumberRanges
 {
-    /// <summary>Refuses what is no whole number, for which the parser would name a .NET type, or outside of a range.</summary>
+    /// <summary>Rejects values out of range, and non-integers, whose default error would name a .NET type.</summary>
     public static Option<T> Within<T>(this Option<T> option, int least, int most, string? range = null)
     {
         option.Validators.Add(result =>

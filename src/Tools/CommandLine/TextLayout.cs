@@ -9,7 +9,7 @@ static partial class TextLayout
 
     const string Gap = "  ";
 
-    /// <summary>Null for a pipe or a file, where scripts expect one line for each message or object.</summary>
+    /// <summary>The terminal's width, or null for a pipe or file, where scripts expect unwrapped lines.</summary>
     public static int? TerminalWidth => Console.IsOutputRedirected ? null : WindowWidth;
 
     public static int? ErrorWidth => Console.IsErrorRedirected ? null : WindowWidth;
@@ -18,12 +18,12 @@ static partial class TextLayout
 
     public static string Fit(string text) => Wrap(text, TerminalWidth);
 
-    /// <summary>A long line goes on below its text, behind any label or number that it begins with.</summary>
+    /// <summary>Wraps long lines. Continuation lines are indented past any leading label or number.</summary>
     public static string Wrap(string text, int? width) => width is { } most
         ? string.Join('\n', text.Split('\n').Select(line => line.Length > most ? WrapLine(line, most) : line))
         : text;
 
-    /// <summary>Aligns rows of equally many cells. The cells that gain most by it go on in further lines.</summary>
+    /// <summary>Aligns rows with equally many cells. To fit, it wraps the columns that can shrink most.</summary>
     public static string Table(IReadOnlyList<IReadOnlyList<string>> rows, int? width)
     {
         var columns = Enumerable.Range(0, rows[0].Count).ToList();
@@ -48,7 +48,7 @@ static partial class TextLayout
             select string.Join(Gap, cells).TrimEnd() + "\n");
     }
 
-    /// <summary>Gives each row's first cell a line of its own, where no breaking of cells makes a table fit.</summary>
+    /// <summary>Puts each row's first cell on its own line, for a table that wrapping cannot make fit.</summary>
     static string TableBelowNames(IReadOnlyList<IReadOnlyList<string>> rows, int? width)
     {
         var rest = Table([.. rows.Select(row => row.Skip(1).ToList())], width: null).Split('\n');
@@ -82,7 +82,9 @@ static partial class TextLayout
     [GeneratedRegex(@"^( *\d+\. |CRITICAL |.{0,28}  +)")]
     private static partial Regex Label();
 
-    /// <summary>A command up to the end of its clause, a range of slots, an amount of memory, or a word.</summary>
+    /// <summary>
+    /// Matches an unbreakable unit: a command to the end of its clause, a slot range, a size or a word.
+    /// </summary>
     [GeneratedRegex(
         @"\s*(\(?(kubectl|slotwise|redis-cli|helm) (?> '[^']*'|.)*?([,;.)](?= )|(?= \()|$)"
         + @"|[\d-]+,(?=\S*-)|\S+( ([KMGT]i)?B\b\S*)?)")]
