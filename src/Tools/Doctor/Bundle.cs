@@ -8,7 +8,10 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>Collects what a bug report needs. Everything passes <see cref="Redaction"/>, and what cannot be read is listed in missing.txt.</summary>
+/// <summary>
+/// Collects the files for a bug report. Everything goes through <see cref="Redaction"/>, and whatever cannot be read is
+/// listed in missing.txt.
+/// </summary>
 sealed class Bundle(LiveApi api, Visit visit)
 {
     const int ServerLogLines = 2000;
@@ -41,7 +44,7 @@ sealed class Bundle(LiveApi api, Visit visit)
 
     void AddObjects()
     {
-        // As the user wrote it: the checks look at a paused cluster as if it were not.
+        // Put back spec.paused as the user set it: the checks examine a paused cluster as if it were not.
         AddYaml("rediscluster.yaml", [_seen.Cluster with { Spec = _seen.Cluster.Spec with { Paused = visit.Examination.IsPaused } }]);
         AddYaml("objects/pods.yaml", _seen.Pods.Select(pod => pod.Pod));
         AddYaml("objects/statefulsets.yaml", _seen.Objects.StatefulSets);
@@ -101,7 +104,9 @@ sealed class Bundle(LiveApi api, Visit visit)
         Add("events.txt", Lines(lines));
     }
 
-    /// <summary>The resource, or a shard, a pod or a claim of it, also one that is gone.</summary>
+    /// <summary>
+    /// Whether the name is that of the cluster or of one of its shards, pods or PVCs, even if deleted.
+    /// </summary>
     bool IsOfCluster(string name)
     {
         var rest = name.StartsWith($"{ClusterNames.DataVolume}-{_seen.Key.Name}-", StringComparison.Ordinal) ? name[(ClusterNames.DataVolume.Length + 1)..] : name;
@@ -109,7 +114,7 @@ sealed class Bundle(LiveApi api, Visit visit)
             || (rest.StartsWith($"{_seen.Key.Name}-", StringComparison.Ordinal) && rest[_seen.Key.Name.Length..].All(letter => letter is '-' or (>= '0' and <= '9')));
     }
 
-    /// <summary>Only those of the server: nothing is known about what other containers print.</summary>
+    /// <summary>Adds the logs of the server containers only, since other containers could print anything.</summary>
     Task AddServerLogsAsync(CancellationToken cancellationToken) => Parallel.ForEachAsync(
         _seen.Pods,
         new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken },
@@ -129,7 +134,7 @@ sealed class Bundle(LiveApi api, Visit visit)
 
         return Report([]);
 
-        // One in the cluster's own namespace is the one that looks after it.
+        // An operator in the cluster's own namespace is the one that manages it.
         IReadOnlyList<V1Pod> Report(IReadOnlyList<V1Pod> pods)
         {
             if (pods.Count == 0)
@@ -179,7 +184,7 @@ sealed class Bundle(LiveApi api, Visit visit)
         ]));
     }
 
-    /// <summary>Null for what cannot be read.</summary>
+    /// <summary>Sends a request. On failure, records it in missing.txt and returns null.</summary>
     async Task<T?> TryAsync<T>(string what, Func<KubernetesApi, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
         where T : class
     {

@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Doctor;
 /// <summary>The .tar.gz of <c>--bundle</c>.</summary>
 sealed class BundleFile
 {
-    /// <exception cref="UserErrorException">No file can be made there.</exception>
+    /// <exception cref="UserErrorException">No file can be created at the path.</exception>
     public BundleFile(string path)
     {
         Path = path;
@@ -23,7 +23,7 @@ sealed class BundleFile
 
     public string Path { get; }
 
-    /// <summary>All files go into one folder, named after the cluster and the time.</summary>
+    /// <summary>Writes all files into one folder, named after the cluster and the time.</summary>
     public async Task WriteAsync(ClusterObservation seen, IReadOnlyDictionary<string, string> files, CancellationToken cancellationToken)
     {
         try

@@ -4,7 +4,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary><c>slotwise doctor NAME</c>: what is wrong with a cluster or soon will be, with remedies. It only reads.</summary>
+/// <summary><c>slotwise doctor NAME</c>: reports current and imminent problems with remedies. It only reads.</summary>
 static class DoctorCommand
 {
     public static Command Build()
@@ -25,7 +25,7 @@ static class DoctorCommand
             var findings = Checks.Run(visit.Examination);
             var text = FindingsText.Write(visit, findings);
 
-            // Whoever is on call needs the findings most when something keeps them from being complete.
+            // Print the findings even if they are incomplete, which is when they are needed most.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
             await output.WriteAsync(TextLayout.Fit(text));
             if (visit.Obstacle is { } obstacle)

@@ -4,7 +4,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>The last client that a server has disconnected for its buffers. Only the log still names it.</summary>
+/// <summary>The last client that a server disconnected for its buffer size. Only the log identifies it.</summary>
 sealed partial record DroppedClient(string Pod, TimeSpan Ago, ClientEntry Client)
 {
     const int LogLines = 500;

@@ -3,14 +3,14 @@ using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>What a bundle keeps of logs.</summary>
+/// <summary>Filters logs for a bundle.</summary>
 static partial class LogFilter
 {
     const string LeftOut = "(lines left out)";
 
     /// <summary>
-    /// A server quotes keys, values and lines of its configuration, and dumps memory and commands when it crashes. So only its regular lines, those of the
-    /// start script and stack traces are kept, each up to its first quote.
+    /// Keeps only the server's regular lines, the start script's lines and stack traces, each up to its first quote. A
+    /// server quotes keys, values and configuration, and dumps memory and commands when it crashes.
     /// </summary>
     public static string OfServer(string log)
     {
@@ -37,15 +37,15 @@ static partial class LogFilter
         where !subject.Success || new NamespacedName(subject.Groups["ns"].Value, subject.Groups["name"].Value) == cluster
         select $"{line}\n");
 
-    /// <summary>A line of the server in its three formats, of a script, a heading, or a frame of a stack.</summary>
+    /// <summary>Matches a server line (three formats), a script's line, a heading or a stack frame.</summary>
     [GeneratedRegex(@"^(\d+:([MSCX] |signal-handler )|pid=\d+ role=|(start|gate|handover): |(===|\*\*\*|------) [A-Z]|\S.*\[0x[0-9a-f]+\]$|Reading the configuration file)")]
     private static partial Regex KnownLine();
 
-    /// <summary>Memory, and the arguments of a command.</summary>
+    /// <summary>Matches dumps of memory and of command arguments.</summary>
     [GeneratedRegex(@"\([0-9a-f]{8,}\) -> |argv\[|[Qq]uery buffer|qbuf=")]
     private static partial Regex Dump();
 
-    /// <summary>From a quote to the end of the line, but not from the apostrophe within a word, nor from the start of a field of logfmt.</summary>
+    /// <summary>Matches from a quote to the end of the line, except for apostrophes and logfmt field quotes.</summary>
     [GeneratedRegex("""((?<![A-Za-z])'|(?<!(timestamp|message)=|timestamp="[^"]*)"|`).*""")]
     private static partial Regex Quote();
 

@@ -2,15 +2,14 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>Finds the pods of the operator.</summary>
 static class OperatorPods
 {
     public static ListOptions Selection { get; } = new() { LabelSelector = $"{RedisClusterLabels.Name}=slotwise" };
 
-    /// <summary>Null is all namespaces. Who may not list those may still see the usual places.</summary>
+    /// <summary>The namespaces to search: all (null), then the usual ones, for users who may not list all.</summary>
     public static string?[] PlacesFor(NamespacedName cluster) => [null, cluster.Namespace, "slotwise-system"];
 
-    /// <summary>Those that run and look after the cluster's namespace; none where they cannot be read.</summary>
+    /// <summary>Finds the running operator pods that watch the cluster's namespace, or none if unreadable.</summary>
     public static async Task<IReadOnlyList<V1Pod>> FindAsync(
         LiveApi api, NamespacedName cluster, CancellationToken cancellationToken)
     {
@@ -28,7 +27,7 @@ static class OperatorPods
             catch (Exception error)
                 when (error is KubernetesApiException or KubernetesUnreachableException or UserErrorException)
             {
-                // They only serve a recommendation, so the examination is complete without them.
+                // The pods are only needed for a recommendation, so this is not an error.
             }
         }
 

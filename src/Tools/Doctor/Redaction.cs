@@ -8,17 +8,18 @@ using Slotwise.Tools.Doctor.Diagnosis;
 namespace Slotwise.Tools.Doctor;
 
 /// <summary>
-/// Keeps secrets out of a bundle, in two ways. Fields in which people put them are hidden, whatever they hold. And what such fields of the resource
-/// and the cluster's Secrets hold is hidden wherever else it turns up, as in a message that quotes it.
+/// Keeps secrets out of a bundle in two ways. Fields that often hold secrets are always hidden. The values of those
+/// fields in the resource, and of the cluster's Secrets, are also hidden wherever else they appear, as in a message
+/// that quotes them.
 /// </summary>
 sealed partial class Redaction
 {
     const string Hidden = DirectiveSecrets.Hidden;
 
-    /// <summary>A shorter text is hidden only as a whole word, and only if it comes from a Secret.</summary>
+    /// <summary>The length below which a text is hidden only as a separate word, and only if from a Secret.</summary>
     const int Distinctive = 6;
 
-    /// <summary>The longest first, as one may contain another.</summary>
+    /// <summary>The texts to hide, longest first, as one may contain another.</summary>
     readonly List<string> _secrets;
 
     public Redaction(ClusterObservation seen)
@@ -54,7 +55,7 @@ sealed partial class Redaction
         return text;
     }
 
-    /// <summary>Changes the object. It is cleaned before it is written, as YAML escapes some characters of a password.</summary>
+    /// <summary>Redacts the object in place, before YAML serialization can escape characters of a password.</summary>
     public JsonNode OfObject(JsonNode obj)
     {
         HideFields(obj, _ => { });
@@ -79,7 +80,7 @@ sealed partial class Redaction
             switch (field)
             {
                 case "annotations" or "podAnnotations":
-                    // Notes that are JSON hold directives, users' rules or a whole StatefulSet.
+                    // Our JSON annotations hold directives, ACL rules or an entire StatefulSet.
                     Hide(value, (name, text) => !name.StartsWith(ClusterMetadata.AnnotationPrefix, StringComparison.Ordinal) || text.StartsWith('{'));
                     break;
                 case "env" or "httpHeaders":
@@ -119,7 +120,9 @@ sealed partial class Redaction
         });
     }
 
-    /// <summary>Changes every text and number below the node, given the name of the field that holds it.</summary>
+    /// <summary>
+    /// Replaces every string and number in a JSON subtree. The callback gets the field name and value.
+    /// </summary>
     static void Change(JsonNode? node, Func<string, string, string> change, string name = "")
     {
         switch (node)
@@ -150,15 +153,15 @@ sealed partial class Redaction
         let words = line.Split(' ', 2)
         select $"{words[0]} {(words is [var name, var value] && DirectiveSecrets.MayShow(name, value.Trim('"')) ? value : Hidden)}\n");
 
-    /// <summary>The hash of a password, but not the digest of an image; and a private key.</summary>
+    /// <summary>Matches a password hash (but not an image digest) or a private key.</summary>
     [GeneratedRegex(@"(?<!sha256:)\b[0-9a-f]{64}\b|-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(-----END [A-Z ]*PRIVATE KEY-----|\z)")]
     private static partial Regex HashOrKey();
 
-    /// <summary>Messages about a container that waits to restart quote the end of its log, which the bundle has in filtered form.</summary>
+    /// <summary>Matches the log tail in a waiting container's message. The bundle has that log, filtered.</summary>
     [GeneratedRegex(@"(?<=\b(CrashLoopBackOff|RunContainerError|CreateContainer(Config)?Error|ImagePullBackOff|ErrImage(Never)?Pull|InvalidImageName): )[^\n]+")]
     private static partial Regex LastWords();
 
-    /// <summary>A password or its hash in the rules of a user.</summary>
+    /// <summary>Matches a password or its hash in ACL rules.</summary>
     [GeneratedRegex("(^| )[><#!]")]
     private static partial Regex Login();
 }

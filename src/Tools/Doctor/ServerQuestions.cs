@@ -2,20 +2,20 @@ using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>What a server told the doctor: the facts for the checks, and its own words for a bundle.</summary>
+/// <summary>A server's answers: the facts for the checks, and the raw replies for a bundle.</summary>
 sealed record ServerAnswers(ServerFacts Facts, string Info, string ClusterInfo, string ClusterNodes);
 
-/// <summary>Asks the members what a pass does not. It logs in as the operator, and reads neither a key's name nor its value.</summary>
+/// <summary>Runs the doctor's extra queries on the servers, as the operator's user. Reads no keys or values.</summary>
 sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
 {
-    /// <summary>The server answered a moment ago.</summary>
+    /// <summary>A short timeout, since the server answered a moment ago.</summary>
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("all");
     static readonly RedisCommand<RedisInfo> Keyspace = ServerCommands.Info("keyspace");
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Config = ServerCommands.ConfigGet("*");
 
-    /// <summary>By pod; a server that does not answer is missing.</summary>
+    /// <summary>Returns the answers by pod name, omitting unresponsive servers.</summary>
     public Task<IReadOnlyDictionary<string, ServerAnswers>> AskAllAsync(CancellationToken cancellationToken) => AskEachAsync(
         view.Members,
         async (member, server) =>
@@ -56,7 +56,10 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
         Users = users.IsError ? null : [.. ServerCommands.AclList.Read(users).Select(AclUser.Parse).OfType<AclUser>()],
     };
 
-    /// <summary>Counts a master's own slots first, which are few, and the others only if it has more keys than those hold.</summary>
+    /// <summary>
+    /// Counts a master's keys in slots that it does not own. Counts its own slots first, which are fewer, and the
+    /// others only if it has more keys than those hold.
+    /// </summary>
     static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(Member member, IRedisNode server, CancellationToken cancellationToken)
     {
         if (member.Server is not { IsMaster: true, HoldsKeys: true, Slots.IsFull: false })
@@ -67,7 +70,7 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
         var (own, total) = await CountAsync(member.Server.Slots);
         return total > own.Values.Sum() ? (await CountAsync(member.Server.Slots.Complement())).BySlot : [];
 
-        // Clients write meanwhile, so the total is the lower one of before and after.
+        // Clients keep writing, so use the lower of the totals before and after.
         async Task<(SortedDictionary<int, long> BySlot, long Total)> CountAsync(SlotSet slots)
         {
             var replies = await server.ExecuteAsync([Keyspace, .. slots.Select(ClusterCommands.CountKeysInSlot), Keyspace], AnswerWithin, cancellationToken);
@@ -95,7 +98,7 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
             }
             catch (Exception error) when (error is RedisException or FormatException)
             {
-                // The report names it as not checked.
+                // The report lists the server as not checked.
             }
         });
         return answers;

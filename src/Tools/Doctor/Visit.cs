@@ -4,13 +4,13 @@ using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>Everything that the doctor read of a cluster.</summary>
-/// <param name="Examination">What the checks look at.</param>
-/// <param name="Answers">What the servers said, by pod.</param>
-/// <param name="Obstacle">One line about what keeps the examination from being complete; null if nothing does.</param>
+/// <summary>
+/// Everything that the doctor read from a cluster, with the answers by pod. The obstacle says in one line why the
+/// examination is incomplete, or is null.
+/// </summary>
 sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerAnswers> Answers, string? Obstacle)
 {
-    /// <summary>Between two readings of a server's counters.</summary>
+    /// <summary>The interval between two readings of a server's counters.</summary>
     static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     public static async Task<Visit> MakeAsync(
@@ -25,7 +25,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         var answers = await servers.AskAllAsync(cancellationToken);
         var workload = Workload.ReadAsync(live, view, monitor, cancellationToken);
 
-        // A server that hangs has used up the time that somebody waits for the line about it.
+        // A hung server has already used up the time that a user will wait, so skip the second reading.
         var obstacle = live.FindOutOfReach(view) ?? LiveCluster.FindHungServer(view);
         var hasOperator = true;
         if (obstacle is null)
@@ -61,7 +61,9 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
                 cancellationToken);
     }
 
-    /// <summary>Other commands read only the hosts of the cluster's pods, and so know of no empty zone.</summary>
+    /// <summary>
+    /// Adds all nodes. Other commands read only the nodes of the cluster's pods, missing empty zones.
+    /// </summary>
     static async Task<ClusterView> WithAllHostsAsync(LiveCluster live, ClusterView view, CancellationToken token)
     {
         try
@@ -72,7 +74,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
         }
         catch (Exception error) when (error is KubernetesApiException or UserErrorException)
         {
-            // They only serve the advice on placement.
+            // The nodes are only needed for placement advice.
             return view;
         }
     }

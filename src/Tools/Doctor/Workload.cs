@@ -5,29 +5,29 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor;
 
-/// <summary>What applications do with a cluster. It has names of keys, so no part of it goes into a bundle.</summary>
+/// <summary>How applications use a cluster. It contains key names, so none of it goes into a bundle.</summary>
 sealed record Workload(ClusterTraffic Traffic)
 {
     public static readonly Workload None = new(ClusterTraffic.None);
 
-    /// <summary>A server that hangs has already taken as long.</summary>
+    /// <summary>The command timeout. A hung server has already cost this much time.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan SamplesFor = TimeSpan.FromSeconds(1);
 
-    /// <summary>If a shard has more memory than its sampled keys explain.</summary>
+    /// <summary>The longer budget for when a shard uses more memory than its sampled keys explain.</summary>
     static readonly TimeSpan SearchesFor = TimeSpan.FromSeconds(5);
 
     public IReadOnlyList<LargeKey> LargestKeys { get; init; } = [];
 
-    /// <summary>Of the master that will be full first.</summary>
+    /// <summary>The key growth of the master that will fill up first.</summary>
     public KeyGrowth? Growth { get; init; }
 
     public IReadOnlyList<DroppedClient> Dropped { get; init; } = [];
 
     public IReadOnlyList<string> Gaps { get; init; } = [];
 
-    /// <summary>Logs in as applications do, as the operator's user may not read the slow log.</summary>
+    /// <summary>Reads the workload with the applications' login, as the operator may not read the slow log.</summary>
     public static async Task<Workload> ReadAsync(
         LiveCluster live, ClusterView view, int? monitor, CancellationToken token)
     {

@@ -2,7 +2,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>All servers know each other, hear each other, and agree on slots and roles.</summary>
+/// <summary>Checks that all servers know and reach each other, and agree on slots and roles.</summary>
 static class AgreementCheck
 {
     const string Name = "agreement";
@@ -18,7 +18,7 @@ static class AgreementCheck
             yield break;
         }
 
-        // Gossip trails every step of a change by a moment.
+        // Gossip lags briefly behind every step of a change.
         var urgency = exam.IsChanging ? Urgency.Note : Urgency.Warning;
         var gossip = $"gossip settles this within seconds; if it lasts, {CheckTheBus(exam)}";
         if (Pairs(view, (_, known) => known is null) is [_, ..] strangers)
@@ -69,7 +69,7 @@ static class AgreementCheck
         }
     }
 
-    /// <summary>Each server with another one of which it believes something wrong.</summary>
+    /// <summary>Returns the pairs of servers in which the first has a wrong view of the second.</summary>
     static List<(Member Witness, Member Other)> Pairs(ClusterView view, Func<Member, ClusterNode?, bool> isWrong) =>
     [
         .. from witness in view.Members

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Every write reaches the store within seconds, and can come back from there.</summary>
+/// <summary>Checks that writes are archived within seconds and can be restored.</summary>
 static class ArchiveCheck
 {
     const string Name = "archive";
@@ -52,7 +52,7 @@ static class ArchiveCheck
         }
     }
 
-    /// <summary>The operator's word counts where this terminal cannot ask the archiver.</summary>
+    /// <summary>Reports archive lag. Uses the Archiving condition if the CLI cannot query the archiver.</summary>
     static Finding? FindLag(Examination exam)
     {
         var seen = exam.View.Observation;

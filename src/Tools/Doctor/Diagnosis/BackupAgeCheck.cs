@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>The last good backup is recent, and outlasts the namespace.</summary>
+/// <summary>Checks that the last good backup is recent and would survive deletion of the namespace.</summary>
 static class BackupAgeCheck
 {
     const string Name = "backup";

@@ -2,7 +2,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Disruption budgets let a drain, and the operator's updates, evict the pods.</summary>
+/// <summary>Checks that PodDisruptionBudgets do not block drains or the operator's updates.</summary>
 static class BudgetCheck
 {
     const string Name = "budgets";

@@ -2,7 +2,7 @@ using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>The checks of <c>slotwise doctor</c>. They are pure, and no pass of the operator runs them.</summary>
+/// <summary>The checks of <c>slotwise doctor</c>. They are pure functions, and no reconcile runs them.</summary>
 public static class Checks
 {
     /// <summary>Among findings of the same urgency, those of an earlier check come first.</summary>

@@ -3,17 +3,17 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Clients send their commands to the right server, and no key lies where clients cannot find it.</summary>
+/// <summary>Checks that clients send commands to the right server and can reach every key.</summary>
 static class ClientCheck
 {
     const string Name = "clients";
 
-    /// <summary>Every client is redirected a few times after a failover or a move. Fewer are not counted.</summary>
+    /// <summary>The minimum that is reported. A few redirects are normal after a failover or slot move.</summary>
     const int UsualRedirects = 10;
     const int UsualRedirectPercent = 5;
     const int ManyClientsPercent = 90;
 
-    /// <summary>The doctor sends thousands of these, which are no traffic of clients.</summary>
+    /// <summary>The doctor itself sends thousands of these commands, so they are not client traffic.</summary>
     const string OwnCounts = "cmdstat_cluster|countkeysinslot";
 
     static readonly (string Code, string Meaning, string Remedy)[] Errors =
@@ -35,7 +35,9 @@ static class ClientCheck
     public static IEnumerable<Finding> Find(Examination exam) =>
         [.. FindStrayKeys(exam), .. FindErrors(exam), .. FindCrowds(exam)];
 
-    /// <summary>The operator sees to the keys of slots that are open, or lack a single owner.</summary>
+    /// <summary>
+    /// Finds keys in slots of other masters. Skips open or ownerless slots, which the operator fixes.
+    /// </summary>
     static IEnumerable<Finding> FindStrayKeys(Examination exam) =>
         from server in exam.Servers
         where !exam.IsChanging && !exam.View.Members.Any(member => member.Server.Jobs.Any(IsRunning))

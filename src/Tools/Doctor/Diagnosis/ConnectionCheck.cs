@@ -2,16 +2,16 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Clients close their connections, and read their replies.</summary>
+/// <summary>Checks that clients close their connections and read their replies.</summary>
 static class ConnectionCheck
 {
     const string Name = "clients";
     const int MostFindings = 3;
 
-    /// <summary>From one address to one server. Pools are smaller, and use their connections again.</summary>
+    /// <summary>Unused connections from one address to one server. Pools are smaller and reuse theirs.</summary>
     const int LeakedConnections = 200;
 
-    /// <summary>Behind a sidecar or a router, many pools have one address.</summary>
+    /// <summary>The threshold for an address that many pools may share, as behind a sidecar or a router.</summary>
     const int SharedConnections = 500;
     const int UsedSeconds = 2;
     const long ManyUnread = 1 << 20;

@@ -4,7 +4,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Every slot has exactly one master, and that one serves.</summary>
+/// <summary>Checks that every slot has exactly one master, and that it is serving.</summary>
 static class CoverageCheck
 {
     const string Name = "coverage";

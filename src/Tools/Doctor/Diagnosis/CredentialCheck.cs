@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Users;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>The certificate, and the passwords that clients use, stay valid.</summary>
+/// <summary>Checks that the certificate and the clients' passwords are not about to expire.</summary>
 static class CredentialCheck
 {
     const string Name = "credentials";

@@ -4,8 +4,8 @@ using Slotwise.Entities.Validation;
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
 /// <summary>
-/// Which values of directives may be shown. Servers and modules keep adding directives, so no list of secret ones
-/// would stay complete: free text is hidden, unless the operator wrote it.
+/// Decides which directive values may be shown. Servers and modules keep adding directives, so a denylist would be
+/// incomplete: free text is hidden unless the operator wrote it.
 /// </summary>
 public static partial class DirectiveSecrets
 {
@@ -20,7 +20,7 @@ public static partial class DirectiveSecrets
     [GeneratedRegex("pass|auth$|secret|token|credential|key$|^user$|^loadmodule$", RegexOptions.IgnoreCase)]
     private static partial Regex SecretName();
 
-    /// <summary>Numbers, amounts, and the words among which directives choose.</summary>
+    /// <summary>Matches numbers, sizes and the known keywords of directives.</summary>
     [GeneratedRegex(
         @"\A((-?\d+(\.\d+)?([kmg]b?|%)?|""""|yes|no|always|everysec|noeviction|(allkeys|volatile)-(lru|lfu|random|ttl)"
         + "|normal|slave|replica|pubsub|ip|hostname|debug|verbose|notice|warning|disabled|swapdb|on-empty-db|local"

@@ -6,7 +6,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Servers and objects are as the spec says, and nobody has changed them by hand.</summary>
+/// <summary>Checks that servers and objects match the spec and were not changed by hand.</summary>
 static class DriftCheck
 {
     const string Name = "configuration";

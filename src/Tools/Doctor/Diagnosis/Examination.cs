@@ -5,12 +5,12 @@ using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Everything that the checks know: what a pass would see and decide, and a few more facts.</summary>
+/// <summary>The input of the checks: what a reconcile would observe and plan, and some more facts.</summary>
 public sealed class Examination
 {
     public Examination(ClusterView view)
     {
-        // The rules say nothing about a paused cluster, so they are asked what they would do after the pause.
+        // The rules plan nothing for a paused cluster, so evaluate them as if it were resumed.
         var cluster = view.Observation.Cluster;
         IsPaused = view.Spec.Paused;
         View = IsPaused
@@ -28,7 +28,7 @@ public sealed class Examination
 
     public Reconcilers.Planning.Plan Plan { get; }
 
-    /// <summary>As the operator would report them now.</summary>
+    /// <summary>The conditions that the operator would report now.</summary>
     public IReadOnlyList<V1Condition> Conditions { get; }
 
     /// <summary>The scaling or the update that is under way; null if there is none.</summary>
@@ -36,17 +36,17 @@ public sealed class Examination
 
     public bool IsPaused { get; }
 
-    /// <summary>False if it showed that no operator looks after the cluster.</summary>
+    /// <summary>False if there is evidence that no operator manages the cluster.</summary>
     public bool HasOperator { get; init; } = true;
 
     /// <summary>The running pods of the cluster's operator; none if they are unknown.</summary>
     public IReadOnlyList<V1Pod> Operators { get; init; } = [];
 
-    /// <summary>By pod. A server that did not answer the further questions is missing.</summary>
+    /// <summary>The facts by pod name. Servers that did not answer the doctor's queries are missing.</summary>
     public IReadOnlyDictionary<string, ServerFacts> Facts { get; init; } =
         new SortedDictionary<string, ServerFacts>(StringComparer.Ordinal);
 
-    /// <summary>All disruption budgets of the namespace, also those of others.</summary>
+    /// <summary>All PodDisruptionBudgets of the namespace, including foreign ones.</summary>
     public IReadOnlyList<V1PodDisruptionBudget> Budgets { get; init; } = [];
 
     /// <summary>All network policies of the namespace.</summary>
@@ -56,10 +56,10 @@ public sealed class Examination
 
     internal Workload Workload { get; init; } = Workload.None;
 
-    /// <summary>The options that chose the Kubernetes. A printed command without them would reach another.</summary>
+    /// <summary>The given kubeconfig options, which suggested commands need to reach the same API server.</summary>
     internal string Context { get; init; } = "";
 
-    /// <summary>The words that name this cluster in a command.</summary>
+    /// <summary>The command-line arguments that select this cluster.</summary>
     internal string Target => $"{View.Observation.Key.Name} -n {Namespace}{Context}";
 
     internal string Namespace => View.Observation.Key.Namespace;
@@ -67,13 +67,13 @@ public sealed class Examination
     /// <summary>Whether the operator is changing the cluster, so that slots are open and servers differ.</summary>
     internal bool IsChanging => Change is not null && HasOperator && !IsPaused;
 
-    /// <summary>The members that answered the further questions.</summary>
+    /// <summary>The members that answered the doctor's queries.</summary>
     internal IEnumerable<(Member Member, ServerFacts Facts)> Servers =>
         from member in View.Members
         where Facts.ContainsKey(member.Pod.Name)
         select (member, Facts[member.Pod.Name]);
 
-    /// <summary>A few names, and how many more there are.</summary>
+    /// <summary>Joins the first few names, followed by the count of the rest.</summary>
     internal static string Names<T>(IEnumerable<T> items)
     {
         const int Most = 4;
@@ -86,7 +86,7 @@ public sealed class Examination
 
     internal V1Condition? Condition(string type) => Conditions.FirstOrDefault(condition => condition.Type == type);
 
-    /// <summary>Sends a command, in which <c>KEY</c> stands for the name; null for a cut name.</summary>
+    /// <summary>Builds a CLI command line with <c>KEY</c> replaced by the key, or null if that is truncated.</summary>
     internal string? Cli(string options, string command, string key = "") => KeyName.IsCut(key)
         ? null
         : $"slotwise cli {$"{Target} {options}".TrimEnd()}{(key.Contains('\\') ? " --escaped" : "")} -- "
@@ -96,7 +96,7 @@ public sealed class Examination
         $"kubectl patch rediscluster.{RedisClusterLabels.Group} {Target} --type merge -p "
         + $$$$"""'{"spec":{"config":{"{{{{directive}}}}":"{{{{value}}}}"}}}'""";
 
-    /// <summary>The remedy for what the operator repairs without help.</summary>
+    /// <summary>Builds the remedy text for a problem that the operator repairs by itself.</summary>
     /// <param name="repair">What it does, in words that follow "the operator will".</param>
     /// <param name="ifItLasts">What to do if that does not help.</param>
     internal string OperatorWill(string repair, string ifItLasts) =>

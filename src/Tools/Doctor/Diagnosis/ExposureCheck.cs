@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Clients outside reach the right pods, and strangers do not.</summary>
+/// <summary>Checks that external clients reach the right pods and need a password.</summary>
 static class ExposureCheck
 {
     const string Name = "access";
@@ -24,7 +24,7 @@ static class ExposureCheck
                 "set spec.auth.enabled to true");
         }
 
-        // Only the operator asks the addresses. What it refuses or waits for is told by OperatorCheck.
+        // Only the operator probes the addresses. OperatorCheck reports what it refuses or waits for.
         var exposed = exam.View.Observation.Cluster.Status?.Conditions
             .FirstOrDefault(condition => condition.Type == Conditions.Exposed);
         if (exposed is { Reason: "WrongPod" or "HostnameNotResolved" or "NotInCertificate" or "Unconfirmed" })

@@ -1,16 +1,12 @@
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Something that is wrong with a cluster, or soon will be.</summary>
-/// <param name="Urgency">How soon somebody should act.</param>
-/// <param name="Check">The check that found it, as docs/cli.md names it.</param>
-/// <param name="Problem">What is wrong, and what follows from it.</param>
-/// <param name="Remedy">What to do.</param>
+/// <summary>A current or imminent problem, with its remedy. docs/cli.md lists the check names.</summary>
 public sealed record Finding(Urgency Urgency, string Check, string Problem, string Remedy)
 {
-    /// <summary>Part of a key's name, so it stays out of bundles.</summary>
+    /// <summary>A hash tag. It is part of a key name, so bundles omit it.</summary>
     public string? HashTag { get; init; }
 
-    /// <summary>A key's name or a pattern, escaped. It stays out of bundles too.</summary>
+    /// <summary>An escaped key name or pattern. Bundles omit it.</summary>
     public string? Key { get; init; }
 
     /// <summary>The command line of the remedy, which may repeat <see cref="Key"/>.</summary>
@@ -19,7 +15,7 @@ public sealed record Finding(Urgency Urgency, string Check, string Problem, stri
     public Finding WithoutKeys() => this with { HashTag = null, Key = null, Command = Key is null ? Command : null };
 }
 
-/// <summary>The most urgent comes first.</summary>
+/// <summary>The severity of a finding, from most to least urgent.</summary>
 public enum Urgency
 {
     /// <summary>Clients fail now, or keys are hidden or about to be lost.</summary>

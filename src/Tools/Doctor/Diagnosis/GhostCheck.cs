@@ -2,7 +2,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Servers know no node that runs in none of the pods.</summary>
+/// <summary>Finds entries in CLUSTER NODES whose server runs in none of the pods.</summary>
 static class GhostCheck
 {
     public static IEnumerable<Finding> Find(Examination exam) =>
@@ -22,7 +22,7 @@ static class GhostCheck
                 "have it forgotten, once all pods answer and no slot or replica depends on it",
                 "see the other findings; do not send CLUSTER FORGET while it has slots or replicas"));
 
-    /// <summary>The check of the pods reports such a node.</summary>
+    /// <summary>Whether the server's pod is merely unresponsive, which the pod check reports.</summary>
     static bool IsInSilentPod(ClusterView view, NodeId node) =>
         GoneNodes.PodOf(view, node) is not null && GoneNodes.MayReturn(view, node);
 }

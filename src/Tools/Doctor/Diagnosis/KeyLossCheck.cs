@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>The cluster has the keys that its user believes it to have.</summary>
+/// <summary>Reports keys that may be missing after a restore or a data loss, and held backups.</summary>
 static class KeyLossCheck
 {
     const string Name = "keys";
@@ -29,7 +29,7 @@ static class KeyLossCheck
         var holds = seen.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == Conditions.BackupHeld);
         if (holds?.Message is { } message)
         {
-            // Only the operator reads RedisBackups, so its words are shown, on two lines.
+            // Only the operator reads RedisBackups, so show its message, split into problem and remedy.
             var lines = message.Split(". ", 2);
             yield return new(Urgency.Note, Name, lines[0], string.Concat(lines.Skip(1)));
         }

@@ -2,24 +2,24 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>No key is hot or large, and no keys pile up.</summary>
+/// <summary>Finds hot keys, large keys, and keys that accumulate without a TTL.</summary>
 static class KeyUseCheck
 {
     const string Name = "keys";
     const int MostKeys = 3;
     const double HotShare = 0.3;
 
-    /// <summary>The part of a core from which a hot key matters, and from which a server counts as saturated.</summary>
+    /// <summary>CPU use, in cores, from which a hot key matters (Busy) and a server is saturated (Saturated).</summary>
     const double Busy = 0.1;
     const double Saturated = 0.8;
 
-    /// <summary>Reading or freeing so much takes about as long as the slow log allows.</summary>
+    /// <summary>Reading or freeing this much takes about as long as the slow log threshold.</summary>
     const long LargeBytes = 10 << 20;
 
     public static IEnumerable<Finding> Find(Examination exam) =>
         [.. FindHot(exam).Take(MostKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MostKeys), .. FindGrowth(exam)];
 
-    /// <summary>A queue is a hot key by design, and does no harm while its server has time.</summary>
+    /// <summary>Warns only for a busy server. A queue is a hot key by design, and otherwise harmless.</summary>
     static Urgency UrgencyOf(ServerTraffic server) => server.Processor >= 0.5 ? Urgency.Warning : Urgency.Note;
 
     static IEnumerable<Finding> FindHot(Examination exam) =>
@@ -38,7 +38,7 @@ static class KeyUseCheck
             Command = $"slotwise top {exam.Target}{(key.Key is null ? " --monitor 1" : "")}",
         };
 
-    /// <summary>The sign of a hot key on a server that cannot tell its share.</summary>
+    /// <summary>Infers a hot key from uneven load, on servers that cannot report a key's share.</summary>
     static IEnumerable<Finding> FindUneven(Examination exam)
     {
         var masters = exam.Workload.Traffic.Servers.Where(server => server.Info.IsMaster).ToList();
@@ -62,7 +62,10 @@ static class KeyUseCheck
         }
     }
 
-    /// <summary>A large key that is used in parts does no harm until it moves or goes.</summary>
+    /// <summary>
+    /// Finds large keys, and warns only for those in the slow log. A key that is accessed element by element blocks the
+    /// server only when it is migrated or deleted.
+    /// </summary>
     static IEnumerable<Finding> FindLarge(Examination exam) =>
         from key in exam.Workload.LargestKeys
         where key.Bytes >= LargeBytes

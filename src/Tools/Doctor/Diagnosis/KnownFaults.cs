@@ -1,20 +1,22 @@
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>A fault of some releases of a server.</summary>
-/// <param name="IsValkey">The product.</param>
+/// <summary>A known bug in some Redis or Valkey releases.</summary>
+/// <param name="IsValkey">True for Valkey, false for Redis.</param>
 /// <param name="Since">The first release that is known to have it.</param>
-/// <param name="Fixes">The first release without it, of each line that got the fix, in ascending order.</param>
+/// <param name="Fixes">The first fixed release of each release line, in ascending order.</param>
 /// <param name="Effect">What it does.</param>
 /// <param name="Source">The CVE, or the pull request that the release notes of the fix name.</param>
 public sealed record KnownFault(bool IsValkey, string Since, IReadOnlyList<string> Fixes, string Effect, string Source)
 {
-    /// <summary>It takes an attacker. Distributions also mend these without changing the version.</summary>
+    /// <summary>
+    /// Whether it is a CVE. These need an attacker, and distributions may patch them without changing the version.
+    /// </summary>
     public bool IsAdvisory => Source.StartsWith("CVE-", StringComparison.Ordinal);
 
     /// <summary>Whether only servers with <c>io-threads</c> have it.</summary>
     public bool NeedsIoThreads { get; init; }
 
-    /// <summary>The nearest release without the fault; null if this one does not have it.</summary>
+    /// <summary>Returns the nearest fixed release, or null if the version is not affected.</summary>
     public Version? FixFor(Version version)
     {
         var fix = Fixes.Select(Version.Parse).FirstOrDefault(fix => fix >= new Version(version.Major, version.Minor));

@@ -2,12 +2,12 @@ using Slotwise.Reconcilers.Masters;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Every replica has what its master has, so that a failover loses next to nothing.</summary>
+/// <summary>Checks that replicas keep up with their masters, so that a failover loses almost nothing.</summary>
 static class LagCheck
 {
     const string Name = "lag";
 
-    /// <summary>A replica acknowledges once a second.</summary>
+    /// <summary>The gap in acknowledgements that is reported. A replica normally sends one a second.</summary>
     const int SilentSeconds = 5;
 
     public static IEnumerable<Finding> Find(Examination exam)
@@ -85,8 +85,8 @@ static class LagCheck
     }
 
     /// <summary>
-    /// Null if the replica has what its master had a second before. A number of bytes alone would not tell, as a busy
-    /// replica is always some behind.
+    /// Returns the lag in bytes, or null if the replica has reached its master's offset of a second ago. Bytes alone
+    /// are no criterion, as a busy replica always lags a little.
     /// </summary>
     static long? BytesBehind(Examination exam, Member master, Member replica) =>
         exam.Facts.GetValueOrDefault(master.Pod.Name) is { Earlier.IsMaster: true } ahead

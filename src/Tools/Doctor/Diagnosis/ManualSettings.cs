@@ -5,14 +5,14 @@ using Slotwise.Reconcilers.Status;
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
 /// <summary>
-/// Finds the settings that were changed with CONFIG SET. The operator corrects only those that it or the spec names,
-/// and servers start from a file without the others.
+/// Finds settings that were changed with CONFIG SET. The operator only corrects those that it or the spec manages. The
+/// others are not in the config file, so a restart reverts them.
 /// </summary>
 static class ManualSettings
 {
     /// <summary>
-    /// The values that all supported servers start with, for settings that are often changed by hand. A server does
-    /// not report its defaults, so a change on all servers alike is found only for these.
+    /// The startup values, on all supported servers, of settings that are often changed by hand. Servers do not report
+    /// their defaults, so an identical change on all servers is only detected for these.
     /// </summary>
     static readonly SortedDictionary<string, string> AtStart = new(StringComparer.Ordinal)
     {
@@ -40,7 +40,7 @@ static class ManualSettings
     public static IEnumerable<ManualChange> Find(
         ClusterView view, IReadOnlyDictionary<string, ServerFacts> facts, IEnumerable<string> planned)
     {
-        // Pods that are due for replacement differ for a reason.
+        // Pods that await replacement are expected to differ.
         if (Progress.Describe(view) is not null || view.Spec.Update.Paused)
         {
             yield break;
@@ -75,7 +75,7 @@ static class ManualSettings
         }
     }
 
-    /// <summary>Valkey 8.1 has renamed two settings, and reports them under both names.</summary>
+    /// <summary>Maps the two settings that Valkey 8.1 renamed, and reports twice, to their old names.</summary>
     static string CommonName(string name) => name switch
     {
         "commandlog-execution-slower-than" => "slowlog-log-slower-than",
@@ -83,7 +83,7 @@ static class ManualSettings
         _ => name,
     };
 
-    /// <summary>Excludes what differs from pod to pod, and the second name of a setting.</summary>
+    /// <summary>Whether a setting should be equal on all pods. Excludes per-pod settings and aliases.</summary>
     static bool IsAlikeEverywhere(string name) => !OwnedDirectives.Contains(name)
         && name != RedisConfig.Zone
         && name != SocketReport.PeersDirective

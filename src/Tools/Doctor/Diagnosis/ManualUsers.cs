@@ -38,7 +38,7 @@ static class ManualUsers
         ];
     }
 
-    /// <summary>Versions report the unrestricted user with different extra words, so those do not count.</summary>
+    /// <summary>Whether the user is restricted. Ignores extra rule words, which differ between versions.</summary>
     static bool IsRestricted(AclUser user) => user.Login != AclUser.NoPassword
         || user.Denials.Length > 0
         || user.RuleWords.Contains("off")

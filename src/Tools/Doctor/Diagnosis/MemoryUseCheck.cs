@@ -2,7 +2,7 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Keys fit into maxmemory, and servers into their pods.</summary>
+/// <summary>Checks that keys fit into maxmemory, and servers into their memory limit.</summary>
 static class MemoryUseCheck
 {
     public const string Name = "memory";

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>No service mesh takes over the servers' traffic. While the cluster works in one, it is a note.</summary>
+/// <summary>Finds a service mesh that intercepts server traffic. It only warns if the cluster is not Ready.</summary>
 static class MeshCheck
 {
     const string Name = "mesh";

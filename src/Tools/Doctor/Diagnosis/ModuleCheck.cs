@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Modules;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Modules that the image brings, and whose commands clients will miss.</summary>
+/// <summary>Finds modules that the image ships but the servers do not load, so clients lack their commands.</summary>
 static class ModuleCheck
 {
     const string Name = "modules";

@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Policies add up, so the cluster's policy must not open a namespace that denies by default.</summary>
+/// <summary>Checks that the cluster's NetworkPolicy does not override a default deny: policies are additive.</summary>
 static class NetworkPolicyCheck
 {
     const string Name = "network";
@@ -25,7 +25,9 @@ static class NetworkPolicyCheck
                    + "policies");
     }
 
-    /// <summary>A policy that only opens further ports, as for a sidecar, is not meant to deny.</summary>
+    /// <summary>
+    /// Whether a policy denies by default. One that only opens more ports, as for a sidecar, does not.
+    /// </summary>
     static bool Denies(Examination exam, V1NetworkPolicy policy) =>
         !exam.View.IsOurs(policy)
         && policy.Spec is { } spec

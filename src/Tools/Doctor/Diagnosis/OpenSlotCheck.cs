@@ -3,7 +3,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>No move has left a slot open.</summary>
+/// <summary>Finds slots that a migration left in the MIGRATING or IMPORTING state.</summary>
 static class OpenSlotCheck
 {
     public static IEnumerable<Finding> Find(Examination exam)

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Whether the operator is at work, and what it refuses or waits for.</summary>
+/// <summary>Checks that the operator is active, and reports what it refuses or waits for.</summary>
 static class OperatorCheck
 {
     const string Name = "operator";
@@ -13,10 +13,10 @@ static class OperatorCheck
     static readonly string[] Critical =
         ["QuorumLost", "StaleReplica", "SlotsLost", "SlotConflict", "KeyConflict", "Intruder", "UnexpectedKeys"];
 
-    /// <summary>Waits during which a shard has no master.</summary>
+    /// <summary>Wait reasons that mean a shard has no master.</summary>
     static readonly string[] MasterIsDown = ["Promoting", "AwaitingElection", "AwaitingProof", "AwaitingMaster"];
 
-    /// <summary>Waits for what another check reports in more detail.</summary>
+    /// <summary>Wait reasons that another check reports in more detail.</summary>
     static readonly string[] ReportedElsewhere = ["Uncovered", "Agreeing", "Starting", "Synchronizing"];
 
     public static IEnumerable<Finding> FindStandstill(Examination exam)
@@ -40,7 +40,7 @@ static class OperatorCheck
                 "set spec.paused to false when you are done");
         }
 
-        // What a server or the API server refuses shows only when a step is tried, so only the status tells of it.
+        // A rejection by a server or the API server shows only when a step runs, so it is only in the status.
         var reported = exam.View.Observation.Cluster.Status?.Conditions
             .FirstOrDefault(condition => condition is { Type: Conditions.Stalled, Status: "True" });
         if (reported is { Reason: { } reason, Message: { } message }
@@ -91,7 +91,7 @@ static class OperatorCheck
         }
     }
 
-    /// <summary>Only a note, as one pod is the chart's default.</summary>
+    /// <summary>Reports an operator on a single node, at the lowest urgency: one pod is the chart's default.</summary>
     public static IEnumerable<Finding> FindSingleHost(Examination exam)
     {
         if (exam.Operators.Select(pod => pod.Spec?.NodeName).Distinct().ToList() is not [{ } host])

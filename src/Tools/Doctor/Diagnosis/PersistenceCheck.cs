@@ -3,7 +3,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Keys outlive a restart: servers write their files, and the spec asks for a second copy.</summary>
+/// <summary>Checks that keys survive a restart: servers write their files, and the spec has a second copy.</summary>
 static class PersistenceCheck
 {
     const string Name = "persistence";
@@ -70,7 +70,7 @@ static class PersistenceCheck
             + "mostly the volume (spec.storage.size) or the memory (spec.resources.limits.memory) is too small";
     }
 
-    /// <summary>Writes are kept back during a sync. With appendfsync always, the server itself waits.</summary>
+    /// <summary>Whether fsync delays AOF writes or, with appendfsync always, blocks the server itself.</summary>
     static bool WaitsForDisk(ServerTraffic server) =>
         server.Rate("aof_delayed_fsync") > 0
         || (server.Earlier.Number("aof_pending_bio_fsync") > 0

@@ -4,13 +4,13 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>The cluster survives the loss of one host or zone, and its slots are spread evenly.</summary>
+/// <summary>Checks that the cluster survives the loss of a node or zone, and that its slots are balanced.</summary>
 static class PlacementCheck
 {
     const string Name = "placement";
     const string Events = "see the cluster's events";
 
-    /// <summary>Shards whose pods all share a host or a zone.</summary>
+    /// <summary>Finds shards whose pods all share a node or a zone.</summary>
     public static IEnumerable<Finding> FindTogether(Examination exam)
     {
         var seen = exam.View.Observation;
@@ -36,7 +36,7 @@ static class PlacementCheck
             + $"; spec.scheduling.{(kind == "zone" ? "zones" : "hosts")}: Required keeps them apart");
     }
 
-    /// <summary>Masters that are too few or too close together, and shards with more than their share.</summary>
+    /// <summary>Finds masters that are too few or too concentrated, and unbalanced shards.</summary>
     public static IEnumerable<Finding> FindUneven(Examination exam)
     {
         var view = exam.View;
@@ -87,6 +87,6 @@ static class PlacementCheck
         return isAutomatic ? exam.OperatorWill($"move {best.Replica} to another node", byHand) : byHand;
     }
 
-    /// <summary>Who switched spreading off accepts the risk.</summary>
+    /// <summary>Lowers the urgency if the user accepted the risk by disabling spreading.</summary>
     static Urgency UrgencyOf(Spread spread) => spread == Spread.None ? Urgency.Note : Urgency.Warning;
 }

@@ -3,7 +3,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Every pod runs and answers, on a host that reports.</summary>
+/// <summary>Checks that every pod runs and answers, and that its node is Ready.</summary>
 static class PodCheck
 {
     const string Name = "pods";

@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>No script keeps a server from answering.</summary>
+/// <summary>Finds servers that a long-running script blocks.</summary>
 static class ScriptCheck
 {
     public static IEnumerable<Finding> Find(Examination exam) =>

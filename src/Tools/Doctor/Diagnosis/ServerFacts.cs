@@ -1,10 +1,10 @@
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>What the doctor asks a server beyond what a pass does.</summary>
+/// <summary>The data that the doctor reads from a server beyond what a reconcile reads.</summary>
 /// <param name="Info">INFO, with its statistics.</param>
 public sealed record ServerFacts(RedisInfo Info)
 {
-    /// <summary>INFO at least a second earlier, which tells what happens now; null if there was no time.</summary>
+    /// <summary>INFO from at least a second earlier, to compute current rates. Null if there was no time.</summary>
     public RedisInfo? Earlier { get; init; }
 
     /// <summary>All its directives. Some hold passwords: see <see cref="DirectiveSecrets"/>.</summary>
@@ -17,13 +17,13 @@ public sealed record ServerFacts(RedisInfo Info)
     /// <summary>How many keys a master holds in slots that it does not own, by slot.</summary>
     public IReadOnlyDictionary<int, long> ForeignKeys { get; init; } = new SortedDictionary<int, long>();
 
-    /// <summary>A number of INFO; 0 if it is missing.</summary>
+    /// <summary>Returns a numeric INFO field, or 0 if it is missing.</summary>
     public long Number(string field) => Read(Info, field);
 
     /// <summary>By how much a counter of INFO rose between the two readings.</summary>
     public long Rise(string field) => Earlier is null ? 0 : Math.Max(0, Number(field) - Read(Earlier, field));
 
-    /// <summary>Of a line such as <c>errorstat_MOVED:count=3</c>, the first number.</summary>
+    /// <summary>Parses the first number of a line such as <c>errorstat_MOVED:count=3</c>.</summary>
     static long Read(RedisInfo info, string field) =>
         long.TryParse(info[field]?.Split(',')[0].Split('=')[^1], CultureInfo.InvariantCulture, out var number)
             ? number

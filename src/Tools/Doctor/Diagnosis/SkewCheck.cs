@@ -3,7 +3,7 @@ using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Shards carry equal parts, and no slot or key is too large to move.</summary>
+/// <summary>Checks that shards have equal memory and load, and that no slot or key is too large to move.</summary>
 static class SkewCheck
 {
     const string Name = "skew";
@@ -45,7 +45,7 @@ static class SkewCheck
         }
     }
 
-    /// <summary>What a move of these slots would hold clients up for.</summary>
+    /// <summary>Lists the large keys that would block clients if these slots were migrated.</summary>
     public static IEnumerable<string> WarnOfLargeKeys(ClusterView view, SlotSet slots)
     {
         var figures = view.Observation.Usage.Figures;

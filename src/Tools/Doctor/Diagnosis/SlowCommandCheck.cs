@@ -2,7 +2,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>No command of an application holds the others up again and again.</summary>
+/// <summary>Finds application commands that repeatedly block other clients.</summary>
 static class SlowCommandCheck
 {
     public const string Name = "commands";
@@ -10,7 +10,7 @@ static class SlowCommandCheck
     const int MostFindings = 5;
     const int Repeats = 3;
 
-    /// <summary>Most calls of a queue have the same key, so more of them are slow by chance.</summary>
+    /// <summary>The threshold for queues. Most of their calls use one key, so more are slow by chance.</summary>
     const int QueueRepeats = 20;
     const string UseScan = "KEYS reads every key of a server. Have the application use SCAN, as this command does";
 
@@ -46,7 +46,9 @@ static class SlowCommandCheck
         _ => "MEMORY USAGE KEY",
     };
 
-    /// <summary>Any command can reach the slow log while its server waits for a processor.</summary>
+    /// <summary>
+    /// Whether the command itself is slow. Any command can enter the slow log on a CPU-starved server.
+    /// </summary>
     static bool IsSlowItself(ServerTraffic server, List<SlowEntry> same)
     {
         var (call, field) = (same[0].Call, $"cmdstat_{same[0].Call.Name}");

@@ -3,12 +3,12 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>All servers run one release, which is supported and has no known fault.</summary>
+/// <summary>Checks that all servers run the same supported release, without known bugs.</summary>
 static class VersionCheck
 {
     const string Name = "versions";
 
-    /// <summary>Such as <c>Valkey 8.1.1</c>.</summary>
+    /// <summary>Returns the product and version, such as <c>Valkey 8.1.1</c>.</summary>
     public static string Describe(Member member) =>
         $"{(member.Server.Info.IsValkey ? "Valkey" : "Redis")} {NumberOf(member.Server.Info)}";
 

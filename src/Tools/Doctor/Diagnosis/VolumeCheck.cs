@@ -2,7 +2,7 @@ using static Slotwise.Tools.Doctor.Diagnosis.Examination;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Volumes have room, now and for the next rewrite, and are there to stay.</summary>
+/// <summary>Checks that volumes have space, also for the next AOF rewrite, and are not lost or deleted.</summary>
 static class VolumeCheck
 {
     const string Name = "volumes";
@@ -68,8 +68,8 @@ static class VolumeCheck
     }
 
     /// <summary>
-    /// A server lets the file grow by auto-aof-rewrite-percentage, then writes a new one beside it, of about the size
-    /// of the last.
+    /// Estimates peak disk use. The AOF grows by auto-aof-rewrite-percentage, and then the server writes a new one
+    /// beside it, of about the last base size.
     /// </summary>
     static long PeakOf(ServerFacts facts)
     {
