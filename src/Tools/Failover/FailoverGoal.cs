@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Failover;
 
 namespace Slotwise.Tools.Failover;
 
-/// <summary>Which server is to take over from which, as the command has found them.</summary>
+/// <summary>The replica to promote and its master, as they were when the command started.</summary>
 public sealed record FailoverGoal(NamespacedName Cluster, Member Candidate, Member Master)
 {
     /// <exception cref="UserErrorException">That pod cannot become master.</exception>
@@ -33,7 +33,7 @@ public sealed record FailoverGoal(NamespacedName Cluster, Member Candidate, Memb
     public HandoverRequest? FindRequest(ClusterView view) =>
         view.Observation.Pod(Candidate.Shard, Candidate.Ordinal) is { } pod ? HandoverRequest.On(pod) : null;
 
-    /// <summary>What to tell the user once the servers confirm the new roles; null until then.</summary>
+    /// <summary>Returns the success message once the servers confirm the new roles, and null until then.</summary>
     public string? FindSuccess(ClusterView view)
     {
         if (view.MasterOf(Candidate.Shard)?.Id != Candidate.Id
@@ -59,7 +59,7 @@ public sealed record FailoverGoal(NamespacedName Cluster, Member Candidate, Memb
         return string.Join('\n', lines);
     }
 
-    /// <summary>The roles, where <see cref="FindSuccess"/> finds none.</summary>
+    /// <summary>Describes the current roles, for when <see cref="FindSuccess"/> returns null.</summary>
     public string DescribeRoles(ClusterView view) => view.MasterOf(Candidate.Shard) switch
     {
         null => $"no master of shard {Candidate.Shard} answers",

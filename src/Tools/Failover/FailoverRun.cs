@@ -4,8 +4,7 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Failover;
 
 /// <summary>
-/// Requests a handover and waits. A run that gives up or is interrupted withdraws the request, or finds out what has
-/// become of it.
+/// Requests a handover and waits. On a timeout or Ctrl-C, it withdraws the request or determines its outcome.
 /// </summary>
 /// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
 /// <param name="say">Shows a line of progress.</param>
@@ -19,13 +18,13 @@ public sealed class FailoverRun(
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
     static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
-    /// <summary>Longer than a standby operator needs to take over.</summary>
+    /// <summary>The wait for the operator to react. It exceeds a standby operator's takeover time.</summary>
     static readonly TimeSpan IsSeenWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>From the removal of the request until the servers have handed over or given up.</summary>
+    /// <summary>The time from the request's removal until the servers have completed or aborted the handover.</summary>
     static readonly TimeSpan AttemptEndsWithin = 2 * HandoverLimits.Duration;
 
-    /// <summary>The program ends 28 s after Ctrl-C.</summary>
+    /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
     static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
 
     readonly OperatorWaits _waits = new(say);
@@ -39,7 +38,7 @@ public sealed class FailoverRun(
         var isRequested = false;
         try
         {
-            // The clock of this machine is more often wrong than that of a node.
+            // Prefer the server's clock: the local one is wrong more often than a node's.
             var now = goal.Candidate.Server.Info.ClockMilliseconds is { } clock
                 ? DateTimeOffset.FromUnixTimeMilliseconds(clock)
                 : time.GetUtcNow();

@@ -4,7 +4,6 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Following;
 
-/// <summary><c>slotwise compare NAME</c></summary>
 static class CompareCommand
 {
     const int Differs = 2;

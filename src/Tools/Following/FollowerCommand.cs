@@ -9,7 +9,7 @@ using Slotwise.Tools.Backups;
 
 namespace Slotwise.Tools.Following;
 
-/// <summary>What runs in the follower's pod, and in the pods that <c>compare</c> and <c>plan</c> start.</summary>
+/// <summary>The entry point of the follower's pod and of those that <c>compare</c> and <c>plan</c> start.</summary>
 static class FollowerCommand
 {
     const string PublicRoots = "/etc/ssl/certs/ca-certificates.crt";
@@ -71,7 +71,7 @@ static class FollowerCommand
         return command;
     }
 
-    /// <summary>Read anew each time, as the kubelet brings new passwords and certificates.</summary>
+    /// <summary>Reads the source's address and credentials anew, as the kubelet updates the mounted Secrets.</summary>
     public static SourceAddress ReadSource(RedisClusterFollow follow)
     {
         var address = FollowAddress.Parse(follow.Address);
@@ -130,10 +130,10 @@ static class FollowerCommand
                 $"{field} leads to key {key} of Secret {secret}, which this namespace lacks: correct or create it");
 }
 
-/// <summary>The last line of a pod that a command has started. One of the three is set.</summary>
+/// <summary>The last log line of a pod that the CLI started. Exactly one of the three is set.</summary>
 sealed record PodAnswer(ComparisonResult? Comparison = null, SourceFacts? Facts = null, JobReport? Failure = null)
 {
-    /// <summary>False in the answer of an image that has read all of database 0, whatever was chosen.</summary>
+    /// <summary>False if an older image ignored the database and key filters, and read all of database 0.</summary>
     public bool KnowsChoice { get; init; }
 }
 

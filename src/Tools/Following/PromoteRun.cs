@@ -5,10 +5,10 @@ using Slotwise.Reconcilers.Status;
 namespace Slotwise.Tools.Following;
 
 /// <summary>
-/// Orders a switch-over and waits. A run that gives up or is interrupted takes the order back, and then finds out
-/// whether that came in time.
+/// Requests a switchover and waits. On a timeout or Ctrl-C, it withdraws the request and determines whether that was in
+/// time.
 /// </summary>
-/// <param name="resource">As the command has found it.</param>
+/// <param name="resource">The resource when the command started.</param>
 public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWriter log, TimeProvider time)
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(30);
@@ -16,7 +16,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     static readonly TimeSpan FailurePassesWithin = TimeSpan.FromSeconds(20);
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The program ends 28 s after Ctrl-C.</summary>
+    /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
     static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
 
     readonly NamespacedName _key = NamespacedName.Of(resource);
@@ -36,7 +36,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         AssertFollows(before, way);
         await TellPreflightAsync(before);
 
-        // The findings of another way need not hold for this one.
+        // Findings for another promotion mode may not apply to this one.
         if (way != Promotion.Force && accepted is [] && (before.Spec.Follow!.Promote ?? way) == way
             && Find(before, Conditions.Promotable) is { Reason: Preflight.FindingsOpen })
         {
@@ -85,11 +85,11 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         },
     };
 
-    /// <summary>A failure that the status shows may be that of earlier orders, or pass with the next attempt.</summary>
+    /// <summary>Returns how long to wait in a state. A reported failure may be stale or transient.</summary>
     static TimeSpan PatienceFor(V1Condition? state) =>
         state is null ? IsSeenWithin : state.Status == "True" ? EndsWithin : FailurePassesWithin;
 
-    /// <summary>A script may promote right after a change of the spec, of which the status says nothing yet.</summary>
+    /// <summary>Waits for the status to reflect the spec, as a script may promote right after changing it.</summary>
     async Task<RedisCluster> AwaitCurrentStatusAsync(CancellationToken token)
     {
         var cluster = resource;
@@ -155,7 +155,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         }
     }
 
-    /// <summary>Otherwise the source would be closed at some later time, when nobody expects it.</summary>
+    /// <summary>Withdraws the request, so that the source does not become read-only unexpectedly later.</summary>
     async Task<(V1Condition? End, string Outcome)> TakeBackAsync(RedisCluster before, JsonObject order)
     {
         await SayAsync($"Taking the order back, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
@@ -165,7 +165,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         V1Condition? end = null;
         try
         {
-            // spec.readOnly returns only when it is certain that the source still takes the writes.
+            // Restore spec.readOnly only once it is certain that the source still accepts writes.
             var cluster = await ApplyAsync(Patch(earlier, readOnly: null, Preflight.AcceptedBy(before)), limit.Token);
             while ((end = FindEnd(cluster)) is null)
             {
@@ -210,7 +210,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         }
     }
 
-    /// <summary>Where lines are wrapped; null for nowhere.</summary>
+    /// <summary>The width at which lines are wrapped, or null for no wrapping.</summary>
     public int? Width { get; init; }
 
     Task SayAsync(string? line) => line is not null && _said.Add(line)

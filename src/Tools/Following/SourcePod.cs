@@ -4,9 +4,7 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Following;
 
-/// <summary>
-/// Runs one pod like the follower's: a terminal seldom reaches the source, and need not read its Secrets.
-/// </summary>
+/// <summary>Runs a one-off follower pod. The CLI seldom reaches the source, and need not read its Secrets.</summary>
 static class SourcePod
 {
     static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);

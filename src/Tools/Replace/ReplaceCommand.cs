@@ -2,7 +2,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Replace;
 
-/// <summary><c>slotwise replace NAME POD</c>: asks the operator to give up a pod with its volume, and waits.</summary>
+/// <summary><c>slotwise replace NAME POD</c>: asks the operator to replace a pod and its PVC, and waits.</summary>
 static class ReplaceCommand
 {
     public static Command Build()

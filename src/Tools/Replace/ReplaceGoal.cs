@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Rollout;
 
 namespace Slotwise.Tools.Replace;
 
-/// <summary>The pod and the claim that are to be given up, as the command has found them.</summary>
+/// <summary>The pod and PVC to delete, as they were when the command started.</summary>
 /// <param name="Claim">Null for a pod without a volume.</param>
 public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1PersistentVolumeClaim? Claim)
 {
@@ -34,14 +34,14 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
         return objection is null ? new ReplaceGoal(key, pod, claim) : throw new UserErrorException(objection);
     }
 
-    /// <summary>The pod that still has what is to be given up. A drain may have made another one meanwhile.</summary>
+    /// <summary>Finds the pod that still awaits replacement. A drain may have recreated it on the old PVC.</summary>
     public PodObservation? FindPending(ClusterView view) =>
         view.Observation.Pod(Pod.Shard, Pod.Ordinal) is { } pod
         && (Claim is null ? pod.Uid == Pod.Uid : view.Observation.ClaimOf(Pod.Name)?.Metadata.Uid == Claim.Metadata.Uid)
             ? pod
             : null;
 
-    /// <summary>What to tell the user once the new server has the shard's keys; null until then.</summary>
+    /// <summary>Returns the success message once the new server has the shard's keys, and null until then.</summary>
     public string? FindSuccess(ClusterView view) =>
         FindPending(view) is null
         && view.MembersOf(Pod.Shard).FirstOrDefault(member => member.Ordinal == Pod.Ordinal) is { } successor

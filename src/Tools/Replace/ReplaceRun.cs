@@ -3,7 +3,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Replace;
 
-/// <summary>Requests a replacement and waits. The request stays if the run ends early, and the run says so.</summary>
+/// <summary>Requests a replacement and waits. If the run stops early, it says that the request remains.</summary>
 /// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
 /// <param name="say">Shows a line of progress.</param>
 public sealed class ReplaceRun(
@@ -15,10 +15,10 @@ public sealed class ReplaceRun(
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>For a new node, and the copy of a large shard.</summary>
+    /// <summary>Long enough to provision a new node and copy a large shard.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
-    /// <summary>Longer than a standby operator needs to take over.</summary>
+    /// <summary>The wait for the operator to react. It exceeds a standby operator's takeover time.</summary>
     static readonly TimeSpan IsSeenWithin = TimeSpan.FromSeconds(45);
 
     readonly OperatorWaits _waits = new(say);

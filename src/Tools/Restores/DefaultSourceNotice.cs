@@ -1,11 +1,11 @@
 namespace Slotwise.Tools.Restores;
 
-/// <summary>A restore without a source may be a mistyped command, and brings back keys that were deleted.</summary>
+/// <summary>Warns before a restore without a source, which may be a typo and brings back deleted keys.</summary>
 public static class DefaultSourceNotice
 {
     static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(10);
 
-    /// <summary>Says what the restore will change. It reads no input, so scripts run through.</summary>
+    /// <summary>Prints what the restore will change. It reads no input, so it does not block scripts.</summary>
     public static async Task ShowAsync(
         RedisRestoreSpec spec, TextWriter errors, bool isTerminal, TimeProvider time, CancellationToken token)
     {

@@ -18,7 +18,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     /// <summary>Whether the user has agreed before the counts were known.</summary>
     public bool IsApproved { get; init; }
 
-    /// <summary>Null without a terminal.</summary>
+    /// <summary>The input for the confirmation prompt, or null without a terminal.</summary>
     public TextReader? Answers { get; init; }
 
     public LoggedKeys? Keys { get; init; }
@@ -66,7 +66,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         + $"see kubectl describe redisrestore.redis.slotwise.dev {restore.Metadata.Name} "
         + $"-n {restore.Metadata.NamespaceProperty}";
 
-    /// <summary>Ctrl-C ends no request that writes, as its outcome would be unknown.</summary>
+    /// <summary>Creates the RedisRestore. Ctrl-C does not cancel a write, as its outcome would be unknown.</summary>
     async Task<RedisRestore> CreateAsync(RedisRestore wanted)
     {
         try
@@ -106,7 +106,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
                 return status;
             }
 
-            // A second question is of another run, as in a cluster that was made again.
+            // A second approval request belongs to another run, as in a recreated cluster.
             var asksAgain = approved is not null && (status.Approval ?? approved) != approved;
             if (asksAgain || status.Conditions.Any(condition => condition.Type == Conditions.Stalled)
                 || time.GetUtcNow() - began > (message is null ? NoticedWithin : EndsWithin))
@@ -130,7 +130,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         }
     }
 
-    /// <summary>Outlasts a restart of the API server.</summary>
+    /// <summary>Reads the status, retrying for long enough to survive an API server restart.</summary>
     async Task<RedisRestoreStatus> ReadAsync(RedisRestore restore, CancellationToken token)
     {
         var (ns, name) = NamespacedName.Of(restore);
@@ -205,10 +205,10 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
     }
 
     /// <summary>
-    /// Deletes an order that cannot have changed a key, as it holds backups and slot moves up. Somebody else may have
-    /// approved it meanwhile, and deleting it then would leave half a restore.
+    /// Deletes a RedisRestore that cannot have changed a key, as it blocks backups and slot moves. It is kept if
+    /// somebody has approved it meanwhile, since deleting it would leave a partial restore.
     /// </summary>
-    /// <returns>What has become of it.</returns>
+    /// <returns>A message with the outcome.</returns>
     async Task<string> WithdrawAsync(RedisRestore restore)
     {
         var (ns, name, uid) = ObjectReference.Of(restore);

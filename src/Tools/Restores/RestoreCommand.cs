@@ -7,7 +7,6 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Restores;
 
-/// <summary><c>slotwise restore NAME</c></summary>
 sealed class RestoreCommand
 {
     readonly LiveOptions _where = new();
@@ -68,7 +67,7 @@ sealed class RestoreCommand
 
     public static Command Build() => new RestoreCommand().ToCommand();
 
-    /// <summary>A name that was used before would be taken for a RedisRestore that Git has applied again.</summary>
+    /// <summary>Returns a unique name. A reused one would look like a RedisRestore that Git has reapplied.</summary>
     public static string NewName(string cluster, DateTimeOffset now) =>
         $"{cluster}-{now:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
 
