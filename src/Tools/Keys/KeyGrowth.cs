@@ -6,16 +6,16 @@ using Slotwise.Tools.Traffic;
 namespace Slotwise.Tools.Keys;
 
 /// <summary>Keys without a TTL that will soon fill a master which cannot evict them.</summary>
-/// <param name="Prefix">That of most new keys; null if they have none, or none of them was seen.</param>
-/// <param name="FullIn">At this rate; for a server without maxmemory, until it has twice its size.</param>
+/// <param name="Prefix">The prefix of most new keys, or null if they have none or none was seen.</param>
+/// <param name="FullIn">The time until the server is full or, without maxmemory, has doubled in size.</param>
 sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSpan FullIn, bool HasLimit)
 {
-    /// <summary>New keys are found by listing the same slots twice.</summary>
+    /// <summary>The limit on listed keys. New keys are found by listing the same slots twice.</summary>
     const int MostListed = 200_000;
     const int MostOfSlot = 5000;
     const int MostMeasured = 1000;
 
-    /// <summary>Fewer come and go in most applications.</summary>
+    /// <summary>The minimum in keys per second. Less is normal churn in most applications.</summary>
     const int LeastRate = 3;
     const int ManyKeys = 20_000;
 
@@ -23,7 +23,10 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
     static readonly TimeSpan Window = TimeSpan.FromSeconds(2);
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("default", "commandstats");
 
-    /// <summary>Null for no danger. Every new database grows, and moves and imports bring keys by RESTORE.</summary>
+    /// <summary>
+    /// Returns a dangerous growth, or null. Ignores small databases, since every new one grows, and servers that run
+    /// RESTORE, as in slot moves and imports.
+    /// </summary>
     /// <param name="keyBytes">The size of a new key; null to take it from the server's figures.</param>
     public static KeyGrowth? Suspect(ServerTraffic server, double? keyBytes = null)
     {
@@ -43,7 +46,7 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
                 : null;
     }
 
-    /// <summary>Null if the growth does not go on.</summary>
+    /// <summary>Measures the growth again and finds its prefix. Returns null if it has stopped.</summary>
     public static async Task<KeyGrowth?> ConfirmAsync(AskedServer server, ServerTraffic first, CancellationToken token)
     {
         var perSlot = Math.Max(1, first.Info.KeyCount / Math.Max(1, server.Slots.Count));

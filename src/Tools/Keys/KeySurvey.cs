@@ -7,13 +7,13 @@ namespace Slotwise.Tools.Keys;
 /// <summary>Measures the keys of all shards, each on a replica that is in sync, or else on its master.</summary>
 sealed class KeySurvey(Gaps gaps)
 {
-    /// <summary>Each has a table of prefixes of some megabytes.</summary>
+    /// <summary>Limits memory use: each shard's survey has a prefix table of several megabytes.</summary>
     const int ShardsAtOnce = 8;
 
     readonly Lock _lock = new();
     long _asked;
 
-    /// <summary>For all shards together; null measures every key.</summary>
+    /// <summary>The time limit for all shards together, or null to measure every key.</summary>
     public TimeSpan? Budget { get; init; }
 
     /// <summary>Slots that are known to have a large key.</summary>
@@ -23,13 +23,13 @@ sealed class KeySurvey(Gaps gaps)
 
     public List<AskedServer> Sources { get; } = [];
 
-    /// <summary>The keys that the sums rest on.</summary>
+    /// <summary>The number of keys that the totals are based on.</summary>
     public long Measured { get; private set; }
 
-    /// <summary>Grows while the survey runs.</summary>
+    /// <summary>The number of keys queried so far.</summary>
     public long Asked => Interlocked.Read(ref _asked);
 
-    /// <summary>What the servers use for their keys and tables.</summary>
+    /// <summary>The memory that the servers use for their keys and tables.</summary>
     public long Memory { get; private set; }
 
     public async Task RunAsync(IReadOnlyList<AskedServer> servers, CancellationToken token)
@@ -40,7 +40,7 @@ sealed class KeySurvey(Gaps gaps)
         await Parallel.ForEachAsync(shards, options, async (shard, stop) => await AddAsync([.. shard], budget, stop));
     }
 
-    /// <summary>They are only hints, so a master that does not tell leaves no gap.</summary>
+    /// <summary>Reads the slow log's keys. They are only hints, so a failure is not reported as a gap.</summary>
     static async Task<List<byte[]>> FindSlowKeysAsync(AskedServer? master, CancellationToken token)
     {
         var log = master is { Slots.IsEmpty: false }

@@ -6,7 +6,7 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Keys;
 
-/// <summary><c>slotwise keys NAME</c>: what fills the memory.</summary>
+/// <summary><c>slotwise keys NAME</c>: shows which keys use the memory.</summary>
 sealed class KeysCommand
 {
     static readonly TimeSpan SamplesFor = TimeSpan.FromSeconds(5);

@@ -4,7 +4,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Keys;
 
-/// <summary>What <c>slotwise keys</c> shows, and its JSON.</summary>
+/// <summary>The output of <c>slotwise keys</c>, as text or JSON.</summary>
 /// <param name="Source">The cluster, or the id of the backup.</param>
 /// <param name="Method">How the figures were found, and how exact they are.</param>
 sealed record KeysReport(

@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Keys;
 /// <summary>Measures the keys of one server: all of them if the time suffices, and else a random sample.</summary>
 sealed class ShardSurvey(AskedServer server, CancellationToken token)
 {
-    /// <summary>Keys in one question, which takes a server about two milliseconds.</summary>
+    /// <summary>The keys per request. A request takes the server about two milliseconds.</summary>
     const int AtOnce = 1000;
     const int MostOfSlot = 10 * AtOnce;
 
@@ -19,7 +19,7 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
 
     public SizeTally Tally { get; private set; } = new();
 
-    /// <summary>For how many keys each measured one stands; null if all were measured.</summary>
+    /// <summary>The number of keys that each sampled key represents, or null if all were measured.</summary>
     public double? Weight { get; private set; }
 
     /// <summary>False if the sample is the beginning of a scan, which newer servers order by slot.</summary>
@@ -30,8 +30,8 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
     public List<LargeKey> Largest { get; } = [];
 
     /// <summary>
-    /// RANDOMKEY tries until it finds a key that has not expired. That takes long where most have, and for ever on some
-    /// paused masters where all have.
+    /// Whether sampling with RANDOMKEY is safe. It retries until it finds an unexpired key, which is slow if most have
+    /// expired, and never returns on some paused masters if all have.
     /// </summary>
     bool CanDraw => Tally.Total.Keys >= _pages * AtOnce / 4
         && (Info.IsReplica || Info.KeyCount > Info.Number("db0", "expires") || Info.Number("db0", "avg_ttl") > 60_000);
@@ -61,7 +61,7 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
         return this;
     }
 
-    /// <summary>Leaves out the keys that have just expired or moved.</summary>
+    /// <summary>Measures the keys, omitting those that have just expired or moved.</summary>
     public async Task<List<LargeKey>> MeasureAsync(IEnumerable<byte[]> keys)
     {
         List<LargeKey> measured = [];
@@ -78,7 +78,7 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
         return measured;
     }
 
-    /// <summary>False as soon as the scan proves too slow for the budget.</summary>
+    /// <summary>Scans all keys. Returns false as soon as the scan proves too slow for the budget.</summary>
     async Task<bool> ScanAsync(long keys, TimeSpan? budget, Action<int> onKeys)
     {
         for (var cursor = "0"; ;)
@@ -115,7 +115,9 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
         onKeys(keys.Length);
     }
 
-    /// <summary>A sample misses most rare keys. Some servers know their largest slots.</summary>
+    /// <summary>
+    /// Measures the largest slots, if known, and the slow log's keys: a sample misses rare large keys.
+    /// </summary>
     async Task OfferSuspectsAsync(SlotSet suspects)
     {
         var stats = await server.AskAsync([new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);

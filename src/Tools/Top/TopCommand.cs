@@ -9,10 +9,10 @@ namespace Slotwise.Tools.Top;
 /// <summary><c>slotwise top NAME</c>: what the servers spend their time on, and for whom.</summary>
 sealed class TopCommand(ClusterPictures pictures, ServerSessions sessions)
 {
-    /// <summary>Pods and slots change seldom, and reading them costs more than a look.</summary>
+    /// <summary>Pods and slots seldom change, and reading them costs more than polling the traffic.</summary>
     const int LooksPerListing = 5;
 
-    /// <summary>Listing its clients twice takes a server about a hundredth of this for each client.</summary>
+    /// <summary>The pause between polls, per client: about 100 times what listing it twice costs the server.</summary>
     static readonly TimeSpan RestPerClient = TimeSpan.FromMilliseconds(0.5);
     static readonly TimeSpan LeastRest = TimeSpan.FromSeconds(1);
 
@@ -53,7 +53,7 @@ sealed class TopCommand(ClusterPictures pictures, ServerSessions sessions)
         return command;
     }
 
-    /// <summary>Until Ctrl-C. The last picture stays on the screen.</summary>
+    /// <summary>Refreshes the view until Ctrl-C. The last report stays on the screen.</summary>
     Task ShowLiveAsync(TopReport first, CancellationToken token) => AnsiConsole.Live(Text.Empty)
         .Cropping(VerticalOverflowCropping.Bottom)
         .StartAsync(async screen =>

@@ -3,7 +3,7 @@ using Slotwise.Tools.Traffic;
 
 namespace Slotwise.Tools.Top;
 
-/// <summary>What <c>slotwise top</c> shows, and its JSON. Rates are a second, and shares are 0 to 1.</summary>
+/// <summary>The output of <c>slotwise top</c>, also as JSON. Rates are per second, and shares 0 to 1.</summary>
 sealed record TopReport(
     string Cluster,
     IReadOnlyList<ShardLoad> Shards,
@@ -15,7 +15,7 @@ sealed record TopReport(
 {
     const int MostRows = 20;
 
-    /// <summary>Microseconds a second.</summary>
+    /// <summary>The cost from which housekeeping commands are listed, in microseconds per second.</summary>
     const int NotableUpkeep = 10_000;
 
     public static TopReport Of(string cluster, ClusterTraffic traffic, IReadOnlyList<string> gaps) => new(
@@ -42,7 +42,7 @@ sealed record TopReport(
         var hits = servers.Sum(server => server.Rate("keyspace_hits"));
         var reads = hits + servers.Sum(server => server.Rate("keyspace_misses"));
 
-        // The master hears of a replica's offset only once a second.
+        // Use the replicas' own offsets, as the master receives them only once a second.
         var lags = from replica in servers
                    where replica.Info is { IsReplica: true, IsMasterLinkUp: true }
                    select replica.Offset > master.Offset ? 0 : master.Offset - replica.Offset;
@@ -58,7 +58,7 @@ sealed record TopReport(
             lags.Max());
     }
 
-    /// <summary>A replica runs the writes of its master again, so only its reads count.</summary>
+    /// <summary>Sums up the commands. On replicas only reads count, as they replay their masters' writes.</summary>
     static IEnumerable<CommandFigures> FindCommands(ClusterTraffic traffic) =>
         from server in traffic.Servers
         from name in server.Info.Commands

@@ -6,7 +6,9 @@ static class TopText
 {
     const int UsualRows = 5;
 
-    /// <param name="height">That of a terminal, in which the busiest shards and first rows stay; null for all.</param>
+    /// <param name="height">
+    /// The terminal's height, or null for no limit. The busiest shards and first rows stay.
+    /// </param>
     public static string Write(TopReport report, int width, int? height)
     {
         var (shards, rows) = (Math.Min(report.Shards.Count, height ?? int.MaxValue), UsualRows);

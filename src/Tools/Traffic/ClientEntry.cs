@@ -9,7 +9,7 @@ sealed record ClientEntry(string Line)
 
     public string Address => Field("addr");
 
-    /// <summary>The log of Valkey hides it.</summary>
+    /// <summary>The client's name, or empty if Valkey's log has redacted it.</summary>
     public string Name => Field("name") is var name and not "*redacted*" ? name : "";
 
     public string LastCommand => Field("cmd");
@@ -20,10 +20,10 @@ sealed record ClientEntry(string Line)
 
     public long Memory => Number("tot-mem");
 
-    /// <summary>Replies that the client has not taken yet. Redis 8.8 counts references to values apart.</summary>
+    /// <summary>The bytes of unread replies. Redis 8.8 counts references to values separately.</summary>
     public long Unread => Math.Max(Number("omem"), Number("omem-shared") + Number("omem-unshared"));
 
-    /// <summary>0 before Redis 8.2 and Valkey 8.</summary>
+    /// <summary>This counter is 0 before Redis 8.2 and Valkey 8.</summary>
     public long SentBytes => Number("tot-net-out");
 
     /// <inheritdoc cref="SentBytes"/>
@@ -34,7 +34,7 @@ sealed record ClientEntry(string Line)
 
     public bool IsMaster => Field("flags").Contains('M');
 
-    /// <summary>Replication, the operator, its Jobs and these commands.</summary>
+    /// <summary>Whether the connection belongs to replication, the operator, its Jobs or the CLI.</summary>
     public bool IsOwn => Field("flags").AsSpan().ContainsAny('M', 'S')
         || Field("user").StartsWith("slotwise-", StringComparison.Ordinal)
         || Name == AskedServer.ClientName;
@@ -47,7 +47,7 @@ sealed record ClientEntry(string Line)
 
     long Number(string name) => long.TryParse(Field(name), out var number) ? number : 0;
 
-    /// <summary>Servers allow neither spaces nor control characters in these fields.</summary>
+    /// <summary>Returns a field's value. Servers allow no spaces or control characters in these fields.</summary>
     string Field(string name) => Line.IndexOf($" {name}=", StringComparison.Ordinal) is >= 0 and var at
         ? Line[(at + name.Length + 2)..Line.IndexOf(' ', at + 1)]
         : "";

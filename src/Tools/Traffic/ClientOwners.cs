@@ -6,17 +6,17 @@ namespace Slotwise.Tools.Traffic;
 /// <summary>Names clients by their Deployments or pods, as far as the user may read pods.</summary>
 sealed class ClientOwners(LiveApi api, string ns)
 {
-    /// <summary>In one look. Each makes the API server go through all pods.</summary>
+    /// <summary>The limit on IP lookups per poll. Each makes the API server scan all pods.</summary>
     const int MostSearches = 8;
 
     readonly Dictionary<string, string> _owners = new(StringComparer.Ordinal);
     readonly HashSet<string> _listed = new(StringComparer.Ordinal);
     string? _obstacle;
 
-    /// <summary>By IP address. An address of no pod stands for itself, or is missing.</summary>
+    /// <summary>The owners by IP address. An address without a pod maps to itself, or is missing.</summary>
     public IReadOnlyDictionary<string, string> Known => _owners;
 
-    /// <summary>Port forwarding, sidecars and the prompt come from inside the server's pod.</summary>
+    /// <summary>Returns the client's IP, or localhost for port-forwards, sidecars and the CLI prompt.</summary>
     public static string HostOf(string address) =>
         IPEndPoint.TryParse(address, out var peer) && !IPAddress.IsLoopback(peer.Address)
             ? $"{(peer.Address.IsIPv4MappedToIPv6 ? peer.Address.MapToIPv4() : peer.Address)}"
@@ -69,7 +69,7 @@ sealed class ClientOwners(LiveApi api, string ns)
         return pods;
     }
 
-    /// <summary>A Deployment names its ReplicaSets after itself, so no further permission is needed.</summary>
+    /// <summary>Names the pod's Deployment, derived from the ReplicaSet's name to need no more permissions.</summary>
     string Describe(V1ObjectMeta pod)
     {
         var hash = $"-{pod.Labels?.GetValueOrDefault("pod-template-hash")}";

@@ -3,10 +3,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Traffic;
 
-/// <summary>
-/// Tells a command's key from its other arguments, by what the server says of the command. The other arguments may be
-/// values, and go no further.
-/// </summary>
+/// <summary>Extracts a command's key using COMMAND INFO. The other arguments may be values, and are dropped.</summary>
 sealed class CommandTable(AskedServer server)
 {
     readonly Dictionary<string, RespValue> _known = new(StringComparer.Ordinal);
@@ -43,7 +40,7 @@ sealed class CommandTable(AskedServer server)
             }
         }
 
-        // The pattern of KEYS says who sends it, as a key would.
+        // Treat the pattern of KEYS as its key, since it identifies the sender just as well.
         var at = name.AsText() == "keys" ? 1 : keys.Items is [var first, ..] ? FindKey(first, words) : 0;
         return new(
             name.AsText()!.ToLowerInvariant(),
@@ -51,7 +48,7 @@ sealed class CommandTable(AskedServer server)
             [.. flags.Items.ToArray().Select(flag => flag.AsText() ?? "")]);
     }
 
-    /// <summary>The place of the first key of a key specification; 0 for none.</summary>
+    /// <summary>Returns the argument index of a key specification's first key, or 0 for none.</summary>
     static int FindKey(RespValue specification, byte[][] words)
     {
         var start = Read("begin_search", "keyword").AsText() is { } keyword
@@ -71,7 +68,7 @@ sealed class CommandTable(AskedServer server)
 /// <param name="Name">As in the server's statistics, such as <c>client|list</c>.</param>
 sealed record Call(string Name, byte[]? Key, string[] Flags)
 {
-    /// <summary>The commands of probes, replicas, the operator, its Jobs and top.</summary>
+    /// <summary>Whether it is a housekeeping command of probes, replicas, the operator, its Jobs or top.</summary>
     public static bool IsUpkeep(string name) => name.Split('|')[0]
         is "info" or "cluster" or "config" or "acl" or "hello" or "auth" or "command" or "client" or "latency"
         or "psync" or "replconf" or "restore" or "restore-asking" or "migrate" or "readonly" or "hotkeys" or "slowlog";

@@ -6,14 +6,14 @@ namespace Slotwise.Tools.Traffic;
 /// <summary>Finds one server's hot keys by the cheapest means that the server has. It changes no setting.</summary>
 sealed class HotKeySearch(AskedServer server)
 {
-    /// <summary>HOTKEYS looks at about so many commands a second.</summary>
+    /// <summary>The approximate number of commands per second that HOTKEYS samples.</summary>
     const int Samples = 1000;
 
-    /// <summary>Keys in one question, which holds clients up for less than a millisecond.</summary>
+    /// <summary>The keys per request. A request blocks clients for less than a millisecond.</summary>
     const int AtOnce = 1000;
     const int ScansPerLook = 4;
 
-    /// <summary>Some ten thousand accesses, with the default lfu-log-factor.</summary>
+    /// <summary>An LFU counter that means tens of thousands of accesses, with the default lfu-log-factor.</summary>
     const int HotFrequency = 50;
     const double HotSlotShare = 0.05;
 
@@ -22,7 +22,7 @@ sealed class HotKeySearch(AskedServer server)
     string _cursor = "0";
     byte[][] _frequent = [];
 
-    /// <summary>Null if the server has no means but MONITOR.</summary>
+    /// <summary>Returns the hot keys, or null if only MONITOR could find them.</summary>
     public async Task<List<HotKey>?> FindAsync(RedisInfo info, TimeSpan window, Gaps gaps, CancellationToken token)
     {
         var countsAccesses = info["maxmemory_policy"]?.EndsWith("-lfu", StringComparison.Ordinal) == true;
@@ -35,7 +35,7 @@ sealed class HotKeySearch(AskedServer server)
             : null;
     }
 
-    /// <summary>The tracking ends by itself. One that somebody else has started is read, and goes on.</summary>
+    /// <summary>Uses HOTKEYS tracking, which stops by itself. Somebody else's is read and left running.</summary>
     async Task<List<HotKey>> TrackAsync(RedisInfo info, TimeSpan window, CancellationToken token)
     {
         var ratio = Math.Max(1, info.Number("instantaneous_ops_per_sec") / Samples);
@@ -53,7 +53,7 @@ sealed class HotKeySearch(AskedServer server)
 
     async Task<List<HotKey>> CompareSlotsAsync(bool countsAccesses, TimeSpan window, CancellationToken token)
     {
-        // The figures of all slots would cost a hundredth of the server's time. A hot slot soon joins the first ones.
+        // Reading all slots would cost 1 % of the server's time. A hot slot soon reaches the top of the list.
         var question = new RedisCommand("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 256);
         var statistics = ServerCommands.Info("commandstats");
         var before = await server.AskAsync([question, statistics], token);
@@ -83,7 +83,7 @@ sealed class HotKeySearch(AskedServer server)
         }
     }
 
-    /// <summary>The one key of a hot slot that is in use; null if several are, or the slot has too many.</summary>
+    /// <summary>Returns a hot slot's only active key, or null if several are active or it has too many keys.</summary>
     async Task<string?> FindInSlotAsync(int slot, bool countsAccesses, CancellationToken token)
     {
         var keys = (await server.AskAsync(new RedisCommand("CLUSTER", "GETKEYSINSLOT", slot, AtOnce), token)).Words();
@@ -93,7 +93,7 @@ sealed class HotKeySearch(AskedServer server)
             : null;
     }
 
-    /// <summary>Each look goes on where the last one ended, and keeps the hottest keys.</summary>
+    /// <summary>Scans LFU counters. Each poll resumes at the last cursor, and keeps the hottest keys.</summary>
     async Task<List<HotKey>?> ScanAsync(RedisInfo info, Gaps gaps, CancellationToken token)
     {
         var uses = await AskUsesAsync(_frequent, "FREQ", token);
@@ -138,10 +138,10 @@ sealed class HotKeySearch(AskedServer server)
 /// <param name="Means">How it was found.</param>
 sealed record HotKey(string Pod, string? Key, string Means)
 {
-    /// <summary>Of the time of the server's commands, or with MONITOR of their number.</summary>
+    /// <summary>Its share of the server's command time or, with MONITOR, of the number of commands.</summary>
     public double? Share { get; init; }
 
-    /// <summary>The server's logarithmic counter, up to 255.</summary>
+    /// <summary>The logarithmic LFU counter, up to 255.</summary>
     public long? Frequency { get; init; }
 
     public int? Slot { get; init; }

@@ -3,7 +3,7 @@ using Slotwise.Data.Keys;
 
 namespace Slotwise.Tools.Traffic;
 
-/// <summary>A key's name as people may see it. All but printable ASCII is written as <c>\xNN</c>.</summary>
+/// <summary>Escapes key names for display. All but printable ASCII is written as <c>\xNN</c>.</summary>
 static class KeyName
 {
     public static string Of(ReadOnlySpan<byte> key) => KeyText.Quote(key, SizeTally.LongestName)[1..^1]

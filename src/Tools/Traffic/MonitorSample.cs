@@ -7,11 +7,11 @@ namespace Slotwise.Tools.Traffic;
 /// <summary>Counts the keys of the commands that MONITOR shows. MONITOR can halve a server's rate meanwhile.</summary>
 static partial class MonitorSample
 {
-    /// <summary>A busy server is left alone long before the time is up.</summary>
+    /// <summary>Stops the sample early on a busy server.</summary>
     const int MostCommands = 5000;
     const int MostBytes = 4 << 20;
 
-    /// <summary>No usual command has its first key further back.</summary>
+    /// <summary>Common commands have their first key within this many words.</summary>
     const int MostWords = 12;
 
     public static async Task<List<HotKey>> TakeAsync(

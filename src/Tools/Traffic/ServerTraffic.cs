@@ -9,28 +9,28 @@ sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo 
 
     public IReadOnlyList<SlowEntry> SlowLog { get; init; } = [];
 
-    /// <summary>Its place in the replication stream.</summary>
+    /// <summary>Its replication offset.</summary>
     public long? Offset { get; init; }
 
-    /// <summary>The commands that only read, of those that a replica has run.</summary>
+    /// <summary>The read-only commands that the server has run, if it is a replica.</summary>
     public IReadOnlyList<string> Reads { get; init; } = [];
 
-    /// <summary>Null if the server is busy, and has not told.</summary>
+    /// <summary>The hot keys, or null if the server is not idle and could not report them.</summary>
     public IReadOnlyList<HotKey>? HotKeys { get; init; } = [];
 
-    /// <summary>By the server's clock, as are the times of its slow log.</summary>
+    /// <summary>The time of the reading, by the server's clock like the slow log's times.</summary>
     public DateTimeOffset At => DateTimeOffset.FromUnixTimeMilliseconds(Info.ClockMilliseconds ?? 0);
 
     public double Seconds => Math.Max(1, Info.ClockMilliseconds - Earlier.ClockMilliseconds ?? 0) / 1000.0;
 
     public double Commands => Rate("total_commands_processed");
 
-    /// <summary>The part of a core that its main thread has used.</summary>
+    /// <summary>The CPU use of its main thread, in cores.</summary>
     public double Processor => Info.ProcessorSecondsSince(Earlier) / Seconds;
 
     public double Rate(string field) => Math.Max(0, Info.Number(field) - Earlier.Number(field)) / Seconds;
 
-    /// <param name="part">Of the command's statistics: <c>calls</c> or <c>usec</c>.</param>
+    /// <param name="part">The field of the command's statistics: <c>calls</c> or <c>usec</c>.</param>
     public double Rate(string command, string part) =>
         Math.Max(0, Info.Number($"cmdstat_{command}", part) - Earlier.Number($"cmdstat_{command}", part)) / Seconds;
 

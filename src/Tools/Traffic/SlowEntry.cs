@@ -2,16 +2,15 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Traffic;
 
-/// <summary>An entry of a server's slow log.</summary>
 sealed record SlowEntry(DateTimeOffset At, TimeSpan Took, Call Call, string Address, string ClientName)
 {
-    /// <summary>The log cuts longer arguments.</summary>
+    /// <summary>The slow log truncates longer arguments.</summary>
     const int LongestArgument = 128;
 
-    /// <summary>All that a server keeps by default.</summary>
+    /// <summary>Gets as many entries as a server keeps by default.</summary>
     static readonly RedisCommand Newest = new("SLOWLOG", "GET", 128);
 
-    /// <summary>The log has no users, and not all of our connections have names.</summary>
+    /// <summary>Whether Slotwise sent it. The log has no user names, and some of our connections are unnamed.</summary>
     public bool IsOwn => ClientName.StartsWith("slotwise-", StringComparison.Ordinal) || Call.IsUpkeep(Call.Name);
 
     public string? Key => Call.Key is not { } key ? null

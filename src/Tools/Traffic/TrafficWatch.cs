@@ -2,14 +2,14 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Traffic;
 
-/// <summary>Reads all servers twice, a second apart. A server that fails leaves a gap, and holds no other up.</summary>
+/// <summary>Reads all servers twice, a second apart. A failing server is recorded and blocks no other.</summary>
 sealed class TrafficWatch(LiveApi api, string ns)
 {
     const double HotShare = 0.02;
 
     static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
-    /// <summary>Addresses pass to other pods.</summary>
+    /// <summary>How long client owners are cached. IP addresses get reused by other pods.</summary>
     static readonly TimeSpan OwnersLast = TimeSpan.FromMinutes(1);
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("default", "commandstats", "debug");
@@ -49,7 +49,7 @@ sealed class TrafficWatch(LiveApi api, string ns)
     static bool IsIdle(RedisInfo info) => info.Number("instantaneous_ops_per_sec") < 200
         && double.TryParse(info["instantaneous_output_kbps"], out var kilobytes) && kilobytes < 1000;
 
-    /// <summary>All servers are asked at the same moment, so that their offsets compare.</summary>
+    /// <summary>Adds the replication offset. All servers are queried at once, so offsets are comparable.</summary>
     static async Task<ServerTraffic> AddOffsetAsync(
         AskedServer server, ServerTraffic traffic, Gaps gaps, CancellationToken token) => traffic with
         {
