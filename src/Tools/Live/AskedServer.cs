@@ -1,22 +1,22 @@
 namespace Slotwise.Tools.Live;
 
-/// <summary>A server that a command asks with the login of applications.</summary>
-/// <param name="Endpoint">Where this machine reaches it; null for a pod without an address.</param>
+/// <summary>A server that the CLI queries with the applications' login.</summary>
+/// <param name="Endpoint">Where the CLI reaches it, or null for a pod without an address.</param>
 sealed record AskedServer(string Pod, int Shard, bool IsMaster, RedisEndpoint? Endpoint, ServerSessions Sessions)
 {
-    /// <summary>Tells these questions from those of applications, in the slow log and in the list of clients.</summary>
+    /// <summary>Distinguishes the CLI from applications in the slow log and in CLIENT LIST.</summary>
     public const string ClientName = "slotwise-terminal";
 
     static readonly RedisCommand[] Greeting = [new("CLIENT", "SETNAME", ClientName), new("READONLY")];
 
-    /// <summary>Those of its shard; empty if they are unknown.</summary>
+    /// <summary>The slots of its shard, or empty if unknown.</summary>
     public SlotSet Slots { get; init; } = SlotSet.Empty;
 
     public bool IsInSync { get; init; }
 
     RedisEndpoint Address => Endpoint ?? throw new RedisProtocolException("no server with an address was found");
 
-    /// <summary>Errors of single commands are replies.</summary>
+    /// <summary>Pipelines the commands. Errors of individual commands are returned as replies.</summary>
     public async Task<RespValue[]> AskAsync(IEnumerable<RedisCommand> commands, CancellationToken token)
     {
         var node = Sessions.Pool.Get(Address, Pod, Sessions.Login);

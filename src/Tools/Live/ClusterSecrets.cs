@@ -2,15 +2,14 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>How a client gets into a cluster, as far as the user may read its Secrets.</summary>
-/// <param name="kubernetes">The API server.</param>
-/// <param name="resource">The cluster.</param>
-/// <param name="tls">How to encrypt; null to read that from the Secrets.</param>
+/// <summary>
+/// Reads a cluster's login and, unless given, its TLS settings from the Secrets that the user may read.
+/// </summary>
 sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, RedisTls? tls)
 {
     readonly NamespacedName _name = NamespacedName.Of(resource);
 
-    /// <summary>Where the password of clients is; null where they need none.</summary>
+    /// <summary>The Secret key with the clients' password, or null if they need none.</summary>
     public SecretKeyReference? Password => resource.Spec.Auth is { Enabled: true } auth
         ? auth.PasswordSecret ?? new SecretKeyReference { Name = ClusterNames.AuthSecret(_name.Name), Key = Credentials.ClientPasswordKey }
         : null;
@@ -36,14 +35,16 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
             + "on that Secret, or add --password-file FILE");
     }
 
-    /// <exception cref="UserErrorException">The cluster has TLS, and its roots are not to be had.</exception>
+    /// <exception cref="UserErrorException">The cluster has TLS, and its CA cannot be read.</exception>
     public async Task<ServerDoors> GetDoorsAsync(CancellationToken cancellationToken) =>
         await FindDoorsAsync(await TryReadCredentialsAsync(cancellationToken), cancellationToken)
         ?? throw new UserErrorException(
             $"{_name.Name} has TLS, and key ca.crt of Secret {ClusterNames.TlsSecret(resource)} cannot be read: "
             + "give the CA certificates with --ca-file FILE");
 
-    /// <summary>Null for a cluster with TLS whose roots are not to be had: no password goes to it in the clear.</summary>
+    /// <summary>
+    /// Returns the connection settings, or null if TLS lacks its CA: no password is sent in the clear.
+    /// </summary>
     public async Task<ServerDoors?> FindDoorsAsync(V1Secret? credentials, CancellationToken cancellationToken)
     {
         if (tls is not null)
@@ -79,7 +80,7 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
         return password?.TrimEnd('\r', '\n') is { Length: > 0 } trimmed ? new(user, trimmed) : null;
     }
 
-    /// <summary>Null for whoever may not read it.</summary>
+    /// <summary>Returns the object, or null if it is missing or forbidden.</summary>
     async Task<T?> TryReadAsync<T>(string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {

@@ -3,13 +3,17 @@ using System.Net.Sockets;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>Reaches the servers in pods through the API server. Like <c>kubectl port-forward</c>, it listens on a port of loopback for each.</summary>
+/// <summary>
+/// Reaches servers through the API server. Like <c>kubectl port-forward</c>, it listens on a loopback port for each.
+/// </summary>
 sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposable
 {
-    /// <summary>A new connection passes the API server, a kubelet and a container runtime. That takes longer than a pass would wait.</summary>
+    /// <summary>Longer than a reconcile's timeout, as connections cross the API server, kubelet and runtime.</summary>
     public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Once one server has answered, the way is open. One that hangs must not use up the command's time.</summary>
+    /// <summary>
+    /// The wait for the other servers once one has answered, so that a hung one cannot stall the CLI.
+    /// </summary>
     static readonly TimeSpan OthersWithin = TimeSpan.FromSeconds(0.5);
 
     readonly RedisConnectionPool _pool = new(new RedisConnectionOptions { CommandTimeout = ConnectWithin });
@@ -21,7 +25,7 @@ sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposa
     /// <summary>The cluster's pods as they were read last.</summary>
     public IReadOnlyList<V1Pod> Pods { get; set; } = [];
 
-    /// <summary>Why the API server last forwarded no connection; null if it always did.</summary>
+    /// <summary>The last error from opening a port-forward, or null if none has failed.</summary>
     public string? Failure { get; private set; }
 
     public bool IsForbidden { get; private set; }
@@ -76,7 +80,7 @@ sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposa
         _tunnels.Dispose();
     }
 
-    /// <summary>An address of no pod of this cluster stays as it is.</summary>
+    /// <summary>Maps a pod's address to its local port. Other addresses are returned unchanged.</summary>
     public RedisEndpoint Map(RedisEndpoint endpoint)
     {
         if (Pods.FirstOrDefault(pod => pod.Status?.PodIP == endpoint.Host)?.Metadata.Name is not { } target)
@@ -121,14 +125,14 @@ sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposa
         var isOpen = false;
         try
         {
-            // The tunnel ends with its connection, as one direction may still be reading.
+            // Close the tunnel with its connection, as one direction may still be reading.
             using var forward = await api.AskAsync((_, end) => _tunnels.ConnectAnewAsync(pod, port, end), _end.Token);
             isOpen = true;
             await await Task.WhenAny(local.CopyToAsync(forward, _end.Token), forward.CopyToAsync(local, _end.Token));
         }
         catch (Exception error) when (error is KubernetesApiException or IOException or OperationCanceledException or KubernetesUnreachableException or UserErrorException)
         {
-            // Whoever asked sees a connection that ended.
+            // The client sees a closed connection.
             Failure = isOpen ? Failure : error.Message;
             IsForbidden |= error is KubernetesApiException { IsForbidden: true };
         }

@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Live;
 
-/// <summary>What a command could not find out. Pods with the same reason share a line.</summary>
+/// <summary>Collects the data that a command could not get. Pods with the same reason share a line.</summary>
 sealed class Gaps
 {
     readonly List<(string? Pod, string Reason)> _gaps = [];
@@ -21,7 +21,7 @@ sealed class Gaps
         }
     }
 
-    /// <summary>Null if the server fails. No text of the server is kept, as an error can quote a key.</summary>
+    /// <summary>Runs a query, or records a gap and returns null. Drops the error text, which can quote a key.</summary>
     public async Task<T?> TryAsync<T>(AskedServer server, string what, Func<Task<T>> ask)
         where T : class?
     {

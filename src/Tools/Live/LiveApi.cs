@@ -3,18 +3,18 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>The API server for a command that somebody waits for: a request that gets no answer ends early, with one line. It changes nothing.</summary>
+/// <summary>A read-only API client for interactive commands. Unanswered requests fail early, in one line.</summary>
 sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 {
-    /// <summary>With the start of the program, a command has ended after five seconds.</summary>
+    /// <summary>The request timeout. Including startup, a command then fails within five seconds.</summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
 
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>For requests that may take long.</summary>
+    /// <summary>The client without that timeout, for long requests. Its writes are dry runs.</summary>
     public KubernetesApi Client { get; } = new(configuration, TimeProvider.System) { IsDryRun = true };
 
-    /// <summary>A client whose writes are no dry runs.</summary>
+    /// <summary>Creates a client whose writes are not dry runs.</summary>
     public KubernetesApi OpenForWriting() => new(configuration, TimeProvider.System);
 
     /// <exception cref="UserErrorException">There is no such cluster.</exception>
@@ -30,7 +30,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
         }
     }
 
-    /// <summary>Null for an object that does not exist.</summary>
+    /// <summary>Returns the object, or null if it does not exist.</summary>
     public async Task<T?> FindAsync<T>(NamespacedName name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
@@ -49,11 +49,11 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => await ListAsync<T>(cluster, RedisClusterLabels.Cluster, cancellationToken);
 
-    /// <summary>The same for objects that name their cluster in another label.</summary>
+    /// <summary>Lists the objects that name their cluster in another label.</summary>
     public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, string label, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => [.. (await ListWithVersionAsync<T>(cluster, label, cancellationToken)).Items.OrderBy(item => NamespacedName.Of(item))];
 
-    /// <summary>The same in no order, with the version from which to watch them.</summary>
+    /// <summary>Lists the objects unsorted, with the resource version to watch from.</summary>
     public async Task<KubernetesList<T>> ListWithVersionAsync<T>(NamespacedName cluster, string label, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
@@ -69,11 +69,11 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
         }
     }
 
-    /// <summary>Any other request.</summary>
+    /// <summary>Sends any request, with the timeout.</summary>
     /// <exception cref="UserErrorException">No answer came in time.</exception>
     public async Task<T> AskAsync<T>(Func<KubernetesApi, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
-        // A login may need a person at a browser, and is not the server's time.
+        // A login may need a person at a browser, so it does not count towards the timeout.
         await configuration.Credentials.GetAsync(cancellationToken);
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var answer = ask(Client, abandon.Token);
@@ -85,7 +85,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
                 return await answer;
             }
 
-            // While this process works, it reads a long answer or is slow itself. Neither is the server's silence.
+            // Count only idle ticks. While this process uses CPU, it is reading a long response or is slow itself.
             silent += Environment.CpuUsage.TotalTime - used < Tick / 25 ? Tick : TimeSpan.Zero;
         }
 

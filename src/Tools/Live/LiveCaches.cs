@@ -2,15 +2,15 @@ using Slotwise.Kubernetes.Cache;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>What the operator's informers would hold of one cluster, read once.</summary>
+/// <summary>Reads, once, what the operator's informer caches would hold for one cluster.</summary>
 static class LiveCaches
 {
-    /// <summary>Hosts, and objects that the spec names, are left out for a user who may not read them.</summary>
+    /// <summary>Reads the objects. Omits nodes and objects named in the spec if the user may not read them.</summary>
     public static async Task<ClusterCaches> ReadAsync(LiveApi api, RedisCluster cluster, CancellationToken cancellationToken)
     {
         var name = NamespacedName.Of(cluster);
 
-        // Pods go first and alone, so a user without any rights always hears of the same one.
+        // List pods first and alone, so that a user without any permissions always gets the same error.
         var pods = await api.ListAsync<V1Pod>(name, cancellationToken);
         var (sets, secrets, maps) = (ListAsync<V1StatefulSet>(), ListAsync<V1Secret>(), ListAsync<V1ConfigMap>());
         var (services, claims) = (ListAsync<V1Service>(), ListAsync<V1PersistentVolumeClaim>());
@@ -62,7 +62,7 @@ static class LiveCaches
                 }
                 catch (KubernetesApiException error) when (error.IsForbidden)
                 {
-                    // It stays unread, which the rules tell from missing.
+                    // The object stays unread, which the rules distinguish from missing.
                 }
             }
 

@@ -2,7 +2,7 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>How commands read one cluster. Servers are asked directly, or else through the API server.</summary>
+/// <summary>Reads one cluster for the CLI. Servers are queried directly, or else through the API server.</summary>
 sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName name) : IAsyncDisposable
 {
     readonly RedisConnectionPool _redis = new();
@@ -12,21 +12,21 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
 
     public LiveApi Api { get; } = new(configuration);
 
-    /// <summary>For further questions to the servers.</summary>
+    /// <summary>The connections for further queries to the servers.</summary>
     public IRedisNodes Redis => _isForwarding ? _forwarded! : _redis;
 
-    /// <summary>Gives the local port that leads to a pod's address; null while pods are reached directly.</summary>
+    /// <summary>Maps a pod's address to its forwarded local port. Null while pods are reached directly.</summary>
     public Func<RedisEndpoint, RedisEndpoint>? Forward => _isForwarding ? _forwarded!.Map : null;
 
     public NamespacedName Name => name;
 
-    /// <summary>One line if the API server has refused to forward a connection; else null.</summary>
+    /// <summary>An error message if the API server failed to forward a connection, or else null.</summary>
     public string? ForwardFailure => _forwarded?.Failure is { } failure
         ? $"the pods of {name.Name} cannot be reached from here, nor through the API server ({failure}): ask for a "
             + "role that allows get and create on pods/portforward, or run this inside the cluster"
         : null;
 
-    /// <summary>One line about a server that should run and does not answer; null if there is none.</summary>
+    /// <summary>Describes a running but unresponsive server, or returns null if there is none.</summary>
     public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) switch
     {
         null => null,
@@ -40,24 +40,26 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     /// <exception cref="UserErrorException">There is no such cluster, or the API server does not answer.</exception>
     public Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken) => Api.GetClusterAsync(name, cancellationToken);
 
-    /// <summary>The observation has no hosts for a user who may not read Nodes.</summary>
-    /// <param name="cluster">The resource as it is, or as it would be after a change.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="UserErrorException">A right is missing, the API server does not answer, or no ready pod can be reached.</exception>
+    /// <summary>
+    /// Observes the cluster under its current or a changed spec. The result has no nodes if the user may not read them.
+    /// </summary>
+    /// <exception cref="UserErrorException">
+    /// A permission is missing, or the API server or all ready pods are unreachable.
+    /// </exception>
     public async Task<ClusterView> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var view = await ObserveAnywayAsync(cluster, cancellationToken);
         return FindOutOfReach(view) is { } line ? throw new UserErrorException(line) : view;
     }
 
-    /// <summary>One line if pods are ready and no server answers; else null.</summary>
+    /// <summary>Returns an error message if pods are ready but no server answers, or else null.</summary>
     public string? FindOutOfReach(ClusterView view) => !view.Observation.IsOutOfReach || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
         : ForwardFailure
             ?? $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or "
             + $"through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, "
             + "and try again";
 
-    /// <summary>As <see cref="ObserveAsync"/>, also where no server can be reached.</summary>
+    /// <summary>Like <see cref="ObserveAsync"/>, but succeeds even if no server is reachable.</summary>
     public async Task<ClusterView> ObserveAnywayAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
@@ -73,13 +75,14 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
                 last = await AskServersAsync();
             }
 
-            // The first round also opened all connections, which takes a busy machine most of a server's time.
+            // Retry once: the first round also opened the connections, which uses most of the timeout on a busy
+            // machine.
             var hasAnswered = last.Members.Any() || last.Pods.Any(pod => pod.IsAtGate || pod.IsLoading);
             last = hasAnswered && !_isForwarding && last.Pods.Any(IsSilent) ? await AskServersAsync() : last;
             return (last, hasAnswered || last.Pods.Any(pod => pod.IsRunning) ? hasAnswered : null);
         }
 
-        // The operator is taken to have seen everything.
+        // Assume that the operator has watched the cluster since its creation.
         Task<ClusterObservation> AskServersAsync() =>
             new ClusterObserver(caches, Redis, TimeProvider.System)
             {
@@ -90,7 +93,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
                 Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
             }.ObserveAsync(cluster, cancellationToken);
 
-        // Only the operator knows its image. A gateway that runs is taken to have it.
+        // Only the operator knows its own image. Assume that a running gateway has it.
         bool FindGatewayImage(NamespacedName key, out string? image)
         {
             caches.Gateways.TryGet(ClusterCaches.GatewaysOf(cluster).Single(), out var running);
@@ -100,10 +103,12 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     }
 
     /// <summary>
-    /// Outside of Kubernetes, the addresses of pods mostly lead nowhere. So if no server answers, they are asked again
-    /// through the API server. The route that has worked once is kept.
+    /// Queries the servers directly and, if none answers, through the API server, since pod IPs are mostly unreachable
+    /// from outside Kubernetes. The first route that works is kept.
     /// </summary>
-    /// <param name="lookAsync">Asks by <see cref="Redis"/>. Says whether any answered; null if none runs.</param>
+    /// <param name="lookAsync">
+    /// Queries via <see cref="Redis"/>. Returns whether any answered; null if none runs.
+    /// </param>
     public async Task<T> AskAsync<T>(IReadOnlyList<V1Pod> pods, Func<Task<(T, bool?)>> lookAsync)
     {
         (_forwarded ??= new ForwardedNodes(Api, name.Namespace)).Pods = pods;
@@ -119,7 +124,9 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         return seen;
     }
 
-    /// <summary>One line that says how it shows that no operator looks after the cluster; null if one does, or nothing shows.</summary>
+    /// <summary>
+    /// Describes the evidence that no operator manages the cluster, or returns null if there is none.
+    /// </summary>
     public Task<string?> FindMissingOperatorAsync(ClusterView view, CancellationToken cancellationToken) =>
         new OperatorPresence(Api, Redis, view).FindAbsenceAsync(cancellationToken);
 

@@ -2,7 +2,7 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>Where the cluster of a command is.</summary>
+/// <summary>The namespace and kubeconfig options that locate a command's cluster.</summary>
 sealed class LiveOptions
 {
     readonly KubernetesOptions _kubernetes = new();
@@ -29,10 +29,7 @@ sealed class LiveOptions
         return new LiveCluster(configuration, cluster);
     }
 
-    /// <summary>Asks nobody yet.</summary>
-    /// <param name="result">The command line.</param>
-    /// <param name="name">The name of the RedisCluster.</param>
-    /// <param name="namespaceOfFile">The namespace that a file gives it; null for none.</param>
+    /// <summary>Resolves the kubeconfig and the namespace, which a file may name, without sending a request.</summary>
     /// <exception cref="UserErrorException">The name is empty, or the file and the command line disagree.</exception>
     public (KubernetesConfiguration Configuration, NamespacedName Cluster) Locate(ParseResult result, string name, string? namespaceOfFile = null)
     {

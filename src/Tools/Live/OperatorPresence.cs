@@ -3,25 +3,29 @@ using System.Net;
 namespace Slotwise.Tools.Live;
 
 /// <summary>
-/// Tells whether an operator looks after a cluster. Its lease cannot: it may have none, or one that the user may not read. But it keeps a connection
-/// to every server, and it notes each generation of the resource in the status.
+/// Detects whether an operator manages a cluster, from its connections to the servers or the status'
+/// observedGeneration. The lease is no evidence: there may be none, or the user may not read it.
 /// </summary>
 sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
 {
     const int ServersAsked = 3;
     const int Looks = 4;
 
-    /// <summary>From loopback come scripts and forwarded ports for a moment, and an operator behind a service mesh for good.</summary>
+    /// <summary>
+    /// The age from which a loopback connection counts. Scripts and port-forwards connect from there briefly, and an
+    /// operator behind a service mesh permanently.
+    /// </summary>
     const int ShortLivedSeconds = 10;
 
-    /// <summary>All looks together give an operator that has just started, or just heard of a change, a second and a half.</summary>
+    /// <summary>The poll interval. In total, the operator gets 1.5 s to react after a start or a change.</summary>
     static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(0.5);
 
     static readonly RedisCommand ClientList = new("CLIENT", "LIST", "TYPE", "normal");
 
-    /// <summary>Whether an answer to CLIENT LIST has a connection of an operator.</summary>
-    /// <param name="clients">The answer.</param>
-    /// <param name="pods">The addresses of the cluster's pods, whose probes and hooks log in as the operator too.</param>
+    /// <summary>
+    /// Whether a CLIENT LIST reply has an operator's connection. Ignores the addresses of the cluster's pods, whose
+    /// probes and hooks use the same login.
+    /// </summary>
     public static bool ListsOperator(string clients, IReadOnlyList<string?> pods) => clients.Split('\n').Select(line => line.Split(' ')).Any(fields =>
         Field(fields, "user") == Credentials.OperatorUser
         && IPEndPoint.TryParse(Field(fields, "addr") ?? "", out var peer)
@@ -63,7 +67,10 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
             : $"its status says nothing of generation {cluster.Metadata.Generation ?? 1}";
     }
 
-    /// <summary>Null if the server does not tell. The operator's user may not list clients, so this asks as an application.</summary>
+    /// <summary>
+    /// Whether an operator is connected, or null if unknown. Logs in as an application, because the operator's user may
+    /// not list clients.
+    /// </summary>
     async Task<bool?> IsConnectedAsync(Member member, CancellationToken cancellationToken)
     {
         try

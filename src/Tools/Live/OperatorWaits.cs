@@ -3,12 +3,12 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>Tells a user who waits for the operator what that waits for, each thing once.</summary>
+/// <summary>Prints what the operator is waiting for, each message once.</summary>
 sealed partial class OperatorWaits(Action<string> say)
 {
     readonly HashSet<string> _said = [];
 
-    /// <summary>Null if the operator reports no work.</summary>
+    /// <summary>Returns the operator's Reconciling or Stalled message, or null if there is none.</summary>
     public static string? Find(ClusterView view) => view.Observation.Cluster.Status?.Conditions
         .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
 
@@ -20,7 +20,7 @@ sealed partial class OperatorWaits(Action<string> say)
         }
     }
 
-    /// <summary>Countdowns and amounts, but not the numbers in a pod's name.</summary>
+    /// <summary>Matches countdowns and amounts, but not the numbers in a pod's name.</summary>
     [GeneratedRegex(@"(?<![\w-])\d+")]
     private static partial Regex Figures();
 }

@@ -2,7 +2,9 @@ namespace Slotwise.Tools.Live;
 
 static class ReplyParts
 {
-    /// <summary>0 for anything else, such as the reply about a key that has just expired or moved.</summary>
+    /// <summary>
+    /// Returns an integer reply, or 0 for any other, such as one for a key that just expired or moved.
+    /// </summary>
     public static long Number(this RespValue reply) => reply.TryGetInteger(out var number) ? number : 0;
 
     public static byte[][] Words(this RespValue list) =>

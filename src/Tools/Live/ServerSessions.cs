@@ -2,7 +2,7 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>The connections of one command. They wait longer than the operator's, as servers may be slow.</summary>
+/// <summary>One command's connections. Their timeouts exceed the operator's, as servers may be slow.</summary>
 sealed class ServerSessions : IAsyncDisposable
 {
     public static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(10);

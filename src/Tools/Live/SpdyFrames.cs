@@ -4,8 +4,8 @@ using System.Text;
 namespace Slotwise.Tools.Live;
 
 /// <summary>
-/// The frames of SPDY/3.1 that a port-forward sends. Each begins with the number of its stream, or with a negative one
-/// for the kind of a control frame. Then come a byte of flags and three of length.
+/// Encodes the SPDY/3.1 frames of a port-forward. A frame starts with its stream ID, or with a negative number for a
+/// control frame's type, followed by one byte of flags and three of length.
 /// </summary>
 static class SpdyFrames
 {
@@ -25,8 +25,8 @@ static class SpdyFrames
     }
 
     /// <summary>
-    /// Opens a stream. The headers of all streams form one zlib stream. Here it has only blocks that are stored as they
-    /// are, each followed by an empty one, which makes the reader flush.
+    /// Opens a stream. The headers of all streams form one zlib stream. This writes only uncompressed blocks, each
+    /// followed by an empty one that makes the reader flush.
     /// </summary>
     public static byte[] Open(int stream, string type, int port, int request, bool isFirst)
     {
@@ -37,7 +37,7 @@ static class SpdyFrames
         return Frame(NewStream, flags: 0, [.. Number(stream), .. noParentAndNoPriority, .. zlibHeader, .. Stored(headers), .. Stored([])]);
     }
 
-    /// <summary>Ends a stream after what was sent on it, and makes the other side forget it.</summary>
+    /// <summary>Closes a stream after its data (FIN), and resets it so that the peer releases it.</summary>
     public static byte[] Close(int stream) => [.. Frame(stream, Fin, []), .. Frame(Reset, flags: 0, [.. Number(stream), .. Number(Cancelled)])];
 
     static byte[] Stored(byte[] block) => [0, (byte)block.Length, (byte)(block.Length >> 8), (byte)~block.Length, (byte)(~block.Length >> 8), .. block];

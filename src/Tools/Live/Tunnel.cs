@@ -7,9 +7,9 @@ using Slotwise.Kubernetes.Client;
 namespace Slotwise.Tools.Live;
 
 /// <summary>
-/// The way to one pod that <c>kubectl port-forward</c> takes: SPDY/3.1 within a WebSocket. It carries one connection after
-/// the other, and a new one costs no round trip. It never carries two at once, as container runtimes know no flow control:
-/// a client that does not read would hold up all others.
+/// A port-forward to one pod, as kubectl does it: SPDY/3.1 in a WebSocket. It carries connections one after another,
+/// and a new one costs no round trip. It never carries two at once: container runtimes have no flow control, so a
+/// client that does not read would block the others.
 /// </summary>
 sealed class Tunnel(WebSocket socket) : IDisposable
 {
@@ -19,21 +19,21 @@ sealed class Tunnel(WebSocket socket) : IDisposable
 
     readonly byte[] _header = new byte[SpdyFrames.HeaderLength];
 
-    // A connection is two streams. The one for errors has the odd number before this one.
+    // A connection is two streams. The error stream's ID is this one minus 2.
     int _dataStream = -1;
     bool _isSpent;
 
-    // It outlives a connection, as a read that is cancelled ends the WebSocket.
+    // This read outlives a connection, because cancelling a read aborts the WebSocket.
     Task? _readingHeader;
 
-    // of the frame that is being read
+    // The stream ID and the remaining bytes of the current frame.
     int _stream;
     int _left;
 
-    /// <summary>A closed port shows as an <see cref="IOException"/> of the first read.</summary>
-    /// <param name="port">The pod's.</param>
-    /// <param name="onFree">Gets the tunnel when the connection is disposed of, unless the tunnel is then of no use and closed.</param>
-    /// <param name="cancellationToken">Ends the tunnel.</param>
+    /// <summary>Opens a connection. If the port is closed, the first read throws <see cref="IOException"/>.</summary>
+    /// <param name="port">The pod's port.</param>
+    /// <param name="onFree">Receives the tunnel when the connection is disposed, if it is reusable.</param>
+    /// <param name="cancellationToken">Aborts the tunnel.</param>
     public async Task<Stream> ConnectAsync(int port, Action<Tunnel> onFree, CancellationToken cancellationToken)
     {
         var isFirst = _dataStream < 0;
@@ -69,7 +69,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
             _readingHeader = null;
             (_stream, _left) = (BinaryPrimitives.ReadInt32BigEndian(_header), BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF);
 
-            // The data ends first, also after an error.
+            // The data stream always closes before the error stream, even after an error.
             _isSpent = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0) || _stream == SpdyFrames.GoAway;
         }
 
@@ -78,7 +78,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
         return length;
     }
 
-    // Of all other frames only two matter. The rest are confirmations, or belong to former connections.
+    // Reads a non-data frame. Only a reset or an error matters: the rest are replies or belong to old connections.
     async Task ReadAsideAsync(CancellationToken cancellationToken)
     {
         var content = new byte[Math.Min(_left, LongestError)];
@@ -147,7 +147,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
         }
     }
 
-    // Where the pod's side ended first, the runtime may be stuck on bytes that nobody reads any more.
+    // If the pod's side closed first, the tunnel is not reusable: the runtime may be stuck on unread bytes.
     async Task<bool> TryFreeAsync()
     {
         if (_isSpent)

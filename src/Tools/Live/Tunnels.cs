@@ -4,8 +4,8 @@ using Slotwise.Kubernetes.Client;
 namespace Slotwise.Tools.Live;
 
 /// <summary>
-/// Connects to ports of pods, and keeps tunnels that have become free. A new one passes the API server, a kubelet and a
-/// container runtime, and <c>redis-cli -c</c> connects anew at every redirection.
+/// Connects to pod ports, and pools idle tunnels. A new tunnel crosses the API server, a kubelet and a container
+/// runtime, and <c>redis-cli -c</c> reconnects at every redirection.
 /// </summary>
 sealed class Tunnels(KubernetesApi kubernetes, string ns) : IDisposable
 {
@@ -13,16 +13,16 @@ sealed class Tunnels(KubernetesApi kubernetes, string ns) : IDisposable
 
     static readonly TimeSpan FreeFor = TimeSpan.FromMinutes(2);
 
-    /// <summary>A free tunnel that a change of network has cut may never say so.</summary>
+    /// <summary>The timeout for a reused tunnel, which a network change may have cut without any error.</summary>
     static readonly TimeSpan FreeAnswersWithin = TimeSpan.FromSeconds(2);
 
     readonly List<(string Pod, Tunnel Tunnel, long Since)> _free = [];
     volatile bool _isApiServerOld;
 
-    /// <param name="pod">Its name.</param>
-    /// <param name="port">Its port.</param>
-    /// <param name="greet">Shows that a connection works, or disposes of it and throws. It may be called for a second one.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <summary>
+    /// Connects to a pod's port, reusing a tunnel if possible. The callback verifies a connection, or disposes it and
+    /// throws, and may be called for a second one.
+    /// </summary>
     public async Task<Stream> ConnectAsync(string pod, int port, Func<Stream, CancellationToken, Task<Stream>> greet, CancellationToken cancellationToken)
     {
         if (TakeFree(pod) is { } free)
@@ -35,7 +35,7 @@ sealed class Tunnels(KubernetesApi kubernetes, string ns) : IDisposable
             }
             catch (Exception error) when (error is IOException or OperationCanceledException)
             {
-                // The pod may have been replaced. Its other tunnels are no better then.
+                // The pod may have been replaced, in which case its other tunnels are dead too.
                 free.Dispose();
                 Close(kept => kept.Pod == pod);
             }

@@ -4,13 +4,13 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>
-/// Relays the connections of local clients to the pods of one cluster. What only the user can mend ends it at its start.
-/// After that a failure ends one connection and is reported.
+/// Relays local clients' connections to the pods of one cluster. An error that the user must fix is fatal at startup.
+/// Later, a failure only closes one connection and is reported.
 /// </summary>
 sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, ForwardText text)
 {
     /// <summary>Runs until it is cancelled.</summary>
-    /// <exception cref="UserErrorException">The port is taken, there is no such cluster, a right is missing or TLS does not fit.</exception>
+    /// <exception cref="UserErrorException">The port, the cluster, a permission or TLS is not usable.</exception>
     public async Task RunAsync(int port, CancellationToken cancellationToken)
     {
         await using var ports = new LocalPorts(port);

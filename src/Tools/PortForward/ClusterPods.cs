@@ -4,15 +4,15 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>
-/// The names, addresses and readiness of a cluster's pods. An informer would wait up to a minute after an outage of the
-/// API server. Here somebody is waiting, so it asks every second.
+/// Watches the names, addresses and readiness of a cluster's pods. A user is waiting, so it retries every second after
+/// an API server outage, where an informer would back off for up to a minute.
 /// </summary>
 sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
 {
     static readonly TimeSpan BetweenTries = TimeSpan.FromSeconds(1);
     static readonly TimeSpan WatchLasts = TimeSpan.FromMinutes(30);
 
-    /// <summary>Servers may know a pod's address before its kubelet has reported it.</summary>
+    /// <summary>The wait for an unknown address. Servers may know it before the kubelet has reported it.</summary>
     static readonly TimeSpan AddressWithin = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(20);
@@ -20,7 +20,7 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
     readonly Lock _lock = new();
     readonly Dictionary<string, Readiness> _pods = [];
 
-    // Former addresses stay, as servers name them until they have heard from the new pod.
+    // Old addresses are kept, as servers report them until the new pod has contacted them.
     readonly Dictionary<string, string> _podsByAddress = [];
     readonly Dictionary<string, long> _missedSince = [];
     string _version = "";
@@ -32,12 +32,12 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         NotRunning,
     }
 
-    /// <exception cref="UserErrorException">The user may not, or the API server does not answer.</exception>
+    /// <exception cref="UserErrorException">Listing is forbidden, or the API server does not answer.</exception>
     public async Task ListAsync(CancellationToken cancellationToken) => Replace(await api.ListWithVersionAsync<V1Pod>(cluster, RedisClusterLabels.Cluster, cancellationToken));
 
-    /// <summary>Follows them from the last list on, until it is cancelled.</summary>
-    /// <param name="onPod">Gets the name of each pod, again and again.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Watches the pods from the last list on, until cancelled.</summary>
+    /// <param name="onPod">Receives each pod's name, possibly many times.</param>
+    /// <param name="cancellationToken">Stops the watch.</param>
     /// <exception cref="UserErrorException">The user may not watch them.</exception>
     public async Task FollowAsync(Action<string> onPod, CancellationToken cancellationToken)
     {
@@ -76,7 +76,9 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         }
     }
 
-    /// <summary>The pods that run. Among equals the favourite comes first, and the others at random.</summary>
+    /// <summary>
+    /// Lists running pods, ready ones first. Among equals, the favourite leads and the rest are shuffled.
+    /// </summary>
     public IReadOnlyList<string> MostReadyFirst(string? favourite)
     {
         lock (_lock)
@@ -85,7 +87,9 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         }
     }
 
-    /// <summary>The pod that had the address last. It waits for an unknown address only when that is first asked for.</summary>
+    /// <summary>
+    /// Finds the pod that last had the address. Waits for an unknown address only on its first lookup.
+    /// </summary>
     public async ValueTask<string?> FindAtAsync(string ip, CancellationToken cancellationToken)
     {
         for (var address = Canonical(ip); ; await Task.Delay(BetweenLooks, cancellationToken))
@@ -112,7 +116,7 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         }
     }
 
-    /// <summary>With spec.announce, servers name the addresses of their pods' Services.</summary>
+    /// <summary>Learns the addresses of the per-pod Services, which servers report with spec.announce.</summary>
     async Task ReadAnnouncedAsync(string missed, CancellationToken cancellationToken)
     {
         try
@@ -176,7 +180,7 @@ sealed class ClusterPods(LiveApi api, NamespacedName cluster, ForwardText text)
         {
             _pods[seen.Name] = !exists || !seen.IsRunning ? Readiness.NotRunning : seen.IsServerReady && !seen.IsTerminating ? Readiness.Ready : Readiness.Running;
 
-            // A pod that has ended still shows its address, which another one may have by now.
+            // A terminated pod still shows its address, which another pod may have by now.
             if (exists && seen.Address is { Length: > 0 } address && (seen.IsRunning || !_podsByAddress.ContainsKey(Canonical(address))))
             {
                 _podsByAddress[Canonical(address)] = seen.Name;

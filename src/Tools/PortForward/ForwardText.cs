@@ -1,13 +1,12 @@
 namespace Slotwise.Tools.PortForward;
 
-/// <summary>What <c>slotwise port-forward</c> tells its user.</summary>
-/// <param name="cluster">The cluster.</param>
-/// <param name="output">For what to connect to.</param>
-/// <param name="errors">For what fails.</param>
-/// <param name="kubectlOptions">What leads kubectl to the same API server.</param>
+/// <summary>
+/// Prints the instructions and warnings of <c>slotwise port-forward</c>. The kubectl options point kubectl to the same
+/// API server.
+/// </summary>
 sealed class ForwardText(NamespacedName cluster, TextWriter output, TextWriter errors, IReadOnlyList<string> kubectlOptions)
 {
-    /// <summary>Clients try again many times a second.</summary>
+    /// <summary>Throttles repeated warnings, as clients retry many times a second.</summary>
     static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(30);
 
     readonly Dictionary<string, long> _warned = [];

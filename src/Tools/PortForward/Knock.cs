@@ -3,8 +3,8 @@ using System.Text;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>
-/// Shows that a server is behind a forwarded connection, which the API server does not tell. RESET needs no password and
-/// no permission, and changes nothing on a new connection.
+/// Verifies that a server is behind a forwarded connection, which the API server does not report. It sends RESET, which
+/// needs no password or permission and changes nothing on a new connection.
 /// </summary>
 static class Knock
 {
@@ -15,7 +15,7 @@ static class Knock
     /// <exception cref="IOException">No server is there, or it takes no more clients.</exception>
     public static async Task AskAsync(Stream server, CancellationToken cancellationToken)
     {
-        // A closed port fails the write or not, by chance. The read says why.
+        // On a closed port, the write may or may not fail. The read reports the cause.
         try
         {
             await server.WriteAsync(Request, cancellationToken);

@@ -1,18 +1,18 @@
 namespace Slotwise.Tools.PortForward;
 
-/// <summary>Finds a member that answers, for the first port. A pod counts as ready for a while after its host is lost.</summary>
+/// <summary>Finds a responsive server for the first port. Pods stay Ready for a while after a node is lost.</summary>
 sealed class LiveMembers(NamespacedName cluster, ClusterPods pods, PodDialer dialer)
 {
     const int MostTried = 8;
 
-    /// <summary>After so much silence the next pod is tried too.</summary>
+    /// <summary>The time without an answer after which the next pod is tried in parallel.</summary>
     static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
 
-    // It is the most likely to have a free tunnel.
+    // This pod is the most likely to have a pooled tunnel.
     volatile string? _lastToAnswer;
 
     /// <exception cref="PodAwayException">None answers.</exception>
-    /// <exception cref="UserErrorException">A right is missing, or TLS fits none.</exception>
+    /// <exception cref="UserErrorException">A permission is missing, or TLS fails with every pod.</exception>
     public async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
     {
         var untried = new Queue<string>(pods.MostReadyFirst(_lastToAnswer).Take(MostTried));
@@ -38,7 +38,7 @@ sealed class LiveMembers(NamespacedName cluster, ClusterPods pods, PodDialer dia
                     }
                     catch (Exception error) when (error is PodAwayException or UserErrorException)
                     {
-                        // TLS may fit the next pod, as while roots change. If it fits none, that is the news.
+                        // TLS may work with the next pod, as during a CA rotation. If none works, report the TLS error.
                         failure = error is PodAwayException && failure is not PodAwayException ? failure : error;
                     }
                 }

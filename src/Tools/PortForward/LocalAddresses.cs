@@ -2,7 +2,7 @@ using Slotwise.Redis.Relays;
 
 namespace Slotwise.Tools.PortForward;
 
-/// <summary>From a node's hostname or address to its pod, and from there to the pod's local port.</summary>
+/// <summary>Maps a server's hostname or address to its pod's local port.</summary>
 sealed class LocalAddresses(NamespacedName cluster, ClusterPods pods, LocalPorts ports) : IAddressBook
 {
     public async ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken) =>

@@ -7,8 +7,8 @@ namespace Slotwise.Tools.PortForward;
 delegate Task ConnectionHandler(Stream client, string? pod, CancellationToken cancellationToken);
 
 /// <summary>
-/// The ports on loopback: the first one, and one that the kernel chooses for each pod. A pod's name keeps its port to the
-/// end, so that what a client remembers stays right over restarts.
+/// The loopback ports: the first one, and an ephemeral one per pod. A pod name keeps its port until the command exits,
+/// so clients' cached addresses stay valid across pod restarts.
 /// </summary>
 sealed class LocalPorts : IAsyncDisposable
 {
@@ -21,8 +21,8 @@ sealed class LocalPorts : IAsyncDisposable
     ConnectionHandler? _serve;
     ForwardText? _text;
 
-    /// <summary>Takes the first port at once, so that a wrong one is refused before anybody is asked.</summary>
-    /// <exception cref="UserErrorException">It is not to be had.</exception>
+    /// <summary>Binds the first port immediately, so that an unusable one fails before any request.</summary>
+    /// <exception cref="UserErrorException">The port is unavailable.</exception>
     public LocalPorts(int first)
     {
         try
@@ -50,7 +50,7 @@ sealed class LocalPorts : IAsyncDisposable
     }
 
     /// <summary>Opens the pod's port if it has none yet.</summary>
-    /// <exception cref="UserErrorException">The system gives no more ports.</exception>
+    /// <exception cref="UserErrorException">No more ports can be opened.</exception>
     public RedisEndpoint Of(string pod)
     {
         lock (_ofPods)
@@ -75,7 +75,7 @@ sealed class LocalPorts : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends all connections.</summary>
+    /// <summary>Closes all connections.</summary>
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
@@ -110,7 +110,7 @@ sealed class LocalPorts : IAsyncDisposable
         }
     }
 
-    // Some clients take localhost for ::1 alone.
+    // Some clients resolve localhost only to ::1.
     void ListenForLocalhost(int asked)
     {
         try

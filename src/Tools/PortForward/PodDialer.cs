@@ -12,10 +12,10 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
 {
     static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
 
-    /// <summary>After a failure the Secrets are read again, but not more often than this.</summary>
+    /// <summary>The minimum interval for rereading the TLS Secrets after a failure.</summary>
     static readonly TimeSpan DoorsLast = TimeSpan.FromSeconds(2);
 
-    // Loading the certificates is dear, and redis-cli -c connects anew at every redirection.
+    // Cached because loading certificates is expensive, and redis-cli -c reconnects at every redirection.
     readonly ConcurrentDictionary<RedisEndpoint, SslClientAuthenticationOptions> _loaded = [];
     readonly Lock _lock = new();
     Task<ServerDoors>? _reading;
@@ -24,7 +24,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
 
     /// <summary>Returns a connection on which the server has answered.</summary>
     /// <exception cref="PodAwayException">The pod or its server is not there.</exception>
-    /// <exception cref="UserErrorException">A right is missing, or TLS does not fit.</exception>
+    /// <exception cref="UserErrorException">A permission is missing, or the TLS handshake fails.</exception>
     public async Task<Stream> DialAsync(string pod, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -84,7 +84,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
     PodAwayException Away(string pod, string cause, Exception error) =>
         new($"pod {pod} cannot be reached ({cause}): if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}", error);
 
-    // TLS may have been switched on or off, or got other roots, since the Secrets were read.
+    // TLS may have been switched on or off, or its CA changed, since the Secrets were read.
     async Task<Stream> DialAnyDoorAsync(string pod, CancellationToken cancellationToken)
     {
         var tried = _doors;

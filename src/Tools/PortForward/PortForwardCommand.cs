@@ -2,7 +2,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.PortForward;
 
-/// <summary><c>slotwise port-forward NAME</c>: the whole cluster on ports of loopback, through the API server.</summary>
+/// <summary><c>slotwise port-forward NAME</c>: exposes every server on a loopback port, via the API server.</summary>
 static class PortForwardCommand
 {
     public static Command Build()
@@ -31,7 +31,7 @@ static class PortForwardCommand
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
-                // Ctrl-C is how it ends.
+                // Ctrl-C is the normal way to exit.
             }
 
             return 0;
