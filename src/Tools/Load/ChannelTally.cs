@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>Counts what becomes of the numbered messages of one channel.</summary>
+/// <summary>Counts the published, received and missed messages of one channel.</summary>
 sealed class ChannelTally(TimeProvider time)
 {
     const int MostRemembered = 256;
@@ -28,7 +28,7 @@ sealed class ChannelTally(TimeProvider time)
         }
     }
 
-    /// <param name="heardAt">The server that gave the message to a listener; null if nobody listened.</param>
+    /// <param name="heardAt">The server that delivered the message, or null if it had no subscriber.</param>
     public void Publish(long number, RedisEndpoint? heardAt)
     {
         lock (_lock)
@@ -43,7 +43,7 @@ sealed class ChannelTally(TimeProvider time)
 
             _delivered++;
 
-            // it may arrive before the publisher hears of it
+            // The message may arrive before the publisher gets its reply.
             if (number > _last)
             {
                 _awaited.Enqueue((number, time.GetTimestamp()));
@@ -55,7 +55,7 @@ sealed class ChannelTally(TimeProvider time)
     {
         lock (_lock)
         {
-            // After a failover the library may listen to both the new master and the former one.
+            // After a failover, the library may be subscribed on both the new and the old master.
             if (_remembered.Contains(number))
             {
                 return;
@@ -83,7 +83,7 @@ sealed class ChannelTally(TimeProvider time)
         }
     }
 
-    /// <summary>Counts the messages that were delivered longer ago as missed.</summary>
+    /// <summary>Counts messages as missed if they have not arrived within the given time of their delivery.</summary>
     public void GiveUp(TimeSpan after)
     {
         lock (_lock)

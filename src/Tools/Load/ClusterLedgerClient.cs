@@ -2,9 +2,7 @@ using Slotwise.Applications;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>StackExchange.Redis under a ledger.</summary>
-/// <param name="client">The client.</param>
-/// <param name="shardAt">The name of the shard whose node listens at an address.</param>
+/// <summary>Adapts StackExchange.Redis for the ledger. The callback maps a server to its shard's name.</summary>
 sealed class ClusterLedgerClient(ApplicationClient client, Func<RedisEndpoint, string?> shardAt) : ILedgerClient
 {
     static readonly RedisCallOptions Write = new();

@@ -1,9 +1,9 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>The values of <c>--map</c>: where nodes are reached that announce themselves elsewhere.</summary>
+/// <summary>Parses <c>--map</c>, which maps the addresses that servers announce to reachable ones.</summary>
 static class EndpointMap
 {
-    /// <exception cref="UserErrorException">One of them is no <c>ADDRESS:PORT=ADDRESS:PORT</c>.</exception>
+    /// <exception cref="UserErrorException">A value is not <c>ADDRESS:PORT=ADDRESS:PORT</c>.</exception>
     public static IReadOnlyDictionary<RedisEndpoint, RedisEndpoint> Parse(IEnumerable<string> values)
     {
         var map = new Dictionary<RedisEndpoint, RedisEndpoint>();

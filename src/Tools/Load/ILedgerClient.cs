@@ -5,21 +5,20 @@ namespace Slotwise.Tools.Load;
 /// <summary>The client library that a ledger writes and reads through.</summary>
 interface ILedgerClient
 {
-    /// <summary>Redirections that the client followed; 0 where it does not say.</summary>
+    /// <summary>The number of redirections followed, or 0 if the client does not report it.</summary>
     long Redirects { get; }
 
-    /// <summary>Sends one command; its first key is its first argument.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="isRead">Whether it may be carried out twice.</param>
-    /// <param name="from">Who may answer.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="RedisServerException">The command was refused: it was not carried out.</exception>
-    /// <exception cref="RedisConnectionException">There was no answer; whether it may have been carried out stands in the exception.</exception>
+    /// <summary>
+    /// Sends one command, whose first argument is its first key. <paramref name="isRead"/> means that it is safe to
+    /// retry.
+    /// </summary>
+    /// <exception cref="RedisServerException">The server rejected the command without running it.</exception>
+    /// <exception cref="RedisConnectionException">No reply came. It says whether the command may have run.</exception>
     Task<LedgerReply> ExecuteAsync(RedisCommand command, bool isRead, ReadFrom from, CancellationToken cancellationToken);
 
     /// <summary>The name of the shard that serves the slot now, or null where that is not known.</summary>
     string? ShardOf(int slot);
 }
 
-/// <summary>A reply, and who gave it; null where the client does not say.</summary>
+/// <summary>A reply and its server, which is null if the client does not report it.</summary>
 readonly record struct LedgerReply(RespValue Value, RedisEndpoint? Server);

@@ -2,10 +2,10 @@ using System.Numerics;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>Latencies, to within 7 %, in a fixed and small room; any number of threads may add to it.</summary>
+/// <summary>A thread-safe latency histogram of small, fixed size, accurate to within 7 %.</summary>
 sealed class LatencyHistogram
 {
-    /// <summary>Each power of two of microseconds is cut into this many parts.</summary>
+    /// <summary>The number of buckets per power of two of microseconds.</summary>
     const int Parts = 16;
 
     const int PartBits = 4;
@@ -27,7 +27,7 @@ sealed class LatencyHistogram
         }
     }
 
-    /// <summary>The latency that a fraction of all stayed below; zero if there are none.</summary>
+    /// <summary>Returns the latency at a percentile (0 to 1), or zero without samples.</summary>
     public TimeSpan Percentile(double fraction)
     {
         var counts = _counts.ToArray();

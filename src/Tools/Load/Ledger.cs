@@ -5,15 +5,15 @@ using Slotwise.Applications;
 namespace Slotwise.Tools.Load;
 
 /// <summary>
-/// Writes numbered values through a client and knows of each which was the last that was acknowledged: so it can say of every value that is read back
-/// whether a write is lost. Each key has one writer, which waits for each answer before it goes on; the room it takes does not grow with time.
+/// Detects lost writes: it writes numbered values, remembers the last acknowledged one, and compares what it reads
+/// back. Each key has one writer, which awaits each reply. Memory use is constant.
 /// </summary>
 sealed class Ledger
 {
-    /// <summary>Of so many commands one reads back what was written before.</summary>
+    /// <summary>One in this many commands reads back an earlier write.</summary>
     const int ReadEvery = 8;
 
-    /// <summary>Between two tries to read a value back in the end.</summary>
+    /// <summary>The delay between read attempts in the final check.</summary>
     static readonly TimeSpan BetweenTries = TimeSpan.FromMilliseconds(200);
 
     readonly ILedgerClient _client;
@@ -41,13 +41,13 @@ sealed class Ledger
             LedgerLayout.Build(options.Prefix, writer, (options.Keys / options.Writers) + (writer < options.Keys % options.Writers ? 1 : 0)))];
     }
 
-    /// <summary>What was seen so far.</summary>
+    /// <summary>The results so far.</summary>
     public LedgerReport Report => _tally.Report(_client.Redirects);
 
-    /// <summary>Writes, and reads samples back, until it is told to stop.</summary>
+    /// <summary>Writes, and reads samples back, until cancelled.</summary>
     public Task WriteAsync(CancellationToken stop) => Task.WhenAll(_writers.Select((cells, writer) => WriteAsync(cells, writer, stop)));
 
-    /// <summary>Reads every value back. What cannot be read until it is told to give up counts as unchecked.</summary>
+    /// <summary>Reads every value back. Values still unread at cancellation count as unchecked.</summary>
     public Task CheckAsync(CancellationToken giveUp) => Task.WhenAll(_writers.Select(async cells =>
     {
         await Task.Yield();
@@ -88,14 +88,14 @@ sealed class Ledger
             }
             catch (Exception error) when (error is RedisException or OperationCanceledException)
             {
-                // one that stays is known by its prefix
+                // A leftover key can be identified by its prefix.
             }
         }
     }));
 
     async Task WriteAsync(IReadOnlyList<LedgerCell> cells, int writer, CancellationToken stop)
     {
-        // the writers begin one after the other, so that the rate is even
+        // Stagger the writers, so that the rate is even.
         var pace = new Pace(_options.Rate is { } rate ? TimeSpan.FromSeconds((double)_options.Writers / rate) : TimeSpan.Zero, (double)writer / _options.Writers, _time);
         var random = new Random(writer);
         try
@@ -129,7 +129,7 @@ sealed class Ledger
         var command = cell.BuildWrite(_time);
         try
         {
-            // a write that was begun is waited for, so that its outcome is known
+            // A started write is never cancelled, so that its outcome is known.
             var reply = await _tally.MeasureAsync(_client.ShardOf(cell.Slot), () => _client.ExecuteAsync(command, isRead: false, ReadFrom.Master, CancellationToken.None));
             cell.Acknowledge(_time.GetUtcNow(), reply.Server);
             _tally.Acknowledged();

@@ -1,12 +1,12 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>Which keys a writer has: some of every kind, a few that are big, and mostly small strings.</summary>
+/// <summary>Chooses a writer's keys: some of every type, a few large ones, and mostly small strings.</summary>
 static class LedgerLayout
 {
-    /// <summary>Fewer keys than this leave no room for every kind.</summary>
+    /// <summary>The minimum that includes every kind of key.</summary>
     public const int KeysPerWriter = 20;
 
-    /// <summary>How long a string that expires lives.</summary>
+    /// <summary>The TTL of expiring strings.</summary>
     public static readonly TimeSpan Expiry = TimeSpan.FromSeconds(30);
 
     const int BigKeys = 2;
@@ -15,7 +15,7 @@ static class LedgerLayout
     const int SmallBytes = 64;
     const int BigBytes = 64 << 10;
 
-    /// <summary>The places of one writer.</summary>
+    /// <summary>Creates the cells of one writer.</summary>
     public static IReadOnlyList<LedgerCell> Build(string prefix, int writer, int keys)
     {
         var cells = new List<LedgerCell>();
@@ -31,7 +31,7 @@ static class LedgerLayout
     {
         string Key(string kind) => $"{prefix}:{kind}:{writer}:{index}";
 
-        // those of one tag share a slot, so that a move meets slots with many keys as well as with few
+        // Keys with one hash tag share a slot, so migrations meet slots with many keys as well as with few.
         string Tagged(string kind) => $"{prefix}:{kind}:{{{prefix}:{writer}:{index / 100}}}:{index}";
 
         switch (index)

@@ -5,18 +5,22 @@ namespace Slotwise.Tools.Load;
 /// <summary>How much a ledger writes, and where.</summary>
 sealed record LedgerOptions
 {
-    /// <summary>Begins every key: nothing else may have it.</summary>
+    /// <summary>The prefix of every key. No other key may have it.</summary>
     public required string Prefix { get; init; }
 
-    /// <summary>How many keys it writes, again and again; at least <see cref="LedgerLayout.KeysPerWriter"/> for each writer.</summary>
+    /// <summary>
+    /// The number of keys to write repeatedly, at least <see cref="LedgerLayout.KeysPerWriter"/> per writer.
+    /// </summary>
     public int Keys { get; init; } = 10_000;
 
-    /// <summary>How many commands may be on their way at a time.</summary>
+    /// <summary>The number of concurrent commands.</summary>
     public int Writers { get; init; } = 16;
 
-    /// <summary>How many commands a second in all; null for as many as there can be.</summary>
+    /// <summary>The total commands per second, or null for no limit.</summary>
     public int? Rate { get; init; }
 
-    /// <summary>Whether what is read while writing goes on may come from a replica. What a replica has not yet is not lost: then the master is asked.</summary>
+    /// <summary>
+    /// Where samples are read while writing. A value that a replica lacks is rechecked on the master.
+    /// </summary>
     public ReadFrom ReadFrom { get; init; }
 }

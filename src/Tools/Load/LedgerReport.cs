@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>What a ledger has seen so far.</summary>
+/// <summary>A ledger's results so far.</summary>
 sealed record LedgerReport
 {
-    /// <summary>Since the first write.</summary>
+    /// <summary>The time since the first write.</summary>
     public required double Seconds { get; init; }
 
     /// <summary>Writes that the servers acknowledged.</summary>
@@ -14,31 +14,31 @@ sealed record LedgerReport
     /// <summary>Writes that got no answer: they may have been carried out.</summary>
     public required long Uncertain { get; init; }
 
-    /// <summary>Values that were read back and judged.</summary>
+    /// <summary>Values that were read back and checked.</summary>
     public required long Checked { get; init; }
 
-    /// <summary>Acknowledged writes that are not there.</summary>
+    /// <summary>Acknowledged writes that are missing.</summary>
     public required long Lost { get; init; }
 
-    /// <summary>Values that were never written where they are.</summary>
+    /// <summary>Values found in a key to which they were never written.</summary>
     public required long Wrong { get; init; }
 
     /// <summary>Writes without an answer that took effect after a later one was acknowledged.</summary>
     public required long Late { get; init; }
 
-    /// <summary>Replicas that did not have yet what their master had.</summary>
+    /// <summary>Reads that found a replica behind its master.</summary>
     public required long Stale { get; init; }
 
-    /// <summary>Values that could not be read back in the end, so that nothing is known about them.</summary>
+    /// <summary>Values that the final check could not read, so their state is unknown.</summary>
     public required long Unchecked { get; init; }
 
     /// <summary>MOVED and ASK redirections that the client followed.</summary>
     public required long Redirects { get; init; }
 
-    /// <summary>What the application got to see, by the code of the server's error or the kind of failure.</summary>
+    /// <summary>The errors that reached the application, counted by error code or kind of failure.</summary>
     public required IReadOnlyDictionary<string, long> Errors { get; init; }
 
-    /// <summary>The first error of each kind, for a person.</summary>
+    /// <summary>The message of the first error of each kind.</summary>
     public required IReadOnlyDictionary<string, string> FirstErrors { get; init; }
 
     public required double P50Milliseconds { get; init; }
@@ -47,18 +47,18 @@ sealed record LedgerReport
 
     public required double MaxMilliseconds { get; init; }
 
-    /// <summary>By shard, the longest time for which commands waited without one being acknowledged, in milliseconds.</summary>
+    /// <summary>The longest time, by shard, for which commands waited without any being acknowledged.</summary>
     public required IReadOnlyDictionary<string, double> LongestGapMilliseconds { get; init; }
 
-    /// <summary>The sharded publish/subscribe beside it; null where there is none.</summary>
+    /// <summary>The results of the sharded pub/sub probe, or null if none ran.</summary>
     public PubSubReport? PubSub { get; init; }
 
-    /// <summary>The first of what was found to be lost, wrong or late, for a person.</summary>
+    /// <summary>Descriptions of the first lost, wrong or late values.</summary>
     public required IReadOnlyList<string> Findings { get; init; }
 
     /// <summary>
-    /// Which writes are lost, as far as their acknowledgements are remembered, the last few of each place. There may be thousands, so that they are no
-    /// part of the JSON.
+    /// The lost writes whose acknowledgements are remembered: the last few of each cell. Omitted from the JSON, as
+    /// there may be thousands.
     /// </summary>
     [JsonIgnore]
     public IReadOnlyList<LostWrite> LostWrites { get; init; } = [];
@@ -69,11 +69,11 @@ sealed record LedgerReport
     public bool IsClean => Lost == 0 && Wrong == 0 && Unchecked == 0;
 }
 
-/// <summary>What became of messages of shards. They are delivered at most once, so one that is missed is no loss.</summary>
-/// <param name="Published">Messages that a server took.</param>
-/// <param name="Delivered">Of these, those that it had somebody to give to.</param>
+/// <summary>Sharded pub/sub results. Delivery is at most once, so a missed message is not data loss.</summary>
+/// <param name="Published">Messages that a server accepted.</param>
+/// <param name="Delivered">Published messages that had a subscriber.</param>
 /// <param name="Received">Messages that arrived.</param>
-/// <param name="Missed">Delivered to somebody, but not received.</param>
+/// <param name="Missed">Delivered, but not received.</param>
 /// <param name="OutOfOrder">Received after a later one.</param>
-/// <param name="Interruptions">How often a subscription ended, with its slot or its connection, and was made again.</param>
+/// <param name="Interruptions">Subscriptions renewed after a slot move or a lost connection.</param>
 sealed record PubSubReport(long Published, long Delivered, long Received, long Missed, long OutOfOrder, long Interruptions);

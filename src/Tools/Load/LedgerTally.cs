@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>Counts what the writers of a ledger meet.</summary>
+/// <summary>Aggregates the results of a ledger's writers.</summary>
 sealed class LedgerTally(TimeProvider time)
 {
     const int FindingsKept = 20;
@@ -21,7 +21,7 @@ sealed class LedgerTally(TimeProvider time)
     long _stale;
     long _unchecked;
 
-    /// <summary>Sends a write and counts what becomes of it.</summary>
+    /// <summary>Sends a write, and records its latency and its shard's wait time.</summary>
     public async Task<LedgerReply> MeasureAsync(string? shard, Func<Task<LedgerReply>> sendAsync)
     {
         var start = time.GetTimestamp();
@@ -46,7 +46,7 @@ sealed class LedgerTally(TimeProvider time)
 
     public void Unchecked() => Interlocked.Increment(ref _unchecked);
 
-    /// <summary>An error that the client did not deal with.</summary>
+    /// <summary>Records an error that the client library did not handle.</summary>
     public void Failed(RedisException error, bool isWrite)
     {
         var kind = error switch
@@ -68,7 +68,7 @@ sealed class LedgerTally(TimeProvider time)
         }
     }
 
-    /// <summary>A value that was read back.</summary>
+    /// <summary>Records the result of reading a value back.</summary>
     public void Found(LedgerCell cell, CellResult finding, string? shard)
     {
         Interlocked.Increment(ref _checked);

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>A value that says what it is: <c>PLACE|NUMBER|filler</c>, every byte of which follows from place, number and length.</summary>
+/// <summary>A self-verifying value, <c>PLACE|NUMBER|filler</c>, determined by its cell, number and length.</summary>
 static class LedgerValue
 {
-    /// <summary>The value number so-and-so of a place, at least <paramref name="size"/> bytes long.</summary>
+    /// <summary>Builds a cell's value for a number, at least <paramref name="size"/> bytes long.</summary>
     public static byte[] Build(string place, long number, int size)
     {
         var head = Encoding.UTF8.GetBytes($"{place}|{number}|");
@@ -20,7 +20,7 @@ static class LedgerValue
         return value;
     }
 
-    /// <summary>The number of a value; false when it is not, to the last byte, a value of this place.</summary>
+    /// <summary>Reads a value's number. Returns false unless every byte matches a value of this cell.</summary>
     public static bool TryRead(string place, ReadOnlySpan<byte> value, int size, out long number)
     {
         number = 0;

@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary><c>slotwise load NAME</c>: writes to a cluster for a while, and says of every acknowledged write whether it is still there.</summary>
+/// <summary><c>slotwise load NAME</c>: writes to a cluster, and verifies every acknowledged write.</summary>
 static class LoadCommand
 {
     const int MostConnections = 1000;

@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>A ledger's report for programs.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
 [JsonSerializable(typeof(LedgerReport))]
 sealed partial class LoadJson : JsonSerializerContext

@@ -3,13 +3,10 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>Loads one cluster: a ledger and messages of shards side by side, until the time is up or the user has seen enough; then everything is checked.</summary>
-/// <param name="readAsync">Looks at the cluster.</param>
-/// <param name="credentials">As whom to write; null for a cluster that asks for no password.</param>
-/// <param name="map">Where nodes are reached that announce themselves elsewhere.</param>
-/// <param name="options">How much to write.</param>
-/// <param name="length">How long to write; null until it is interrupted.</param>
-/// <param name="time">The clock.</param>
+/// <summary>
+/// Runs a ledger and a pub/sub probe for the given length, or until Ctrl-C, then verifies all writes. The map
+/// translates announced addresses to reachable ones. The credentials are null without a password.
+/// </summary>
 sealed class LoadRun(
     Func<CancellationToken, Task<ClusterPicture>> readAsync,
     RedisCredentials? credentials,
@@ -20,7 +17,7 @@ sealed class LoadRun(
 {
     static readonly TimeSpan ShownEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>Enough for a failover in between. Whoever interrupts a command waits for no more either.</summary>
+    /// <summary>The final check's timeout: enough for a failover, and the most a user waits after Ctrl-C.</summary>
     static readonly TimeSpan CheckedWithin = TimeSpan.FromSeconds(25);
 
     static readonly TimeSpan RemovedWithin = TimeSpan.FromSeconds(10);
@@ -28,7 +25,7 @@ sealed class LoadRun(
     volatile ClusterPicture? _picture;
 
     /// <param name="show">Called about once a second, one call at a time.</param>
-    /// <param name="interrupted">Ends the writing; what was acknowledged is checked all the same.</param>
+    /// <param name="interrupted">Stops the writing. Acknowledged writes are still checked.</param>
     /// <returns>The last report.</returns>
     /// <exception cref="UserErrorException">The cluster cannot be reached.</exception>
     public async Task<LedgerReport> RunAsync(Action<LoadProgress> show, CancellationToken interrupted)
@@ -50,7 +47,7 @@ sealed class LoadRun(
         await ShowWhileAsync(ledger.CheckAsync(giveUp.Token), () => show(new LoadProgress("reading back", Report())));
         var report = Report();
 
-        // keys that went wrong are kept for whoever looks into it
+        // After a failure, keep the keys for investigation.
         if (report.IsClean)
         {
             using var enough = new CancellationTokenSource(RemovedWithin, time);
@@ -79,7 +76,7 @@ sealed class LoadRun(
         {
             Remap = Reach,
 
-            // what the name of a Service is to an application: all pods may get other addresses at once
+            // This does what a Service name does for an application: all pod IPs may change at once.
             FindSeedsAsync = FindSeedsAsync,
         };
         try
@@ -96,7 +93,7 @@ sealed class LoadRun(
         }
     }
 
-    /// <summary>The last picture says which address a name has.</summary>
+    /// <summary>Reads the cluster, and keeps the result to resolve hostnames to pod addresses.</summary>
     async Task<ClusterPicture> LookAsync(CancellationToken cancellationToken) => _picture = await readAsync(cancellationToken);
 
     RedisEndpoint Reach(RedisEndpoint announced) =>
@@ -113,7 +110,7 @@ sealed class LoadRun(
         }
         catch (Exception error) when (error is not OperationCanceledException && ErrorText.TryDescribe(error) is not null)
         {
-            return []; // the API server cannot be reached either: the next command asks again
+            return []; // The API server is unreachable too. The next command retries.
         }
     }
 
@@ -129,5 +126,5 @@ sealed class LoadRun(
     }
 }
 
-/// <summary>What is being done, and what was seen so far.</summary>
+/// <summary>The current phase, and the results so far.</summary>
 sealed record LoadProgress(string Doing, LedgerReport Report);

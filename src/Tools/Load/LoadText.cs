@@ -1,6 +1,5 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>A ledger's report in words.</summary>
 static class LoadText
 {
     /// <summary>One line, for a log.</summary>
@@ -11,7 +10,7 @@ static class LoadText
             + $"lost, {report.Wrong:N0} wrong, {Plural.Grouped(report.ErrorCount, "error")}, gap {LongestGap(report)}";
     }
 
-    /// <summary>Everything, as names and values.</summary>
+    /// <summary>Returns the report as rows of names and values.</summary>
     public static IReadOnlyList<(string Name, string Value)> Rows(LedgerReport report)
     {
         List<(string, string)> rows =
@@ -51,7 +50,7 @@ static class LoadText
         }
     }
 
-    /// <summary>Everything in plain text, findings included.</summary>
+    /// <summary>Formats the complete report, including findings.</summary>
     public static string Full(LedgerReport report) =>
         string.Concat(Rows(report)
             .Select(row => TextLayout.Wrap($"{row.Name,-13}{row.Value}\n", TextLayout.Standard))

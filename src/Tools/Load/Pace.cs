@@ -1,9 +1,9 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>Lets something happen once per interval. What is missed while it takes longer is not made up for at a run.</summary>
-/// <param name="interval">Zero for no pause at all.</param>
-/// <param name="phase">When in the interval it happens, 0 to 1.</param>
-/// <param name="time">The clock.</param>
+/// <summary>
+/// Throttles an action to once per interval (zero for no limit), without catching up in a burst after a delay. The
+/// phase, from 0 to 1, is the offset within the interval.
+/// </summary>
 sealed class Pace(TimeSpan interval, double phase, TimeProvider time)
 {
     static readonly TimeSpan Lateness = TimeSpan.FromMilliseconds(20);
@@ -26,7 +26,7 @@ sealed class Pace(TimeSpan interval, double phase, TimeProvider time)
             now = _next;
         }
 
-        // timers are late by a millisecond or more, which is made up for; what the servers keep us waiting for is not
+        // Compensate for timers, which fire a millisecond or more late, but not for slow servers.
         _next = now - _next < interval + Lateness ? _next + interval : now + interval;
     }
 }

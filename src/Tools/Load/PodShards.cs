@@ -3,7 +3,7 @@ using Slotwise.Tools.Status;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>Which shard the node at an address is of, as the pods' labels say.</summary>
+/// <summary>Maps server addresses to shards, using the pods' labels.</summary>
 sealed class PodShards
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -18,8 +18,8 @@ sealed class PodShards
     public string? ShardAt(RedisEndpoint endpoint) => _shards.GetValueOrDefault(endpoint with { Tls = null });
 
     /// <summary>
-    /// Looks at the pods again whenever a master is met whose address no known pod has, until it is told to stop. A name stays the same when its pod is
-    /// replaced, so it looks all the time where masters go by names, or are reached through the API server.
+    /// Until cancelled, rereads the pods whenever a master has an unknown address. Polls continuously if masters use
+    /// hostnames, which survive a pod's replacement, or are reached through the API server.
     /// </summary>
     public async Task FollowAsync(ApplicationClient client, Func<CancellationToken, Task<ClusterPicture>> readAsync, TimeProvider time, CancellationToken stop)
     {
@@ -36,7 +36,7 @@ sealed class PodShards
             }
             catch (Exception error) when (error is OperationCanceledException || ErrorText.TryDescribe(error) is not null)
             {
-                // it is tried again in a second
+                // Retry in a second.
             }
         }
     }

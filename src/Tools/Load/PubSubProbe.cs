@@ -3,12 +3,12 @@ using Slotwise.Applications;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>Publishes numbered messages on shard channels and listens: what a server delivered shall arrive.</summary>
+/// <summary>Publishes numbered messages on shard channels, and checks that delivered ones arrive.</summary>
 sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider time)
 {
     const int Channels = 8;
 
-    /// <summary>A message that was delivered arrives within this time; then it counts as missed.</summary>
+    /// <summary>The time after which a delivered message that has not arrived counts as missed.</summary>
     static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(1);
 
     static readonly TimeSpan BetweenMessages = TimeSpan.FromMilliseconds(100);
@@ -23,7 +23,7 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
         sum.OutOfOrder + one.OutOfOrder,
         sum.Interruptions + one.Interruptions));
 
-    /// <summary>Publishes and listens until it is told to stop.</summary>
+    /// <summary>Publishes and subscribes until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await Task.WhenAll(_tallies.Select((tally, index) => RunAsync($"{prefix}:channel:{index}", tally, stop)));
@@ -51,7 +51,7 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
         }
     }
 
-    /// <returns>False if the server says that nobody listens.</returns>
+    /// <returns>False if the server reports no subscriber.</returns>
     async Task<bool> PublishAsync(string channel, long number, ChannelTally tally)
     {
         try
@@ -64,7 +64,7 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
         }
         catch (RedisException)
         {
-            return true; // nothing was promised
+            return true; // The publish failed, so no message is expected.
         }
     }
 }

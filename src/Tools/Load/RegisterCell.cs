@@ -1,13 +1,12 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>A string, a field of a hash, or a string that expires: the last number is there.</summary>
-/// <param name="key">The key.</param>
-/// <param name="field">For a hash.</param>
-/// <param name="size">The length of its values, in bytes.</param>
-/// <param name="expiry">After what time it is gone again; null for never.</param>
+/// <summary>
+/// A string, or a hash field if one is given, that must hold the last acknowledged number. The size is in bytes, and
+/// the expiry is an optional TTL.
+/// </summary>
 sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry) : LedgerCell(key)
 {
-    /// <summary>How much longer than its expiry a value may live: a move carries what is left of it, and takes its time.</summary>
+    /// <summary>How long a value may outlive its TTL: a migration copies the remaining TTL, and takes time.</summary>
     static readonly TimeSpan Outlives = TimeSpan.FromSeconds(10);
 
     const int MostUncertain = 16;
@@ -15,13 +14,13 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
 
     readonly string _place = field is null ? key : $"{key}/{field}";
 
-    // the last numbers whose writes got no answer: they may take effect now, later, or never
+    // The numbers of the last unanswered writes, which may take effect now, later or never.
     readonly Queue<long> _uncertain = new();
 
     Queue<Acknowledgement> _remembered = new();
     long _issued;
 
-    // 0 before the first, and after it was found to be lost
+    // The last acknowledged number. It is 0 initially, and after the value was found missing.
     long _acknowledged;
     long _sent;
     long _kept;
@@ -51,7 +50,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         var age = time.GetElapsedTime(_kept);
         var reply = await askAsync(field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
 
-        // Writes without an answer may never have been done, however long they were tried: what counts is the last one that was.
+        // Unanswered writes may never have run, so the TTL counts from the last acknowledged one.
         if (reply.IsNull && time.GetElapsedTime(_kept) >= expiry)
         {
             return CellResult.Fine;
@@ -71,7 +70,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
             seen = number;
         }
 
-        // A write without an answer may have been done a moment ago, by a server that stood still.
+        // A stalled server may have run an unanswered write just now, so that value's age is unknown.
         age = seen == _acknowledged ? age : TimeSpan.Zero;
         var verdict = Judge(seen);
         if (verdict == Verdict.Fine && seen is not null && expiry is { } after && await FindExpiryTroubleAsync(askAsync, age, after) is { } trouble)
@@ -89,7 +88,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
             Acknowledgement[]? broken = what == Verdict.Lost ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))] : null;
             if (settles)
             {
-                // What is there is taken for what was written, so that one loss is reported once.
+                // Accept the found value as the new baseline, so that each loss is reported once.
                 _acknowledged = found is { } number && number <= _issued ? number : 0;
                 _remembered = new(_remembered.Where(known => known.Number <= _acknowledged));
             }
@@ -98,7 +97,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         }
     }
 
-    /// <summary>Judges what was read while no write was on its way; null for nothing.</summary>
+    /// <summary>Classifies the number that was read (null if missing) while no write was in flight.</summary>
     Verdict Judge(long? seen) => seen switch
     {
         null => _acknowledged == 0 ? Verdict.Fine : Verdict.Lost,
@@ -114,7 +113,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
             return $"a value that should have expired {(age - expiry).TotalSeconds:0} s ago";
         }
 
-        // -2: it expired between the two questions; -1: it never will
+        // PTTL returns -2 if the key expired between the two commands, and -1 if it has no TTL.
         return (await askAsync(new RedisCommand("PTTL", Key))).TryGetInteger(out var left) && (left == -1 || left > expiry.TotalMilliseconds)
             ? $"an expiry of {left} ms instead of at most {expiry.TotalMilliseconds} ms"
             : null;

@@ -1,12 +1,12 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>For how long, at most, commands waited for a shard without one of them being answered with success.</summary>
+/// <summary>Tracks, for each shard, the longest time that commands waited without any succeeding.</summary>
 sealed class ShardGaps(TimeProvider time)
 {
     readonly Lock _lock = new();
     readonly SortedDictionary<string, Gaps> _shards = new(StringComparer.Ordinal);
 
-    /// <summary>The longest so far by shard; one that goes on still is counted until now.</summary>
+    /// <summary>The longest gap by shard. An ongoing gap counts until now.</summary>
     public IReadOnlyDictionary<string, TimeSpan> Longest
     {
         get
@@ -18,7 +18,7 @@ sealed class ShardGaps(TimeProvider time)
         }
     }
 
-    /// <summary>A command is sent to a shard; null where that is not known.</summary>
+    /// <summary>Records that a command was sent to a shard. An unknown shard (null) is ignored.</summary>
     public void Begin(string? name)
     {
         if (name is null)
@@ -38,7 +38,7 @@ sealed class ShardGaps(TimeProvider time)
         }
     }
 
-    /// <summary>The command that was begun there has ended.</summary>
+    /// <summary>Records that a command has completed.</summary>
     public void End(string? name, bool isAcknowledged)
     {
         if (name is null)
@@ -61,7 +61,7 @@ sealed class ShardGaps(TimeProvider time)
 
     TimeSpan Longer(Gaps shard)
     {
-        // a shard that nobody asks any more, because it was removed, keeps nobody waiting
+        // A gap grows only while commands are outstanding, so that of a removed shard stops.
         var gap = shard.WaitingSince is { } since
             ? time.GetElapsedTime(since, shard.Outstanding > 0 ? time.GetTimestamp() : shard.LastEnd)
             : TimeSpan.Zero;

@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>A stream that keeps its last entries: every acknowledged one of them is there, once.</summary>
+/// <summary>A capped stream, which must contain each of its last acknowledged entries exactly once.</summary>
 sealed class StreamCell(string key) : LedgerCell(key)
 {
     /// <summary>How many entries the stream keeps.</summary>
@@ -9,7 +9,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
     const int ValueBytes = 64;
     const string Field = "entry";
 
-    // the last entries that were sent, oldest first, and whether they were acknowledged
+    // The last acknowledged and the last unanswered entries, oldest first.
     readonly Queue<Acknowledgement> _acknowledged = new();
     readonly Queue<long> _uncertain = new();
     long _issued;
@@ -45,7 +45,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
             }
         }
 
-        // what came before the oldest entry of a full stream was pushed out by those after it
+        // Entries before the oldest one of a full stream were trimmed, not lost.
         var from = present.Count >= Length ? present.Min : 0;
         List<long> known = [.. _acknowledged.Select(acknowledged => acknowledged.Number), .. _uncertain];
         var strange = present.FirstOrDefault(number => number >= known.DefaultIfEmpty(long.MaxValue).Min() && !known.Contains(number));
@@ -71,7 +71,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
         return entry.Items is [_, var fields] && fields.Items is [_, var value] && LedgerValue.TryRead(Key, value.Bytes, ValueBytes, out number);
     }
 
-    /// <summary>What is lost was reported: from now on what is there is what was written.</summary>
+    /// <summary>Accepts the present entries as the new baseline, so that each loss is reported once.</summary>
     void Forget(SortedSet<long> present)
     {
         _landed = present.Count;

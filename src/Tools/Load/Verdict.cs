@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>What a value that was read back means.</summary>
+/// <summary>The classification of a value that was read back.</summary>
 enum Verdict
 {
     /// <summary>The last acknowledged write, or a later one whose outcome was not known.</summary>
@@ -13,8 +13,8 @@ enum Verdict
     Wrong,
 
     /// <summary>
-    /// A write without an answer took effect after a later one was acknowledged: it waited in a server, or on the way, for longer than the client
-    /// did. No server can prevent that.
+    /// An unanswered write took effect after a later one was acknowledged, because it was delayed in a server or the
+    /// network beyond the client's timeout. No server can prevent that.
     /// </summary>
     Late,
 }

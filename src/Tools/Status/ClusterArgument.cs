@@ -2,7 +2,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Status;
 
-/// <summary>Which RedisCluster a command is about, and how it gets there.</summary>
+/// <summary>The NAME argument and the options that select a RedisCluster and log in to it.</summary>
 sealed class ClusterArgument(bool isOptional = false)
 {
     readonly LiveOptions _where = new();
@@ -49,7 +49,7 @@ sealed class ClusterArgument(bool isOptional = false)
         return new ClusterPictures(live) { Tls = tls, Login = await secrets.ReadLoginAsync(user, token) };
     }
 
-    /// <summary>Asks nobody yet.</summary>
+    /// <summary>Creates the cluster reader, without sending a request.</summary>
     public async Task<ClusterPictures> OpenAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var (tls, login) = (await _login.FindTlsAsync(result, cancellationToken), await _login.FindAsync(result, cancellationToken));

@@ -3,7 +3,7 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Status;
 
-/// <summary>A line for each cluster, with what it waits for. It shows the operator's reports and asks no server.</summary>
+/// <summary>Lists clusters, one per line, from their status alone. It queries no server.</summary>
 static class ClusterList
 {
     /// <param name="ns">Null for all namespaces.</param>
@@ -25,7 +25,7 @@ static class ClusterList
         }
     }
 
-    /// <summary>A terminal has room only for the reason of a long message. A pipe gets all of it.</summary>
+    /// <summary>Returns the state. In a terminal, a message that is too long is replaced by its reason.</summary>
     static string State(ClusterPicture picture)
     {
         var state = ClusterText.State(picture).ReplaceLineEndings(" ");

@@ -1,11 +1,11 @@
 namespace Slotwise.Tools.Status;
 
-/// <summary>What <c>slotwise status</c> knows of one cluster at one moment.</summary>
-/// <param name="Resource">The resource, with the operator's own report.</param>
-/// <param name="Pods">The pods there are, by shard and ordinal.</param>
+/// <summary>A snapshot of one cluster, as <c>slotwise status</c> shows it.</summary>
+/// <param name="Resource">The resource, with its status.</param>
+/// <param name="Pods">The existing pods, ordered by shard and ordinal.</param>
 sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Pods)
 {
-    /// <summary>How fast slots move, where they do and somebody watches.</summary>
+    /// <summary>The progress of slot moves. Only set while a watch is running and slots move.</summary>
     public MoveProgress? Moves { get; init; }
 
     /// <summary>How long ago the resource was created.</summary>
@@ -26,16 +26,16 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
 
     public int WantedReplicas => Spec.Shards * Spec.ReplicasPerShard;
 
-    /// <summary>Of those there shall be; those that are being removed do not count.</summary>
+    /// <summary>The number of desired pods that are ready. Pods being scaled away do not count.</summary>
     public int ReadyPods => Wanted.Count(pod => pod.IsReady);
 
-    /// <summary>Whether any Redis node answered; without it only the operator's report is known.</summary>
+    /// <summary>Whether any server answered. If not, only the resource's status is known.</summary>
     public bool IsRedisReachable => Pods.Any(pod => pod.Node is not null);
 
-    /// <summary>Whether nodes run that do not answer here, as from outside of the Kubernetes cluster.</summary>
+    /// <summary>Whether pods are ready but no server answers, as from outside Kubernetes.</summary>
     public bool IsRedisHidden => !IsRedisReachable && ReadyPods > 0;
 
-    /// <summary>Nodes that list as many members as there shall be.</summary>
+    /// <summary>The number of servers that know at least the desired number of members.</summary>
     public int NodesThatKnowAll => Wanted.Count(pod => pod.Node?.KnownNodes >= WantedPods);
 
     public int Slots => IsRedisReachable
@@ -44,15 +44,15 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
 
     public int ReplicasInSync => Wanted.Count(pod => pod.Node is { Myself.IsMaster: false, Info.IsMasterLinkUp: true });
 
-    /// <summary>Slots that are to be moved, as the operator reports it; null while none are.</summary>
+    /// <summary>The slots left to move according to the status, or null if none are moving.</summary>
     public int? SlotsToMove => Resource.Status?.Operation?.SlotsRemaining;
 
-    /// <summary>Gives the local port that leads to a pod's address; null where pods are reached directly.</summary>
+    /// <summary>Maps a pod's address to its forwarded local port. Null if pods are reached directly.</summary>
     public Func<RedisEndpoint, RedisEndpoint>? Forward { get; init; }
 
     public List<RedisEndpoint> Seeds => [.. Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>()];
 
-    /// <summary>Where this process reaches a node.</summary>
+    /// <summary>Maps an announced endpoint to the one at which this process reaches the server.</summary>
     public RedisEndpoint Reach(RedisEndpoint announced) => Forward?.Invoke(Resolve(announced)) ?? Resolve(announced);
 
     /// <summary>The pod with this address, name or Service.</summary>
@@ -62,20 +62,24 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
             .Select(new NodeNames(NamespacedName.Of(Resource)).PodOf)
             .FirstOrDefault(pod => pod is not null);
 
-    /// <summary>The pod's address for a name, which only pods can look up. The certificate has that name.</summary>
+    /// <summary>Replaces a hostname, which only pods can resolve, by the pod IP. TLS still checks the name.</summary>
     RedisEndpoint Resolve(RedisEndpoint announced) =>
         (Pods.FirstOrDefault(pod => pod.Endpoint?.Host == announced.Host)
             ?? Pods.FirstOrDefault(pod => pod.Endpoint is not null && Announces(pod, announced.Host))) is { } known
             ? announced with { Host = known.Endpoint!.Value.Host, Tls = announced.Tls is null ? null : announced.Tls with { ServerName = HostOf(known) } }
             : announced;
 
-    /// <summary>The API server forwards to pods, not to their Services.</summary>
+    /// <summary>
+    /// Whether the pod announces this hostname or, when port-forwarding, this Service IP. The API server forwards only
+    /// to pods.
+    /// </summary>
     bool Announces(PodPicture pod, string host) => HostOf(pod) == host
         || (Forward is not null && Pods.SelectMany(other => other.Table).Any(node =>
             node.Ip == host && new NodeNames(NamespacedName.Of(Resource)).PodOf(node) == pod.Name));
 
-    /// <summary>The name by which a node announces itself.</summary>
-    /// <summary>A master that does not answer is known from the other servers, or as the shard's only pod.</summary>
+    /// <summary>
+    /// Finds a shard's master. An unresponsive one is identified by the other servers, or as the shard's only pod.
+    /// </summary>
     public PodPicture? MasterOf(int shard)
     {
         var pods = Pods.Where(pod => pod.Shard == shard).ToList();
@@ -96,33 +100,31 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
 
     IEnumerable<PodPicture> Wanted => Pods.Where(pod => pod.Shard < Spec.Shards && pod.Ordinal < Spec.NodesPerShard);
 
-    /// <summary>The condition of that type, if it is about the newest change of the spec.</summary>
+    /// <summary>Returns the condition of that type, even if it is about an earlier generation of the spec.</summary>
     public V1Condition? Condition(string type) => Resource.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);
 
     public bool IsReady => Condition("Ready")?.Status == "True" && Resource.Status?.ObservedGeneration == Resource.Metadata.Generation;
 }
 
-/// <summary>One pod, and what the Redis node in it says.</summary>
-/// <param name="Name">Such as <c>sample-0-1</c>.</param>
-/// <param name="Shard">The index of its shard.</param>
-/// <param name="IsReady">As Kubernetes sees it.</param>
-/// <param name="Trouble">Why it does not run, such as an image that is not there; null when nothing is known against it.</param>
-/// <param name="Node">Null when the Redis node did not answer.</param>
+/// <summary>
+/// One pod, such as <c>sample-0-1</c>, with its Ready condition and any reason why it cannot start, such as a missing
+/// image. Node is what its server reports, or null if that did not answer.
+/// </summary>
 sealed record PodPicture(string Name, int Shard, bool IsReady, string? Trouble, NodePicture? Node)
 {
-    /// <summary>Its place in its shard, as its name says.</summary>
+    /// <summary>Its index in its shard, parsed from its name.</summary>
     public int Ordinal => int.TryParse(Name[(Name.LastIndexOf('-') + 1)..], System.Globalization.CultureInfo.InvariantCulture, out var ordinal) ? ordinal : 0;
 
     public long? MemoryLimit { get; init; }
 
     public IReadOnlyList<ClusterNode> Table { get; init; } = [];
 
-    /// <summary>Where its Redis node listens; null until it has an address.</summary>
+    /// <summary>Where its server listens, or null until the pod has an address.</summary>
     public RedisEndpoint? Endpoint { get; init; }
 }
 
-/// <summary>What one Redis node says of itself.</summary>
-/// <param name="Myself">Its own line of CLUSTER NODES.</param>
-/// <param name="Info">INFO.</param>
-/// <param name="KnownNodes">Members of the cluster that it lists, itself included, those still shaking hands not.</param>
+/// <summary>
+/// A server's own line of CLUSTER NODES, its INFO, and the number of servers that it knows, including itself but not
+/// pending handshakes.
+/// </summary>
 sealed record NodePicture(ClusterNode Myself, RedisInfo Info, int KnownNodes);

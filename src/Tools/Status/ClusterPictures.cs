@@ -2,7 +2,10 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Status;
 
-/// <summary>What <c>status</c>, <c>check</c> and <c>load</c> see. It needs fewer rights than an observation.</summary>
+/// <summary>
+/// Reads cluster snapshots for <c>status</c>, <c>check</c> and <c>load</c>. It needs fewer permissions than a full
+/// observation.
+/// </summary>
 sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
 {
     bool _wasRefused;
@@ -11,16 +14,16 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
 
     public LiveCluster Live => live;
 
-    /// <summary>How to encrypt, where that is not read from the cluster's Secrets.</summary>
+    /// <summary>The TLS settings, or null to read them from the cluster's Secrets.</summary>
     public RedisTls? Tls { get; init; }
 
-    /// <summary>As whom to log in, where that is not read from the cluster's Secrets.</summary>
+    /// <summary>The login, or null to read it from the cluster's Secrets.</summary>
     public RedisCredentials? Login { get; init; }
 
-    /// <summary>A command that needs only addresses asks a few ready servers, which show the route.</summary>
+    /// <summary>Limits the servers queried. If only addresses are needed, a few suffice to find the route.</summary>
     public int MostAsked { get; set; } = int.MaxValue;
 
-    /// <summary>Looks once.</summary>
+    /// <summary>Reads one snapshot.</summary>
     /// <exception cref="UserErrorException">There is no such cluster.</exception>
     public async Task<ClusterPicture> ReadAsync(CancellationToken cancellationToken)
     {
@@ -47,7 +50,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         });
     }
 
-    /// <summary>The same for a command that is of no use without servers.</summary>
+    /// <summary>Reads one snapshot, and throws if there are no pods or port-forwarding to them fails.</summary>
     public async Task<ClusterPicture> ReadServersAsync(CancellationToken token)
     {
         var picture = await ReadAsync(token);
@@ -58,8 +61,8 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
             : picture;
     }
 
-    /// <summary>How to log in as an application; null where it needs no password.</summary>
-    /// <exception cref="UserErrorException">It needs a password or roots, and whoever runs this may not read them.</exception>
+    /// <summary>Returns the applications' login, or null if they need no password.</summary>
+    /// <exception cref="UserErrorException">The user may not read the required password or CA.</exception>
     public async Task<RedisCredentials?> FindClientLoginAsync(CancellationToken cancellationToken)
     {
         var secrets = new ClusterSecrets(live.Api.Client, await ReadResourceAsync(cancellationToken), Tls);
@@ -71,7 +74,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => live.DisposeAsync();
 
-    /// <summary>Without the short patience of LiveApi: a watch outlasts a slow API server.</summary>
+    /// <summary>Reads the resource without LiveApi's short timeout, so a watch survives a slow API server.</summary>
     async Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken)
     {
         try
@@ -131,7 +134,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
     {
         foreach (var container in pod.Status?.ContainerStatuses ?? [])
         {
-            // The first waits are how every pod begins.
+            // These two reasons are part of every normal pod start.
             if (container.State?.Waiting is { Reason: { } reason } waiting && reason is not ("ContainerCreating" or "PodInitializing"))
             {
                 return string.IsNullOrEmpty(waiting.Message) ? reason : $"{reason}: {waiting.Message}";

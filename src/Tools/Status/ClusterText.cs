@@ -5,10 +5,10 @@ static class ClusterText
 {
     static readonly string[] ConditionOrder = ["Ready", "Reconciling", "Stalled", "SlotsCovered", "ReplicasInSync", "Balanced", "QuorumSafe"];
 
-    /// <summary>When True they say better than Ready what is going on.</summary>
+    /// <summary>The conditions that describe the state better than Ready does, when they are True.</summary>
     static readonly string[] TellingConditions = ["Stalled", "Reconciling"];
 
-    /// <summary>What is asked for, in one line.</summary>
+    /// <summary>Summarizes the spec in one line.</summary>
     public static string Headline(ClusterPicture picture)
     {
         var name = NamespacedName.Of(picture.Resource);
@@ -18,7 +18,7 @@ static class ClusterText
         return $"{name}: {shape}{(picture.Spec.Shards == 1 ? "" : " each")}, {picture.Spec.Image}{state}";
     }
 
-    /// <summary>How far it is, in one line: what changes from line to line while a cluster forms.</summary>
+    /// <summary>Summarizes the progress in one line, which changes while a cluster forms.</summary>
     public static string Progress(ClusterPicture picture)
     {
         if (picture.Moves?.TimeLeft is not null && picture.Condition("Stalled") is not { Status: "True" })
@@ -98,18 +98,17 @@ static class ClusterText
         ];
     }
 
-    /// <summary>Pods that Kubernetes cannot bring up, and a skew, a line each.</summary>
+    /// <summary>Lists the pods that cannot start, and any memory skew between shards, one per line.</summary>
     public static IReadOnlyList<string> Troubles(ClusterPicture picture) =>
     [
         .. from pod in picture.Pods where pod.Trouble is not null select $"{pod.Name}: {pod.Trouble}",
         .. picture is { IsReady: true, Skew: { IsNotable: true } skew } ? [skew.InBytes] : Array.Empty<string>(),
     ];
 
-    /// <summary>The table of shards.</summary>
     public static string Table(ClusterPicture picture, int width) =>
         TextLayout.Table([ShardRow.Headings, .. ShardRow.BuildAll(picture).Select(row => row.Cells)], width);
 
-    /// <summary>Everything at once.</summary>
+    /// <summary>Formats the complete state.</summary>
     public static string Full(ClusterPicture picture, int? width = null)
     {
         var details = Conditions(picture).Select(condition => condition.Line).Concat(Troubles(picture)).Select(line => $"  {line}\n");
@@ -119,7 +118,7 @@ static class ClusterText
             + TextLayout.Wrap(note, width);
     }
 
-    /// <summary>Why some cells are empty.</summary>
+    /// <summary>Explains why some table cells are empty.</summary>
     public const string NotReachable = "No server answers from here, so this is the operator's last report.";
 
     static string Words(V1Condition condition) => string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;

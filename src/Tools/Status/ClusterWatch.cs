@@ -2,10 +2,10 @@ using Spectre.Console;
 
 namespace Slotwise.Tools.Status;
 
-/// <summary>Looks at a cluster again and again and shows what changed, until it is cancelled, ready, or out of time.</summary>
-/// <param name="readAsync">One look.</param>
-/// <param name="time">The clock.</param>
-/// <param name="readyWithin">Null: go on for ever; else end when the cluster is ready, and fail when it was not within that time.</param>
+/// <summary>
+/// Polls a cluster and shows changes until cancelled. With <paramref name="readyWithin"/>, it returns once the cluster
+/// is ready, and fails after that time.
+/// </summary>
 sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsync, TimeProvider time, TimeSpan? readyWithin)
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
@@ -13,7 +13,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
     readonly long _start = time.GetTimestamp();
     readonly MoveRate _moves = new(time);
 
-    /// <summary>A line for every change; the whole state at the end.</summary>
+    /// <summary>Prints a line for every change, and the complete state at the end.</summary>
     /// <exception cref="UserErrorException">The cluster was not ready in time.</exception>
     public async Task WriteLinesAsync(TextWriter output, CancellationToken cancellationToken)
     {
@@ -45,7 +45,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
         await EndAsync(isReady, last, output);
     }
 
-    /// <summary>One view that is redrawn in place.</summary>
+    /// <summary>Shows a view that is redrawn in place.</summary>
     /// <exception cref="UserErrorException">The cluster was not ready in time.</exception>
     public async Task ShowLiveAsync(CancellationToken cancellationToken)
     {
@@ -65,7 +65,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
         await EndAsync(isReady, last, Console.Out);
     }
 
-    /// <returns>Whether the cluster became ready, where that is waited for.</returns>
+    /// <returns>Whether the cluster became ready. Always false for an indefinite watch.</returns>
     async Task<bool> LookAsync(Action<ClusterPicture> show, Action<string> showTrouble, CancellationToken cancellationToken)
     {
         var wasRead = false;
@@ -85,7 +85,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
                 }
                 catch (KubernetesUnreachableException error) when (wasRead)
                 {
-                    // An API server that restarts ends no watch.
+                    // Keep watching through an API server restart.
                     showTrouble(error.Message);
                 }
 
@@ -94,7 +94,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested && readyWithin is null)
         {
-            // Ctrl-C is how a watch ends; a wait that is given up is no success.
+            // Ctrl-C is the normal way to stop a watch, but it fails a wait for readiness.
         }
 
         return false;

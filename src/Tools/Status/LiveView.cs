@@ -19,7 +19,7 @@ static class LiveView
             rows.Add(new Markup($"[dim]{ClusterText.NotReachable}[/]"));
         }
 
-        // What Reconciling says stands above already.
+        // The message of Reconciling is already shown above.
         rows.Add(Text.Empty);
         rows.AddRange(ClusterText.Conditions(picture).Where(item => item.Condition.Type != "Reconciling")
             .Select(item => new Markup($"[{Color(item.Condition)}]{Markup.Escape(TextLayout.Fit(item.Line))}[/]")));

@@ -1,19 +1,21 @@
 namespace Slotwise.Tools.Status;
 
-/// <summary>How far a change is in which slots move, and how fast it goes on.</summary>
-/// <param name="Moved">Slots that moved since it was first looked at.</param>
+/// <summary>The progress and speed of an operation that moves slots.</summary>
+/// <param name="Moved">Slots moved since the first poll.</param>
 /// <param name="Remaining">Slots that are still to be moved.</param>
-/// <param name="SlotsPerSecond">How many move in a second; null until that can be said.</param>
-/// <param name="TimeLeft">How long it takes if it goes on like this; null where nothing moves.</param>
+/// <param name="SlotsPerSecond">The rate, or null until it can be measured.</param>
+/// <param name="TimeLeft">The time left at this rate, or null if nothing moves.</param>
 sealed record MoveProgress(int Moved, int Remaining, double? SlotsPerSecond, TimeSpan? TimeLeft);
 
-/// <summary>Measures how fast slots move, from what was seen of it one look after the other.</summary>
+/// <summary>Measures how fast slots move, from successive polls.</summary>
 sealed class MoveRate(TimeProvider time)
 {
-    /// <summary>Long enough that a large slot among small ones does not make the time that is left jump, short enough to notice that it got slower.</summary>
+    /// <summary>
+    /// The averaging window: long enough to smooth out a large slot, short enough to show a slowdown.
+    /// </summary>
     static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
 
-    /// <summary>Of less nothing can be said.</summary>
+    /// <summary>The shortest time over which a rate is computed.</summary>
     static readonly TimeSpan ShortestSpan = TimeSpan.FromSeconds(1);
 
     readonly Queue<(long At, int Remaining)> _looks = new();
@@ -21,7 +23,7 @@ sealed class MoveRate(TimeProvider time)
     int _moved;
     int? _last;
 
-    /// <summary>Takes one more look into account; null while no slots move.</summary>
+    /// <summary>Adds a sample. Returns null while no slots move.</summary>
     public MoveProgress? Observe(RedisClusterOperation? operation)
     {
         if (operation?.SlotsRemaining is not { } remaining)
@@ -31,7 +33,7 @@ sealed class MoveRate(TimeProvider time)
 
         if (operation.StartTime != _started || remaining > _last)
         {
-            // Another change, or the wish changed in the middle of it.
+            // A new operation has started, or the spec changed during this one.
             _started = operation.StartTime;
             _moved = 0;
             _last = null;

@@ -1,6 +1,5 @@
 namespace Slotwise.Tools.Status;
 
-/// <summary>One line of the table of shards, as text.</summary>
 sealed record ShardRow(string Index, string Master, string Replicas, string Slots, string Keys, string Memory)
 {
     const string Unknown = "-";
@@ -9,7 +8,7 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
 
     public IReadOnlyList<string> Cells => [Index, Master, Replicas, Slots, Keys, Memory];
 
-    /// <summary>The shards there shall be and those there still are, by index.</summary>
+    /// <summary>Builds a row for each desired or still existing shard, ordered by index.</summary>
     public static IReadOnlyList<ShardRow> BuildAll(ClusterPicture picture)
     {
         var indices = Enumerable.Range(0, picture.Spec.Shards).Union(picture.Pods.Select(pod => pod.Shard)).Order();
@@ -19,7 +18,7 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
     static ShardRow BuildFromRedis(ClusterPicture picture, int index)
     {
         var pods = picture.Pods.Where(pod => pod.Shard == index).ToList();
-        // A node that owns nothing is a master by name only while the cluster forms, and not the one this shard is about.
+        // While the cluster forms, servers without slots also report as masters, so pick the one with most slots.
         var master = pods.Where(pod => pod.Node is { Myself.IsMaster: true }).MaxBy(pod => pod.Node!.Myself.Slots.Count);
         var replicas = pods.Where(pod => pod != master).Select(pod => $"{pod.Name} {Describe(pod, master)}");
         var node = master?.Node;

@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Status;
 
-/// <summary><c>slotwise status [NAME]</c>: what a cluster is and what is being done about it, once or live; or a line for each cluster.</summary>
+/// <summary><c>slotwise status [NAME]</c>: shows a cluster's state, once or live, or lists all clusters.</summary>
 static class StatusCommand
 {
     public static Command Build()
