@@ -11,7 +11,7 @@ using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Makes the forecast for a change of a live cluster. The API server judges what it would be sent, by dry runs, where the user has the rights for that.</summary>
+/// <summary>Forecasts a change of a live cluster, with API server dry runs where the user may make them.</summary>
 /// <param name="file">The file with the change, whose other objects count as applied; null if there is none.</param>
 sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file)
 {
@@ -19,9 +19,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
 
     readonly List<string> _remarks = [];
 
-    /// <param name="patch">The change.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="UserErrorException">The cluster cannot be observed, or no operator would carry the plan out.</exception>
+    /// <summary>Forecasts the effects of a merge patch.</summary>
+    /// <exception cref="UserErrorException">
+    /// The cluster cannot be observed, or no operator would carry the plan out.
+    /// </exception>
     public async Task<Forecast> MakeAsync(JsonObject patch, CancellationToken cancellationToken)
     {
         if (present.Metadata.DeletionTimestamp is not null)
@@ -103,7 +104,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         return new Forecast { Refusals = [.. refusals] };
     }
 
-    /// <summary>Whether the message is that of a missing right of the user, not that of an admission rule, which would hold for the operator too.</summary>
+    /// <summary>Whether the error is the user's RBAC, not an admission rule that would stop the operator too.</summary>
     static bool LacksRight(string message) => ((string[])["get", "create", "patch"])
         .Any(verb => message.Contains($"cannot {verb} resource", StringComparison.Ordinal));
 
@@ -153,10 +154,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         return trouble is null ? view.Observation : throw new UserErrorException(trouble);
     }
 
-    /// <summary>Its requests may take long: an admission webhook has up to 30 s.</summary>
+    /// <summary>Uses the client without the short timeout, as an admission webhook may take 30 s.</summary>
     StepContext ContextFor(ClusterObservation observation) => new(observation, live.Api.Client, live.Redis, new RandomPasswordSource(), TimeProvider.System);
 
-    /// <summary>Dry runs of the pods that replace others, and of those that are added.</summary>
+    /// <summary>Dry-runs the creation of replacement pods and of added pods.</summary>
     async Task<(Refusal? Successor, Refusal? Added)> TryPodsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
     {
         if (!PodOutlook.HasNewPods(forecast))
@@ -174,7 +175,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         return (await PodOutlook.RefuseSuccessorAsync(forecast, context, cancellationToken), await PodOutlook.RefuseAddedAsync(forecast, observation, context, cancellationToken));
     }
 
-    /// <summary>Dry runs of the steps whose fate only the API server knows. The first of each sort speaks for the others.</summary>
+    /// <summary>Dry-runs the steps that only the API server can validate, one of each type.</summary>
     async Task<Dictionary<Type, Refusal>> TryStepsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
     {
         var refusals = new Dictionary<Type, Refusal>();

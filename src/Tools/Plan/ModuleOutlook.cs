@@ -4,13 +4,13 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Whether the keys of a module would keep it from being removed.</summary>
+/// <summary>Checks whether a module's keys would block its removal.</summary>
 public static class ModuleOutlook
 {
     static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(20);
 
-    /// <summary>Runs the forecast's search for keys on the live servers, without its notes.</summary>
-    /// <returns>What the search refuses, or why it has not ended.</returns>
+    /// <summary>Runs the operator's key search on the live servers, without writing its annotations.</summary>
+    /// <returns>The search's refusal, or a remark on why it did not finish.</returns>
     public static async Task<(Refusal? Refusal, string? Remark)> SearchAsync(
         ClusterObservation observation, StepContext context, CancellationToken cancellationToken)
     {

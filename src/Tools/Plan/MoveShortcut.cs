@@ -5,17 +5,17 @@ using PassPlan = Slotwise.Reconcilers.Planning.Plan;
 namespace Slotwise.Tools.Plan;
 
 /// <summary>
-/// Plans the passes of a rehearsal. Scaling takes a pass for each pair of shards, in which only slots move. So all
-/// rules are asked in the first and the last pass of such a series, and in between only the one that moves slots.
-/// Whatever another rule began to want meanwhile has not been done, so it still wants that in the last pass.
+/// Speeds up a rehearsal. Scaling takes a reconcile per pair of shards, in which only slots move. So all rules run in
+/// the first and last reconcile of such a series, and only the slot-moving rule in between. Work that another rule
+/// wanted meanwhile is still undone, so it shows up in the last reconcile.
 /// </summary>
 sealed class MoveShortcut
 {
-    /// <summary>How many masters own slots in this series; null outside of one.</summary>
+    /// <summary>The number of masters that own slots in this series, or null outside a series.</summary>
     int? _owners;
     ClusterView? _unchecked;
 
-    /// <summary>Whether another rule had something to say during a series. Then the passes so far are void.</summary>
+    /// <summary>Whether a skipped rule had something to plan, which invalidates the rehearsal so far.</summary>
     public bool HasMissed { get; private set; }
 
     public PassPlan Plan(ClusterView view)

@@ -80,7 +80,7 @@ static class PlanCommand
         return await new LivePlan(live, present, file).MakeAsync(patch, token);
     }
 
-    /// <summary>The parser's own message would name a .NET type. The range is for the resource's rules to judge.</summary>
+    /// <summary>Parses an integer, as the default error names a .NET type. Spec validation checks the range.</summary>
     static int? ParseCount(ArgumentResult result)
     {
         var text = result.Tokens[0].Value;

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>A forecast for programs. Its fields are documented in docs/cli.md, and later releases keep them.</summary>
+/// <summary>Formats a forecast as JSON. The fields are documented in docs/cli.md, and stable.</summary>
 static class PlanJson
 {
     static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>A forecast for people.</summary>
+/// <summary>Formats a forecast as text.</summary>
 static class PlanText
 {
     public static string Of(NamespacedName cluster, Forecast forecast)

@@ -2,7 +2,6 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>The sums of a forecast's actions.</summary>
 sealed record PlanTotals(int Objects, int PodsAdded, int PodsReplaced, int PodsRemoved, int Handovers, MoveSize Moved)
 {
     public static PlanTotals Of(Forecast forecast)

@@ -5,10 +5,10 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Asks the API server about those pods of a forecast that no change of a template speaks for.</summary>
+/// <summary>Dry-runs those new pods of a forecast that no dry run of a template change covers.</summary>
 static class PodOutlook
 {
-    /// <summary>The pod that is to follow the one that a step gives up or resizes; null for any other step.</summary>
+    /// <summary>Returns the pod that a step's replacement or resize results in, or null for other steps.</summary>
     public static NewPods? SuccessorOf(IStep step) =>
         (step as ReplacePod)?.Successor ?? (step as Handover)?.Successor ?? (step as ResizePod)?.Successors;
 
@@ -35,7 +35,7 @@ static class PodOutlook
         }
     }
 
-    /// <summary>Why the pods of further shards or replicas would not be created; null if they would.</summary>
+    /// <summary>Why the pods of added shards or replicas would be rejected, or null if they would not.</summary>
     public static async Task<Refusal?> RefuseAddedAsync(
         Forecast forecast, ClusterObservation observation, StepContext context, CancellationToken cancellationToken)
     {
@@ -56,7 +56,7 @@ static class PodOutlook
         return ToRefusal(await pods.RefuseMissingAsync(set, hasClaim: observation.ClaimOf(pods.Name) is not null, context, cancellationToken));
     }
 
-    /// <summary>Whether the user may have the API server check a pod. Rights are checked before the pod is read.</summary>
+    /// <summary>Whether the user may dry-run pods. Sends an invalid one, since authorization comes first.</summary>
     public static async Task<bool> MayAskAsync(IKubernetesApi kubernetes, string ns, CancellationToken cancellationToken)
     {
         try

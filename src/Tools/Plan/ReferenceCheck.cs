@@ -2,9 +2,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>
-/// Finds the objects that a spec names and that do not exist. They are no refusals, because they may be applied later.
-/// </summary>
+/// <summary>Finds missing objects that a spec names. They are not refusals, as they may be applied later.</summary>
 static class ReferenceCheck
 {
     /// <summary>Adds the missing objects to a forecast, and a remark about those that could not be read.</summary>

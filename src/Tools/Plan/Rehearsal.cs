@@ -13,15 +13,15 @@ using PassPlan = Slotwise.Reconcilers.Planning.Plan;
 namespace Slotwise.Tools.Plan;
 
 /// <summary>
-/// Makes a forecast by running the operator's own <see cref="Rules"/>: the first pass on what was observed, and all
-/// further ones on a <see cref="ProjectedCluster"/> that takes the effects of the steps. It is pure.
+/// Makes a forecast by running the operator's own <see cref="Rules"/>: first on the observed state, then on a <see
+/// cref="ProjectedCluster"/> that simulates the steps' effects. It has no side effects.
 /// </summary>
 public sealed class Rehearsal
 {
-    /// <summary>Of the processor, so that a busy machine gives the same plan.</summary>
+    /// <summary>The time limit, in CPU time so that a busy machine gives the same plan.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(20);
 
-    /// <summary>Longer than any wait of the rules that ends by itself.</summary>
+    /// <summary>The simulated idle time limit. It exceeds every wait of the rules that expires by itself.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     readonly Func<IStep, Refusal?> _refuse;
@@ -43,8 +43,8 @@ public sealed class Rehearsal
 
     /// <param name="observation">The live cluster, with the resource as it would be after the change.</param>
     /// <param name="present">The resource as it is.</param>
-    /// <param name="refuse">Why the API server would refuse a step; null for one that it takes.</param>
-    /// <param name="mayGoOn">Asked after each pass.</param>
+    /// <param name="refuse">Returns why the API server would refuse a step, or null.</param>
+    /// <param name="mayGoOn">Checked after each simulated reconcile.</param>
     public static Forecast Run(
         ClusterObservation observation, RedisCluster present, Func<IStep, Refusal?> refuse, Func<bool> mayGoOn)
     {
@@ -74,7 +74,7 @@ public sealed class Rehearsal
         };
     }
 
-    /// <summary>Refusals for faults of the live cluster. The copy has none, so no later pass would give them.</summary>
+    /// <summary>Finds refusals due to faults of the live cluster, which the fault-free simulation would miss.</summary>
     IEnumerable<Refusal> FindFaults()
     {
         if (FirstPlan.Refusals is not [_, ..] live || SlotPlan.Of(_first) is null)
@@ -143,7 +143,7 @@ public sealed class Rehearsal
         cluster.Wait(_movePace?.For(moved) ?? TimeSpan.Zero);
         cluster.Wait(replaced.Count > 0 && _podPace is { } pace ? pace.End : TimeSpan.Zero);
 
-        // As in a reconcile, steps see the objects that this pass has observed, not those of the first pass.
+        // As in the operator, steps see the objects that this reconcile observed, not those of the first one.
         cluster.Change(cluster.Seen with { Objects = view.Observation.Objects });
         var before = cluster.Changes;
         steps.ForEach(step => step.Project(cluster));
@@ -155,14 +155,14 @@ public sealed class Rehearsal
         var hasChanged = cluster.Changes > before;
         if (!cluster.RunStatefulSets(_podPace) && replaced.Count > 0)
         {
-            // A master without a replica is back already.
+            // The pod of a master without a replica is already back, so add its startup time here.
             cluster.Wait(_podPace?.Start ?? TimeSpan.Zero);
         }
 
         return hasChanged || view == _first;
     }
 
-    /// <summary>Objects, settings and moves take several rounds, and people need to hear of each once.</summary>
+    /// <summary>Records the steps' actions, merging repeats: objects, settings and moves take several rounds.</summary>
     List<ForecastAction> Say(ClusterView view, IEnumerable<IStep> steps)
     {
         var actions = steps.SelectMany(step => step.Explain(view))
@@ -186,7 +186,7 @@ public sealed class Rehearsal
         return actions;
     }
 
-    /// <summary>One action for two moves between the same shards.</summary>
+    /// <summary>Merges two moves between the same shards into one action.</summary>
     static ForecastAction Join(ForecastAction earlier, ForecastMove later)
     {
         var move = earlier.Move! with
@@ -216,7 +216,7 @@ public sealed class Rehearsal
         ],
     };
 
-    /// <summary>Each has the room that those before it would leave.</summary>
+    /// <summary>Lists the moves that do not fit, each with the headroom that the earlier ones would leave.</summary>
     static List<ForecastMove> FindRefusedMoves(ClusterView view)
     {
         var moves = new List<ForecastMove>();

@@ -10,12 +10,10 @@ using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>What the actions of a forecast do not tell: what is held back, and what only the act will show.</summary>
+/// <summary>Builds a forecast's remarks: what is held back, and what shows only when the change is made.</summary>
 static class Remarks
 {
-    /// <param name="first">The cluster before the actions.</param>
-    /// <param name="last">The cluster after them.</param>
-    /// <param name="actions">The actions.</param>
+    /// <summary>Lists the remarks, given the cluster before and after the actions.</summary>
     public static IEnumerable<string> Of(ClusterView first, ClusterView last, IReadOnlyList<ForecastAction> actions)
     {
         var spec = first.Spec;
@@ -128,7 +126,7 @@ static class Remarks
         }
     }
 
-    /// <summary>What a server refuses shows only when a step is tried, so only the status tells of it.</summary>
+    /// <summary>Reports a stall from the status, the only place that shows a server's rejection of a step.</summary>
     public static IEnumerable<string> OfStall(RedisCluster present, IReadOnlyList<Refusal> refusals) =>
         from stalled in present.Status?.Conditions ?? []
         where stalled.Type == Conditions.Stalled && stalled.Status == bool.TrueString

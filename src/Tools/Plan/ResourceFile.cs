@@ -5,14 +5,13 @@ using Slotwise.Kubernetes.Json;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>The one RedisCluster in a file of YAML or JSON, as editors, Windows, Helm and <c>kubectl get</c> write it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Namespace">Null where the file names none.</param>
-/// <param name="Resource">All that the file says of it.</param>
-/// <param name="Secrets">The Secrets beside it, which would be applied with it.</param>
+/// <summary>
+/// The single RedisCluster in a YAML or JSON file, as editors, Windows, Helm or kubectl write it, and the Secrets that
+/// would be applied with it. The namespace is null if the file names none.
+/// </summary>
 sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, IReadOnlyList<V1Secret> Secrets)
 {
-    /// <summary>In characters. Rendered charts with all their definitions have a few million.</summary>
+    /// <summary>The size limit in characters. Rendered charts with all their CRDs have a few million.</summary>
     const int Longest = 32 << 20;
 
     static readonly KubernetesKind Wanted = KubernetesKind.Of<RedisCluster>();
@@ -30,8 +29,7 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
     public bool Has(string kind, NamespacedName name) =>
         Objects.Contains((kind, name.Name, null)) || Objects.Contains((kind, name.Name, name.Namespace));
 
-    /// <param name="path">The file; <c>-</c> for standard input.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <summary>Reads a file, or standard input for <c>-</c>.</summary>
     /// <exception cref="UserErrorException">It cannot be read, or has not exactly one RedisCluster.</exception>
     public static async Task<ResourceFile> ReadAsync(string path, CancellationToken cancellationToken)
     {
@@ -41,7 +39,7 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
                 : Directory.Exists(path) ? throw new IOException("it is a directory")
                 : File.OpenRead(path);
 
-            // The byte order mark tells UTF-16, which PowerShell writes.
+            // Detect UTF-16, which PowerShell writes, by its byte order mark.
             using var reader = new StreamReader(stream, Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
             var text = new StringBuilder();
             var buffer = new char[16 << 10];
@@ -66,7 +64,7 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
         List<JsonObject> objects;
         try
         {
-            // Files that were joined have a mark at the start of each part.
+            // Concatenated files have a byte order mark at the start of each part.
             objects = [.. KubernetesYaml.ReadAll(text.Replace("\n\uFEFF", "\n", StringComparison.Ordinal)).SelectMany(Unwrap)];
         }
         catch (Exception error) when (error is KubernetesYamlException or InvalidOperationException)

@@ -31,8 +31,8 @@ static class ResourcePatch
     }
 
     /// <summary>
-    /// As <c>kubectl apply</c> has it: a field goes if the last applied file had it and this one does not. For a resource that was not applied by kubectl, the file's spec
-    /// is the whole spec.
+    /// Builds the patch as <c>kubectl apply</c> does: it removes fields that the last applied file had and this one
+    /// lacks. Without a last-applied annotation, the file's spec replaces the entire spec.
     /// </summary>
     public static JsonObject OfFile(JsonObject file, RedisCluster live)
     {
@@ -40,7 +40,7 @@ static class ResourcePatch
         return WithRemovals(Owned(file), before);
     }
 
-    /// <summary>The resource after the patch, with the defaults of its types. For a user whom the API server allows no dry run.</summary>
+    /// <summary>Applies the patch locally, with the types' defaults, for a user who may not dry-run it.</summary>
     /// <exception cref="UserErrorException">A field is missing or has the wrong type.</exception>
     public static RedisCluster Apply(RedisCluster live, JsonObject patch)
     {
@@ -54,7 +54,7 @@ static class ResourcePatch
         }
     }
 
-    /// <summary>The fields of the patch that the resource does not have, such as those with a typing error. An API server drops them from a patch.</summary>
+    /// <summary>Lists the patch's unknown fields, such as typos, which the API server silently drops.</summary>
     public static IEnumerable<string> FindUnknownFields(JsonObject patch, RedisCluster patched) => FindMissing(patch["spec"], ToJson(patched)["spec"], "spec");
 
     static IEnumerable<string> FindMissing(JsonNode? given, JsonNode? kept, string path) => (given, kept) switch
@@ -78,7 +78,9 @@ static class ResourcePatch
         }
     }
 
-    /// <summary>What the operator reads of a resource, without what a server added to an exported one.</summary>
+    /// <summary>
+    /// Keeps only the spec and annotations, dropping what the API server added to an exported resource.
+    /// </summary>
     static JsonObject Owned(JsonObject resource)
     {
         var annotations = (resource["metadata"] as JsonObject)?["annotations"]?.DeepClone() as JsonObject ?? [];

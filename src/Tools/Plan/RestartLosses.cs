@@ -8,10 +8,7 @@ static class RestartLosses
 {
     public static bool ChangesPods(Forecast forecast) => Stopped(forecast).Any() || AddsPods(forecast);
 
-    /// <param name="forecast">The change.</param>
-    /// <param name="wanted">The cluster with the changed spec.</param>
-    /// <param name="present">The resource before the change.</param>
-    /// <param name="facts">The servers' answers, by pod.</param>
+    /// <summary>Lists the warnings, given the cluster after and before the change, and the facts by pod.</summary>
     public static IEnumerable<string> Warn(
         Forecast forecast, ClusterView wanted, RedisCluster present, IReadOnlyDictionary<string, ServerFacts> facts)
     {

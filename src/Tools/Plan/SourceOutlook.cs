@@ -12,7 +12,7 @@ static class SourceOutlook
     const int NearlyFullPercent = 80;
     const string MakeRoom = "raise spec.shards, spec.resources.limits.memory, or the maxmemory in spec.config";
 
-    /// <summary>The preflight of a switch-over, from what the follower and the check have found.</summary>
+    /// <summary>Adds the switchover preflight, from the findings of the follower and of the source check.</summary>
     public static Forecast AddPreflight(
         Forecast forecast, RedisCluster wanted, FollowReport? report, SourceFacts? facts)
     {
@@ -83,7 +83,9 @@ static class SourceOutlook
         return answer.Facts is null ? forecast : AddPreflight(forecast, wanted, report, answer.Facts);
     }
 
-    /// <summary>The image gets the source's password, so none is chosen where pods with the label disagree.</summary>
+    /// <summary>
+    /// Finds the operator's image, or null if its pods disagree: the image gets the source's password.
+    /// </summary>
     public static async Task<string?> FindImageAsync(KubernetesApi api, string? ns, CancellationToken token)
     {
         try

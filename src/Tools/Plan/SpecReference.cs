@@ -1,10 +1,9 @@
 namespace Slotwise.Tools.Plan;
 
-/// <summary>An object that a field of the spec names, in the cluster's namespace or cluster-scoped.</summary>
-/// <param name="Field">The path of the field, such as <c>spec.backup.store.volume.claimName</c>.</param>
-/// <param name="Kind">The object's kind.</param>
-/// <param name="Name">The object's name.</param>
-/// <param name="Key">The key that a Secret must have; null if the object only has to exist.</param>
+/// <summary>
+/// An object, namespaced or cluster-scoped, that a spec field such as <c>spec.backup.store.volume.claimName</c> names.
+/// The key is one that a Secret must have, or null if the object only has to exist.
+/// </summary>
 public sealed record SpecReference(string Field, string Kind, string Name, string? Key = null)
 {
     public const string Secret = "Secret";

@@ -33,8 +33,8 @@ static class SpecReferences
     }
 
     /// <summary>
-    /// The references of an existing cluster. Users may delete the source of a finished restore or switchover, and
-    /// volumes that were provisioned by hand have a class name without a StorageClass.
+    /// Lists the references that an existing cluster still needs. Users may delete the source of a finished restore or
+    /// switchover, and manually provisioned volumes have a class name without a StorageClass.
     /// </summary>
     public static IReadOnlyList<SpecReference> StillNeeded(ClusterView view)
     {

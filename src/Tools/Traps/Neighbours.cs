@@ -3,7 +3,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Traps;
 
-/// <summary>The objects of others in a cluster's namespace, such as those of the Redis that it replaces.</summary>
+/// <summary>The foreign objects in a cluster's namespace, such as those of the Redis that it replaces.</summary>
 public sealed record Neighbours
 {
     public IReadOnlyList<V1Service> Services { get; init; } = [];
@@ -12,13 +12,13 @@ public sealed record Neighbours
 
     public IReadOnlyList<V1PodDisruptionBudget> Budgets { get; init; } = [];
 
-    /// <summary>Only those that Slotwise does not manage, and that share a Service with the cluster's pods.</summary>
+    /// <summary>The pods that Slotwise does not manage and that share a Service with the cluster's pods.</summary>
     public IReadOnlyList<V1Pod> Pods { get; init; } = [];
 
-    /// <summary>Only those that the spec names, or whose names the operator needs.</summary>
+    /// <summary>The Secrets that the spec names, or whose names the operator needs.</summary>
     public IReadOnlyList<V1Secret> Secrets { get; init; } = [];
 
-    /// <summary>Only the one whose name the operator needs.</summary>
+    /// <summary>The foreign ConfigMap, if any, with the name that the operator needs.</summary>
     public IReadOnlyList<V1ConfigMap> Maps { get; init; } = [];
 
     /// <summary>The kinds that could not be read.</summary>

@@ -4,13 +4,15 @@ using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Traps;
 
-/// <summary>What goes wrong between a cluster and its <see cref="Neighbours"/>. No server has to run for it.</summary>
+/// <summary>Finds conflicts between a cluster and its <see cref="Neighbours"/>. It needs no running server.</summary>
 public static class TrapCheck
 {
     const string Name = "neighbours";
     const string Rename = "give the RedisCluster another name";
 
-    /// <summary>What keeps the operator from making the cluster. Of a cluster that exists, the status tells.</summary>
+    /// <summary>
+    /// Lists what would prevent the cluster's creation. For an existing one, the status reports this.
+    /// </summary>
     public static IEnumerable<Refusal> Refuse(RedisCluster cluster, Neighbours others)
     {
         var name = cluster.Metadata.Name!;
@@ -37,16 +39,16 @@ public static class TrapCheck
         }
     }
 
-    /// <summary>For a plan and a promotion, as lines.</summary>
+    /// <summary>Returns the warnings as text lines, for <c>plan</c> and <c>promote</c>.</summary>
     public static IEnumerable<string> Warn(RedisCluster cluster, Neighbours others) =>
         Find(cluster, others).Concat(FindBudgets(cluster, others)).Select(one => $"{one.Problem}: {one.Remedy}");
 
-    /// <summary>For the doctor, whose <see cref="BudgetCheck"/> knows more of budgets.</summary>
+    /// <summary>Returns the doctor's findings, except on budgets, which <see cref="BudgetCheck"/> covers.</summary>
     public static IEnumerable<Finding> Find(Examination exam)
     {
         var seen = exam.View.Observation;
 
-        // Whoever has switched over has read of the openings.
+        // A user who requested the switchover has already seen these security warnings in the preflight.
         var ofOpening = seen.Cluster.Spec.Follow?.Promote is null ? Urgency.Warning : Urgency.Note;
         return
         [
@@ -63,7 +65,7 @@ public static class TrapCheck
             ? [ClusterNames.CredentialsSecret(cluster.Metadata.Name!), ClusterNames.AuthSecret(cluster.Metadata.Name!)]
             : [ClusterNames.CredentialsSecret(cluster.Metadata.Name!)];
 
-    /// <summary>Those of the first shard's pods.</summary>
+    /// <summary>Returns the labels of the first shard's pods.</summary>
     internal static Dictionary<string, string> PodLabels(RedisCluster cluster)
     {
         var labels = ClusterMetadata.Owned(cluster, name: "", shard: 0).Labels!.ToDictionary();
@@ -130,7 +132,10 @@ public static class TrapCheck
     static bool RunsRedis(V1StatefulSet set) => set.Spec?.Template?.Spec?.Containers.Any(container =>
         $"{container.Image}".Split('/')[^1].Split(':', '@', '-')[0] is "redis" or "valkey") == true;
 
-    /// <summary>A chart's labels are there under Argo CD too, and tell a subchart from its parent.</summary>
+    /// <summary>
+    /// Lists an object's owners and Helm chart. The chart label also exists under Argo CD, and distinguishes a subchart
+    /// from its parent.
+    /// </summary>
     static IEnumerable<string> HoldersOf(V1ObjectMeta metadata) =>
     [
         .. (metadata.OwnerReferences ?? []).Select(owner => $"{owner.Kind} {owner.Name}"),
