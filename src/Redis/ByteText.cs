@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>Amounts of memory for people, such as <c>1.5 GiB</c>.</summary>
+/// <summary>Formats a number of bytes for display, such as <c>1.5 GiB</c>.</summary>
 public static class ByteText
 {
     static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB"];

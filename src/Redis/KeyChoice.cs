@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 
 namespace Slotwise.Redis;
 
-/// <summary>Which keys of a source or a file move. They arrive in database 0.</summary>
-/// <param name="database">Null if the user has named none. Keys outside database 0 then stop the move.</param>
-/// <param name="patterns">As for SCAN's MATCH. Without any, all keys of the database move.</param>
+/// <summary>A filter for the keys to copy from a source or file. The keys are written to database 0.</summary>
+/// <param name="database">Null if the user named none. Keys outside database 0 then abort the copy.</param>
+/// <param name="patterns">Glob patterns as for SCAN MATCH. Without any, all keys of the database match.</param>
 public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
 {
     public const int MaxPatterns = 64;
@@ -22,9 +22,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
     /// <summary>Null for all. Only a restore in place chooses slots.</summary>
     public SlotSet? Slots { get; init; }
 
-    /// <summary>
-    /// Patterns of keys that are not chosen, whatever else says so. Only a restore in place has them.
-    /// </summary>
+    /// <summary>Exclusion patterns, which take precedence. Only a restore in place has them.</summary>
     public IReadOnlyList<string> Except
     {
         get => field ?? [];
@@ -34,12 +32,12 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
     /// <summary>The database that is read.</summary>
     public int SourceDatabase => database ?? 0;
 
-    /// <summary>Whether keys may stay behind.</summary>
+    /// <summary>Whether the user has set a filter, so some keys may not be copied.</summary>
     public bool IsMade => database is not null || HasPatterns;
 
     public bool HasPatterns => _patterns is not [] || _spared is not [];
 
-    /// <summary>Tells this choice from those that move other keys; null for all keys of database 0.</summary>
+    /// <summary>A hash of the database and patterns; null for all keys of database 0.</summary>
     public string? Id => SourceDatabase == 0 && !HasPatterns ? null : field ??= Hash();
 
     public bool Includes(int keyDatabase, ReadOnlySpan<byte> key) => keyDatabase == SourceDatabase && Matches(key);
@@ -54,7 +52,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
         return (_patterns is [] || MatchesAny(_patterns, key)) && !MatchesAny(_spared, key);
     }
 
-    /// <summary>The slots in which chosen keys can lie.</summary>
+    /// <summary>Returns the slots that can contain matching keys.</summary>
     public SlotSet FindPossibleSlots()
     {
         var slots = _patterns.Select(pattern => KeyPattern.FindSlot(pattern)).ToList();

@@ -1,9 +1,9 @@
 namespace Slotwise.Redis;
 
-/// <summary>The servers' patterns, with *, ?, [a-z], [^a] and backslashes.</summary>
+/// <summary>Matches Redis glob patterns, with *, ?, [a-z], [^a] and backslash escapes.</summary>
 static class KeyPattern
 {
-    /// <summary>Only the last star is tried again, so the time is at most the product of the two lengths.</summary>
+    /// <summary>Backtracks only to the last star, so the time is at most the product of the two lengths.</summary>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> key)
     {
         var next = 0;
@@ -40,7 +40,7 @@ static class KeyPattern
         return !pattern[next..].ContainsAnyExcept((byte)'*');
     }
 
-    /// <summary>The slot of all keys that match: of a plain name, or of a hash tag before any wildcard.</summary>
+    /// <summary>Returns the slot of a literal pattern, or of a hash tag before any wildcard; otherwise null.</summary>
     public static int? FindSlot(ReadOnlySpan<byte> pattern)
     {
         var start = new List<byte>();

@@ -1,12 +1,12 @@
 namespace Slotwise.Redis;
 
-/// <summary>Counts for people, such as <c>1 key</c> and <c>2 slots are</c>. The default plural adds an s.</summary>
+/// <summary>Formats counts, such as <c>1 key</c> and <c>2 slots are</c>. The default plural adds an s.</summary>
 public static class Plural
 {
     public static string Of(long count, string one, string? many = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{count} {Word(count, one, many)}");
 
-    /// <summary>With separators of thousands.</summary>
+    /// <summary>Formats the count with thousands separators.</summary>
     public static string Grouped(long count, string one, string? many = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{count:N0} {Word(count, one, many)}");
 

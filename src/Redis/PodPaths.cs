@@ -2,6 +2,6 @@ namespace Slotwise.Redis;
 
 public static class PodPaths
 {
-    /// <summary>A RedisCluster's servers start with a file in there, which INFO shows as config_file.</summary>
+    /// <summary>The directory of a RedisCluster server's configuration file, which INFO shows in config_file.</summary>
     public const string Run = "/run/slotwise";
 }

@@ -11,43 +11,48 @@ public static class ClusterCommands
     public static RedisCommand<NodeId> MyId { get; } = new(Replies.NodeId, "CLUSTER", "MYID");
 
     /// <summary>
-    /// As last heard on the bus, its own up to date. Masters that have ended are included (Redis 7.0 to Valkey 9).
+    /// Reads all replication offsets as last received on the cluster bus; only the server's own is current. Masters
+    /// that have exited are included (Redis 7.0 to Valkey 9).
     /// </summary>
     public static RedisCommand<IReadOnlyDictionary<NodeId, long>> Offsets { get; } = new(ReadOffsets, "CLUSTER", "SHARDS");
 
     /// <summary>
-    /// The nodes to which a bus link is still connecting. CLUSTER NODES calls such a link connected, but the server
+    /// Lists the peers whose bus link is still connecting. CLUSTER NODES shows such a link as connected, but the server
     /// does not read from it yet.
     /// </summary>
     public static RedisCommand<IReadOnlyList<NodeId>> PendingLinks { get; } = new(ReadPendingLinks, "CLUSTER", "LINKS");
 
-    /// <summary>Without consensus. <c>BUMPED n</c>, or <c>STILL n</c> if it alone has the highest epoch.</summary>
+    /// <summary>
+    /// Raises the config epoch without consensus. Replies <c>BUMPED n</c>, or <c>STILL n</c> if the server alone has
+    /// the highest epoch.
+    /// </summary>
     public static RedisCommand<string> BumpEpoch { get; } = new(Replies.Text, "CLUSTER", "BUMPEPOCH");
 
     /// <summary>
-    /// OK says only that the address was understood; host names are refused. A node that was forgotten is met in spite
-    /// of its ban (Redis 7.0).
+    /// Starts a handshake. OK only means that the address is valid; hostnames are rejected. It also works for a server
+    /// that CLUSTER FORGET has banned (Redis 7.0).
     /// </summary>
     public static RedisCommand<string> Meet(string ip, int port, int busPort) => new(Replies.Done, "CLUSTER", "MEET", ip, port, busPort);
 
-    /// <summary>At least one slot. All are refused if one has an owner in this node's view (Redis 7.0).</summary>
+    /// <summary>Claims one or more slots. Fails for all if the server knows an owner of any (Redis 7.0).</summary>
     public static RedisCommand<string> AddSlotsRange(SlotSet slots) => OfRanges("ADDSLOTSRANGE", slots);
 
-    /// <summary>At least one slot, which then has no owner in this node's view (Redis 7.0).</summary>
+    /// <summary>Marks one or more slots as unassigned in this server's view (Redis 7.0).</summary>
     public static RedisCommand<string> DelSlotsRange(SlotSet slots) => OfRanges("DELSLOTSRANGE", slots);
 
-    /// <summary>Refused once the node knows another node or its epoch is not 0.</summary>
+    /// <summary>Fails once the server knows another server or its epoch is not 0.</summary>
     public static RedisCommand<string> SetConfigEpoch(long epoch) => new(Replies.Done, "CLUSTER", "SET-CONFIG-EPOCH", epoch);
 
-    /// <summary>A master must have neither slots nor keys; the target must be known.</summary>
+    /// <summary>Makes the server a replica of a master that it knows. A master must have no slots or keys.</summary>
     public static RedisCommand<string> Replicate(NodeId master) => new(Replies.Done, "CLUSTER", "REPLICATE", master);
 
     /// <summary>
-    /// Also bans the node for 60 s. An unknown one is an error; since Redis 7.2 not if it is banned already.
+    /// Removes a peer and bans it for 60 s. An unknown node ID is an error, except if it is already banned (since Redis
+    /// 7.2).
     /// </summary>
     public static RedisCommand<string> Forget(NodeId node) => new(Replies.Done, "CLUSTER", "FORGET", node);
 
-    /// <summary>OK means begun; the replica's role shows the outcome.</summary>
+    /// <summary>Starts a failover. OK only means that it has started; the replica's role shows the outcome.</summary>
     public static RedisCommand<string> Failover(FailoverMode mode) => mode switch
     {
         FailoverMode.Force => new(Replies.Done, "CLUSTER", "FAILOVER", "FORCE"),
@@ -55,24 +60,24 @@ public static class ClusterCommands
         _ => new(Replies.Done, "CLUSTER", "FAILOVER"),
     };
 
-    /// <summary>To the target, first of all. Replaces an earlier mark.</summary>
+    /// <summary>The first step of a slot migration, sent to the target. Replaces an earlier importing state.</summary>
     public static RedisCommand<string> SetSlotImporting(int slot, NodeId source) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "IMPORTING", source);
 
-    /// <summary>To the source, after the target imports. Replaces an earlier mark.</summary>
+    /// <summary>The second step, sent to the source. Replaces an earlier migrating state.</summary>
     public static RedisCommand<string> SetSlotMigrating(int slot, NodeId target) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
 
-    /// <summary>Ends importing and migrating without a change of owner.</summary>
+    /// <summary>Clears the importing or migrating state without changing the owner.</summary>
     public static RedisCommand<string> SetSlotStable(int slot) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "STABLE");
 
-    /// <summary>To the target first, then to the source (redis #7116).</summary>
+    /// <summary>Assigns the slot. Send it to the target first, then to the source (redis #7116).</summary>
     public static RedisCommand<string> SetSlotNode(int slot, NodeId owner) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "NODE", owner);
 
-    /// <summary>Made once for each slot, because thousands may be counted at every look.</summary>
+    /// <summary>The command is cached per slot, because each poll may count thousands of slots.</summary>
     public static RedisCommand<long> CountKeysInSlot(int slot) => Counts[slot] ??= new(Replies.Integer, "CLUSTER", "COUNTKEYSINSLOT", slot);
 
     public static RedisCommand<IReadOnlyList<byte[]>> GetKeysInSlot(int slot, int count) => new(Replies.Blobs, "CLUSTER", "GETKEYSINSLOT", slot, count);
 
-    /// <summary>The first and the last slot of each range in turn.</summary>
+    /// <summary>Returns the first and last slot of each range as command arguments.</summary>
     internal static IEnumerable<RedisArgument> Ends(SlotSet slots) =>
         slots.Ranges.SelectMany(range => new RedisArgument[] { range.First, range.Last });
 
@@ -111,15 +116,15 @@ public static class ClusterCommands
 
 public enum FailoverMode
 {
-    /// <summary>With the master's help, without losing a write.</summary>
+    /// <summary>Coordinated with the master, so no write is lost.</summary>
     Handover,
 
     /// <summary>
-    /// Without the master, by the votes of the other masters. They vote even if they do not take the master for failed.
-    /// It needs more than half of all masters with slots, the lost one included.
+    /// An election without the master. The other masters vote even if they do not consider it failed. It needs the
+    /// votes of more than half of all masters with slots, counting the lost one.
     /// </summary>
     Force,
 
-    /// <summary>Without the master and without votes: two masters are possible.</summary>
+    /// <summary>Promotes the replica without the master or an election, which can leave two masters.</summary>
     Takeover,
 }

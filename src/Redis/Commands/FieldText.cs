@@ -11,7 +11,7 @@ readonly struct FieldText(ReadOnlyMemory<byte> text)
 
     public bool IsSet(string name) => FindNumber(name) == 1;
 
-    /// <summary>Without a string for each of the many times that a pass asks for a role.</summary>
+    /// <summary>Compares a field without allocating a string, as a reconcile checks roles many times.</summary>
     public bool Has(string name, ReadOnlySpan<byte> value) => TryFind(name, out var found) && found.SequenceEqual(value);
 
     bool TryFind(string name, out ReadOnlySpan<byte> value)

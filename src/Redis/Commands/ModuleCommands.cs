@@ -1,11 +1,11 @@
 namespace Slotwise.Redis;
 
-/// <summary>What a server tells about its modules, and about the types of its keys.</summary>
+/// <summary>Commands that inspect a server's modules and the types of its keys.</summary>
 public static class ModuleCommands
 {
     public const string TimeSeriesType = "TSDB-TYPE";
 
-    /// <summary>The loaded modules, with those that are built into the server.</summary>
+    /// <summary>Lists the loaded modules, including built-in ones.</summary>
     public static RedisCommand<IReadOnlyList<(string Name, string Path)>> List { get; } =
         new(reply => [.. reply.Items.ToArray().Select(ReadModule)], "MODULE", "LIST");
 
@@ -14,7 +14,7 @@ public static class ModuleCommands
     public static RedisCommand<IReadOnlyList<string>> CommandsOf(string module) =>
         new(Replies.Texts, "COMMAND", "LIST", "FILTERBY", "MODULE", module);
 
-    /// <summary>Empty for a category that the server does not know.</summary>
+    /// <summary>Lists the commands in an ACL category; none if the category is unknown.</summary>
     public static RedisCommand<IReadOnlyList<string>> CommandsIn(string category) =>
         new(Replies.Texts, "COMMAND", "LIST", "FILTERBY", "ACLCAT", category);
 
@@ -25,14 +25,14 @@ public static class ModuleCommands
     public static RedisCommand<(string Cursor, RespValue[] Keys)> Scan(string cursor, int count, string type) =>
         new(ReadScan, "SCAN", cursor, "COUNT", count, "TYPE", type);
 
-    /// <summary>Whether a time series has compaction rules. Only an RDB file has them, and no DUMP.</summary>
+    /// <summary>Checks whether a time series has compaction rules. RDB files keep them, but DUMP does not.</summary>
     public static RedisCommand<bool> HasCompactionRules(RedisArgument key) =>
         new(reply => reply.TryGetEntry("rules", out var rules) && !rules.Items.IsEmpty, "TS.INFO", key);
 
     public static RedisCommand<IReadOnlyList<CommandInfo>> Describe(IEnumerable<string> commands) =>
         new(reply => [.. reply.Items.ToArray().Select(ReadCommand)], ["COMMAND", "INFO", .. commands]);
 
-    /// <summary>Whether a command, in capitals, changes a search index and no key. A drop may delete keys.</summary>
+    /// <summary>Whether an upper-case command changes only a search index. Dropping one may delete keys.</summary>
     public static bool DefinesIndex(string command) =>
         command.AsSpan().TrimStart('_') is ['F', 'T', '.', .. var verb]
         && verb.TrimStart('_') is "CREATE" or "CREATEIFNX" or "RESTOREIFNX" or "ALTER" or "ALTERIFNX" or "ALIASADD"

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 
 namespace Slotwise.Redis;
 
-/// <summary>The answer to INFO. A property without a field is null, empty, zero or false.</summary>
+/// <summary>The reply to INFO. If a field is missing, its property is null, empty, zero or false.</summary>
 public sealed class RedisInfo
 {
     static ReadOnlySpan<byte> Keys => ":keys="u8;
@@ -17,24 +17,24 @@ public sealed class RedisInfo
     /// <summary>Null on Redis.</summary>
     public string? ValkeyVersion => this["valkey_version"];
 
-    /// <summary>Valkey 7.2 says only its <c>server_name</c>.</summary>
+    /// <summary>Valkey 7.2 identifies itself only by <c>server_name</c>.</summary>
     public bool IsValkey => ValkeyVersion is not null || _fields.Has("server_name", "valkey"u8);
 
-    /// <summary>Made up anew by every process.</summary>
+    /// <summary>A random ID that changes at every restart.</summary>
     public string RunId => this["run_id"] ?? "";
 
     public string ConfigFile => this["config_file"] ?? "";
 
-    /// <summary>Counts the server's clock seconds, so up to one more or less than have passed.</summary>
+    /// <summary>The uptime in whole seconds of the server's clock, so it can be off by one second.</summary>
     public TimeSpan Uptime => TimeSpan.FromSeconds(Number("uptime_in_seconds"));
 
-    /// <summary>The process started at most this long ago.</summary>
+    /// <summary>An upper bound for the age of the process.</summary>
     public TimeSpan LongestAge => Uptime + (_fields.FindNumber("server_time_usec") is { } now ? TimeSpan.FromMicroseconds(now % 1_000_000) : TimeSpan.FromSeconds(1));
 
-    /// <summary>The server's own clock, in milliseconds since 1970; null where it does not tell.</summary>
+    /// <summary>The server's clock in Unix milliseconds; null if the server does not report it.</summary>
     public long? ClockMilliseconds => _fields.FindNumber("server_time_usec") / 1000;
 
-    /// <summary>How often a second its timer is meant to tick. It may raise that for many clients.</summary>
+    /// <summary>The frequency of the server's timer. The server may raise it when it has many clients.</summary>
     public long? Hz => _fields.FindNumber("hz");
 
     public bool IsLoading => _fields.IsSet("loading");
@@ -50,28 +50,31 @@ public sealed class RedisInfo
 
     public bool IsMasterLinkUp => _fields.Has("master_link_status", "up"u8);
 
-    /// <summary>Whole seconds; null if the link is up, or never was since the process started.</summary>
+    /// <summary>In whole seconds; null if the link is up or has never been up since startup.</summary>
     public TimeSpan? MasterLinkDownFor => _fields.FindNumber("master_link_down_since_seconds") is { } seconds and >= 0 ? TimeSpan.FromSeconds(seconds) : null;
 
-    /// <summary>The link may seem up while nothing is heard, such as after the master's host lost power.</summary>
+    /// <summary>
+    /// The time since the replica last received data from its master. The link can appear up meanwhile, for example
+    /// after the master's node lost power.
+    /// </summary>
     public TimeSpan? MasterSilentFor => MasterLinkDownFor ?? (_fields.FindNumber("master_last_io_seconds_ago") is { } seconds and >= 0 ? TimeSpan.FromSeconds(seconds) : null);
 
-    /// <summary>A full sync is under way.</summary>
+    /// <summary>Whether a full sync is in progress.</summary>
     public bool IsMasterSyncInProgress => _fields.IsSet("master_sync_in_progress");
 
-    /// <summary>Names the history of its data. Every server makes up a new one when it starts as a master.</summary>
+    /// <summary>The ID of the replication stream. A server that starts as a master generates a new one.</summary>
     public string? ReplicationId => this["master_replid"];
 
-    /// <summary>The history that the server followed before it became a master.</summary>
+    /// <summary>The replication ID from before the server was promoted.</summary>
     public string? FormerReplicationId => this["master_replid2"];
 
-    /// <summary>The first offset that is not part of that history.</summary>
+    /// <summary>The first offset that does not belong to the former replication ID.</summary>
     public long FormerReplicationEnd => Number("second_repl_offset");
 
     /// <summary>Bytes of the replication stream that the replica has applied.</summary>
     public long ReplicaOffset => Number("slave_repl_offset");
 
-    /// <summary>The end of the replication stream in bytes, as far as a replica knows it.</summary>
+    /// <summary>The last offset of the replication stream, as far as this server knows it.</summary>
     public long MasterOffset => Number("master_repl_offset");
 
     /// <summary>The connections that count towards maxclients, apart from those of replicas.</summary>
@@ -82,15 +85,15 @@ public sealed class RedisInfo
     /// <summary>Bytes that count towards maxmemory-clients.</summary>
     public long ClientMemory => Number("mem_clients_normal");
 
-    /// <summary>Bytes that the replication backlog has taken so far.</summary>
+    /// <summary>The current size of the replication backlog in bytes.</summary>
     public long BacklogMemory => Number("mem_replication_backlog");
 
     public int ConnectedReplicas => (int)Number("connected_slaves");
 
-    /// <summary>Replicas that count for min-replicas-to-write; null while the server demands none.</summary>
+    /// <summary>The replicas that count for min-replicas-to-write; null if that setting is off.</summary>
     public long? GoodReplicas => _fields.FindNumber("min_slaves_good_slaves");
 
-    /// <summary>Backups and followers among the connected replicas. They name no port.</summary>
+    /// <summary>The number of connected replicas that are backups or followers. These announce no port.</summary>
     public int Readers => Replicas.Count(replica => replica.Port == 0);
 
     public IReadOnlyList<ReplicaInfo> Replicas => field ??=
@@ -99,10 +102,10 @@ public sealed class RedisInfo
     /// <summary>In bytes.</summary>
     public long UsedMemory => Number("used_memory");
 
-    /// <summary>Bytes that the keys take, without buffers and the server's own needs.</summary>
+    /// <summary>The bytes used by keys, without buffers and server overhead.</summary>
     public long DatasetMemory => Number("used_memory_dataset");
 
-    /// <summary>Bytes of the keys with their entries in the server's tables: what moves with them.</summary>
+    /// <summary>The bytes used by keys and their hash table entries, which is what a migration moves.</summary>
     public long KeyMemory => _fields.FindNumber("used_memory_startup") is { } empty
         ? Math.Max(0, UsedMemory - empty - ClientMemory - Number("mem_total_replication_buffers")
             - Number("mem_cluster_links") - Number("mem_aof_buffer"))
@@ -110,7 +113,7 @@ public sealed class RedisInfo
 
     public long ResidentMemory => Math.Max(UsedMemory, Number("used_memory_rss"));
 
-    /// <summary>The part of the keys that the maxmemory-policy may evict, from 0 to 1.</summary>
+    /// <summary>The fraction of keys that the maxmemory-policy may evict, from 0 to 1.</summary>
     public double EvictablePart => this["maxmemory_policy"]?.Split('-')[0] switch
     {
         "allkeys" => 1,
@@ -119,7 +122,7 @@ public sealed class RedisInfo
         _ => 0,
     };
 
-    /// <summary>From the section stats.</summary>
+    /// <summary>Requires the INFO section stats.</summary>
     public long EvictedKeys => Number("evicted_keys");
 
     /// <summary>How long the main thread has worked since an earlier sample of the same process.</summary>
@@ -140,33 +143,33 @@ public sealed class RedisInfo
     /// <summary>Since Redis 7.0.</summary>
     public int FunctionLibraries => (int)Number("number_of_libraries");
 
-    /// <summary>Their names, from the section modules.</summary>
+    /// <summary>The names of the loaded modules. Requires the INFO section modules.</summary>
     public IEnumerable<string> Modules =>
         from line in Encoding.UTF8.GetString(_fields.Text).Split('\n')
         where line.StartsWith("module:name=", StringComparison.Ordinal)
         select line.Split('=', ',')[1];
 
-    /// <summary>How long the server stood still for its last fork.</summary>
+    /// <summary>How long the last fork blocked the server.</summary>
     public TimeSpan LatestFork => TimeSpan.FromMicroseconds(Number("latest_fork_usec"));
 
-    /// <summary>Whether a forked process runs, for whatever purpose.</summary>
+    /// <summary>Whether any forked child process is running.</summary>
     public bool HasFork => IsSaving || IsRewritingAof || IsForkingForSlots || _fields.IsSet("module_fork_in_progress");
 
-    /// <summary>A fork writes a dump: to a file, a replica, a reader, or the target of Redis' slot migration.</summary>
+    /// <summary>Whether a fork writes an RDB to a file, replica, backup, follower or Redis slot migration.</summary>
     public bool IsSaving => _fields.IsSet("rdb_bgsave_in_progress");
 
     public bool IsRewritingAof => _fields.IsSet("aof_rewrite_in_progress");
 
-    /// <summary>Only Valkey tells this fork from others.</summary>
+    /// <summary>Only Valkey reports a slot migration's fork separately.</summary>
     public bool IsForkingForSlots => _fields.IsSet("slot_migration_fork_in_progress");
 
-    /// <summary>Bytes that were copied for the running fork when it last looked, which may be seconds ago.</summary>
+    /// <summary>The copy-on-write bytes of the running fork. The value may be seconds old.</summary>
     public long CopiedMemory => Number("current_cow_size");
 
-    /// <summary>The part of the keys that the running fork has written, from 0 to 1.</summary>
+    /// <summary>The fraction of keys that the running fork has written, from 0 to 1.</summary>
     public double ForkProgress => Fraction(this["current_fork_perc"]) / 100;
 
-    /// <summary>The indexes of Redis Search or Valkey Search, from the section modules.</summary>
+    /// <summary>The number of Redis Search or Valkey Search indexes. Requires the INFO section modules.</summary>
     public long SearchIndexes => Number("search_number_of_indexes");
 
     /// <summary>In bytes; 0 is no limit.</summary>
@@ -175,8 +178,8 @@ public sealed class RedisInfo
     public bool IsAofEnabled => _fields.IsSet("aof_enabled");
 
     /// <summary>
-    /// The append-only file may be an old one. After it is switched on, and after each full copy from a master, the
-    /// server writes a new one in the background. If that fails, the next try may come an hour later.
+    /// Whether the append-only file may be stale. The server rewrites it in the background after AOF is enabled and
+    /// after each full sync. If that fails, the next attempt may come an hour later.
     /// </summary>
     public bool IsAofBehind => _fields.IsSet("aof_rewrite_in_progress") || _fields.IsSet("aof_rewrite_scheduled");
 
@@ -187,19 +190,19 @@ public sealed class RedisInfo
     /// <summary>How many rewrites have begun.</summary>
     public long AofRewrites => Number("aof_rewrites");
 
-    /// <summary>In bytes, of all its parts.</summary>
+    /// <summary>The total size of all append-only files in bytes.</summary>
     public long AofSize => Number("aof_current_size");
 
     /// <summary>The size of the append-only file right after its last rewrite that succeeded.</summary>
     public long AofBaseSize => Number("aof_base_size");
 
-    /// <summary>How many commands were refused as the disk could not be written to, from errorstats.</summary>
+    /// <summary>The number of commands rejected because of disk write errors. Requires errorstats.</summary>
     public long DiskRefusals =>
         this["errorstat_MISCONF"]?.Split('=', ',') is [_, var text, ..] && long.TryParse(text, out var count)
             ? count
             : 0;
 
-    /// <summary>Without empty databases.</summary>
+    /// <summary>The key count of each non-empty database.</summary>
     public IReadOnlyDictionary<int, long> KeysByDatabase
     {
         get
@@ -232,14 +235,14 @@ public sealed class RedisInfo
         where line.StartsWith("cmdstat_", StringComparison.Ordinal)
         select line.Split(':')[0]["cmdstat_".Length..];
 
-    /// <summary>One number of a field such as <c>db0:keys=3,expires=0</c>.</summary>
+    /// <summary>Reads one number from a compound field such as <c>db0:keys=3,expires=0</c>.</summary>
     public long Number(string field, string part) =>
         this[field]?.Split('=', ',') is { } words
         && long.TryParse(words.SkipWhile(word => word != part).ElementAtOrDefault(1), out var number) ? number : 0;
 
     public string? this[string field] => _fields.Find(field);
 
-    /// <summary>A field with a whole number; 0 if the server lacks the field.</summary>
+    /// <summary>Reads an integer field; 0 if the field is missing.</summary>
     public long Number(string field) => _fields.FindNumber(field) ?? 0;
 
     public static RedisInfo Parse(string text) => new(Encoding.UTF8.GetBytes(text));

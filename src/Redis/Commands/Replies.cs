@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>Reads replies that are no errors; another shape is a <see cref="FormatException"/>.</summary>
+/// <summary>Parses non-error replies. An unexpected type throws <see cref="FormatException"/>.</summary>
 static class Replies
 {
     public static ReadOnlyMemory<byte> Bytes(RespValue reply) =>
@@ -12,7 +12,7 @@ static class Replies
 
     public static NodeId NodeId(RespValue reply) => Redis.NodeId.TryParse(reply.Bytes, out var id) ? id : throw Not("node id", reply);
 
-    /// <summary>For commands of which only a refusal matters.</summary>
+    /// <summary>For commands where only success or failure matters.</summary>
     public static string Done(RespValue reply) => reply.AsText() ?? "";
 
     public static IReadOnlyList<byte[]> Blobs(RespValue reply) =>
@@ -20,7 +20,7 @@ static class Replies
 
     public static IReadOnlyList<string> Texts(RespValue reply) => Array.ConvertAll(reply.Items.ToArray(), Text);
 
-    /// <summary>From RESP3's map or RESP2's flat array.</summary>
+    /// <summary>Parses a RESP3 map or a flat RESP2 array.</summary>
     public static IReadOnlyDictionary<string, string> Map(RespValue reply)
     {
         var map = new SortedDictionary<string, string>(StringComparer.Ordinal);

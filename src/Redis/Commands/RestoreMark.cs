@@ -1,10 +1,10 @@
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Says that a master's keys are half a restore, and how far that is. The mark is a function library: so it is copied
-/// and saved with the keys, belongs to no slot, and is never evicted.
+/// Marks a master as partly restored, and records the progress. The mark is a function library, so it is replicated and
+/// persisted with the keys, belongs to no slot, and is never evicted.
 /// </summary>
-/// <param name="Source">One word that names what is restored.</param>
+/// <param name="Source">Identifies what is being restored. It must not contain spaces.</param>
 public sealed record RestoreMark(
     string Source, long Keys, long TotalKeys, long Bytes, long TotalBytes, long SecondsLeft)
 {

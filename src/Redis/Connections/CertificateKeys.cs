@@ -6,13 +6,13 @@ using static Slotwise.Redis.LibCrypto;
 
 namespace Slotwise.Redis;
 
-/// <summary>Joins a certificate with its private key, of any type that Redis takes. All texts are PEM.</summary>
+/// <summary>Pairs a PEM certificate with its PEM private key, for every key type that Redis supports.</summary>
 public static class CertificateKeys
 {
     static readonly OpenSslContexts Contexts = new(typeof(SslStreamCertificateContext));
 
-    /// <summary>Whether the key is that of the first certificate.</summary>
-    /// <exception cref="CryptographicException">The certificate cannot be read, or not on this system.</exception>
+    /// <summary>Whether the key belongs to the first certificate.</summary>
+    /// <exception cref="CryptographicException">The certificate is invalid, or unsupported on this system.</exception>
     public static bool Match(string certificate, string key) => Match(certificate, key, Contexts);
 
     internal static bool Match(string certificate, string key, OpenSslContexts contexts)
@@ -26,7 +26,7 @@ public static class CertificateKeys
                 return false;
             }
 
-            // Servers must not be given a certificate that the operator cannot show them.
+            // Servers must not get a certificate that the operator cannot present as a client.
             contexts.CheckRuntime();
             return true;
         }
@@ -42,7 +42,7 @@ public static class CertificateKeys
         }
     }
 
-    /// <exception cref="CryptographicException">A text cannot be read, or the two do not belong together.</exception>
+    /// <exception cref="CryptographicException">The PEM is invalid, or the key does not match.</exception>
     [SuppressMessage("Reliability", "CA2000", Justification = "the context keeps the certificates")]
     internal static SslStreamCertificateContext CreateContext(string certificate, string key)
     {
@@ -65,7 +65,7 @@ public static class CertificateKeys
         return key is not null;
     }
 
-    /// <returns>Null for a text that has no key of this certificate.</returns>
+    /// <returns>Null if the PEM has no key that matches the certificate.</returns>
     static SafeEvpPKeyHandle? LoadKey(X509Certificate2 certificate, string key)
     {
         if (!OperatingSystem.IsLinux() || !LibCrypto.IsInstalled)
@@ -77,7 +77,7 @@ public static class CertificateKeys
         var source = BIO_new(BIO_s_mem());
         _ = BIO_write(source, text, text.Length);
 
-        // With an empty passphrase, OpenSSL asks for none on the terminal.
+        // The empty passphrase keeps OpenSSL from prompting on the terminal.
         var loaded = new SafeEvpPKeyHandle(PEM_read_bio_PrivateKey(source, 0, 0, [0]), ownsHandle: true);
         _ = BIO_free(source);
         if (IsKeyOf(certificate, loaded))

@@ -1,9 +1,9 @@
 namespace Slotwise.Redis;
 
-/// <summary>Cancels for the caller or when the time is up, and knows afterwards which it was.</summary>
+/// <summary>Combines a timeout with the caller's token, and reports which of them caused a cancellation.</summary>
 sealed class Deadline : IDisposable
 {
-    /// <summary>Bounds the wait for a server that sends without end.</summary>
+    /// <summary>Limits the extensions, in case a server never stops sending.</summary>
     const int MaxGraces = 5;
 
     static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
@@ -26,12 +26,12 @@ sealed class Deadline : IDisposable
     public CancellationToken Token => _source.Token;
 
     /// <summary>
-    /// Whether the kernel already holds what is waited for. Then this process was late, not the server: it collected
-    /// garbage or had no processor. It gets a moment to catch up.
+    /// Checks whether the socket is already ready when the timeout expires. Then this process was slow (garbage
+    /// collection or CPU starvation), not the server, so the deadline is extended briefly.
     /// </summary>
     public Func<bool>? HasArrived { get; set; }
 
-    /// <summary>What to throw for a cancellation; <paramref name="wasSent"/> if commands may have run.</summary>
+    /// <summary>Maps a cancellation to an exception. Set <paramref name="wasSent"/> if commands may have run.</summary>
     public Exception Explain(
         OperationCanceledException cancellation, RedisEndpoint endpoint, string what, bool wasSent,
         bool isUnreachable = false, bool wasGreeting = false) =>
@@ -64,7 +64,7 @@ sealed class Deadline : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // the wait ended at this moment
+            // The operation has just completed.
         }
     }
 }

@@ -1,22 +1,22 @@
 namespace Slotwise.Redis;
 
-/// <summary>A Redis node. All decisions about clusters use this interface, so simulated ones can stand in.</summary>
+/// <summary>A Redis server. All cluster logic uses this interface, so it can run against simulated servers.</summary>
 public interface IRedisNode
 {
     RedisEndpoint Endpoint { get; }
 
     /// <summary>
-    /// Sends a batch in one write; an error of the server is a reply like any other. The timeout includes connecting.
-    /// What was sent may run despite a cancellation, and commands of other connections may run in between.
+    /// Sends a batch in one write, and returns server errors as ordinary replies. The timeout includes connecting. Sent
+    /// commands may run despite a cancellation, and commands of other connections may run in between.
     /// </summary>
-    /// <exception cref="RedisConnectionException">The node cannot be reached, broke off or was too slow.</exception>
+    /// <exception cref="RedisConnectionException">The server is unreachable, disconnected or timed out.</exception>
     Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sends the commands only if the answers to the questions allow it, over the same connection and so to the same
-    /// process: the address may belong to another server by now. Null if nothing was sent.
+    /// Sends the commands only if the replies to the questions satisfy the predicate, and otherwise returns null. Both
+    /// use one connection and so reach the same process, even if the address has been reassigned.
     /// </summary>
-    /// <exception cref="RedisConnectionException">The node cannot be reached, broke off or was too slow.</exception>
+    /// <exception cref="RedisConnectionException">The server is unreachable, disconnected or timed out.</exception>
     Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
         IReadOnlyList<RedisCommand> questions,
         Func<IReadOnlyList<RespValue>, bool> holds,

@@ -2,24 +2,24 @@ namespace Slotwise.Redis;
 
 public interface IRedisNodes
 {
-    /// <summary>Connects to nothing yet. The key identifies the server process, such as a pod's uid.</summary>
+    /// <summary>Returns a server without connecting. The key identifies its process, such as by the pod UID.</summary>
     IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials);
 
-    /// <summary>Opens a connection that nobody else uses. The timeout includes waiting for a turn to dial.</summary>
+    /// <summary>Opens a dedicated connection. The timeout includes queueing behind other connection attempts.</summary>
     Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <summary>Closes the connection at once instead of after its idle time.</summary>
+    /// <summary>Closes the connection without waiting for the idle timeout.</summary>
     void Forget(string key);
 }
 
 /// <summary>
-/// A connection of its own. Once broken it stays broken, so a server that proved its identity on it stays the same one.
-/// It also keeps slow commands (MIGRATE) off the connection that observes the server.
+/// A dedicated connection. It never reconnects, so a server's identity only has to be verified once. It also keeps slow
+/// commands (MIGRATE) off the connection that monitors the server.
 /// </summary>
 public interface IRedisSession : IAsyncDisposable
 {
     RedisEndpoint Endpoint { get; }
 
-    /// <summary>As <see cref="IRedisNode.ExecuteAsync"/>, but a cancellation ends the session.</summary>
+    /// <summary>Like <see cref="IRedisNode.ExecuteAsync"/>, but a cancellation closes the session.</summary>
     Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken);
 }

@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Slotwise.Redis;
 
-/// <summary>The functions of OpenSSL that keys need for which .NET has no class.</summary>
+/// <summary>OpenSSL functions for key types that .NET does not support.</summary>
 static class LibCrypto
 {
     const string Name = "libcrypto.so.3";
 
     public static bool IsInstalled => NativeLibrary.TryLoad(Name, out _);
 
-    /// <summary>False also for a handle that holds no key. It leaves no error of OpenSSL for .NET to find.</summary>
+    /// <summary>Returns false for an invalid handle too. Clears OpenSSL's error queue, which .NET also reads.</summary>
     public static bool IsKeyOf(X509Certificate2 certificate, SafeHandle key)
     {
         var matches = key is SafeEvpPKeyHandle

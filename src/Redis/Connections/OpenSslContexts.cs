@@ -9,11 +9,11 @@ using static Slotwise.Redis.LibCrypto;
 
 namespace Slotwise.Redis;
 
-/// <summary>Makes contexts for TLS with keys that only OpenSSL knows.</summary>
+/// <summary>Creates TLS certificate contexts for key types that only OpenSSL supports.</summary>
 /// <remarks>
-/// On Linux, .NET shakes hands through OpenSSL, which signs with Ed25519 and RSA-PSS keys. But .NET has no class for
-/// such keys, and so no way to pass one on. For them, the context is made with a stand-in, and then its two OpenSSL
-/// objects are exchanged. That relies on private members of .NET, so all are checked before either object is touched.
+/// On Linux, .NET uses OpenSSL for the handshake, which can sign with Ed25519 and RSA-PSS keys, but .NET has no class
+/// to pass such keys in. So the context is created with a placeholder certificate, and then its two OpenSSL objects are
+/// replaced. That relies on private members of .NET, so all are checked before either object is changed.
 /// </remarks>
 sealed class OpenSslContexts
 {
@@ -21,7 +21,7 @@ sealed class OpenSslContexts
     const string CertificateField = "CertificateHandle";
     const string KeyField = "KeyHandle";
 
-    // what the native compiler has to keep
+    // The members that Native AOT must not trim.
     const DynamicallyAccessedMemberTypes Used =
         DynamicallyAccessedMemberTypes.NonPublicConstructors | DynamicallyAccessedMemberTypes.NonPublicFields;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Slotwise.Redis;
 
-/// <summary>A node of the pool with its one connection. Once retired it still answers, but keeps none.</summary>
+/// <summary>A pooled server with one connection. Once retired, it still works but closes it after each use.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "a semaphore that was never asked for a wait handle holds nothing to dispose")]
 sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentials, RedisConnectionOptions options, SemaphoreSlim dials, Action onLost) : IRedisNode
 {
@@ -18,7 +18,7 @@ sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentia
 
     public RedisCredentials? Credentials => credentials;
 
-    /// <summary>Zero while somebody uses the node.</summary>
+    /// <summary>Zero while the connection is in use.</summary>
     public TimeSpan IdleTime
     {
         get
@@ -39,7 +39,7 @@ sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentia
         IReadOnlyList<RedisCommand> commands,
         TimeSpan timeout,
         CancellationToken cancellationToken) =>
-        // a connection that breaks after the answers is not replaced: whoever listens there by then has proved nothing
+        // Do not reconnect between the two batches: a new connection could reach an unverified server.
         OnConnectionAsync<IReadOnlyList<RespValue>?>(
             async (connection, deadline) => holds(await connection.ExecuteAsync(questions, deadline))
                 ? await connection.ExecuteAsync(commands, deadline)
@@ -87,7 +87,7 @@ sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentia
         }
     }
 
-    // only whoever has the turn comes here
+    // The caller must hold _turn.
     async Task<RedisConnection> ConnectAsync(CancellationToken cancellationToken)
     {
         if (_connection is { IsUsable: true } open)
@@ -115,7 +115,7 @@ sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentia
             _users--;
             _lastUse = options.TimeProvider.GetTimestamp();
 
-            // One that broke in use stays until another one is there, and is no news.
+            // A connection that broke during use stays until it is replaced. Its user saw the failure, so skip it.
             unwatched = _users == 0 && !_isRetired && !_isWatched && _connection is { IsClosed: false } ? _connection : null;
             _isWatched |= unwatched is not null;
             CloseIfUnused();
@@ -127,7 +127,7 @@ sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentia
         }
     }
 
-    // An unused connection has nothing to read but its end; a user notices that without help.
+    // Detects that the server closed an idle connection. A connection in use needs no watching.
     async Task WatchAsync(RedisConnection connection)
     {
         while (true)
@@ -155,7 +155,7 @@ sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentia
         }
     }
 
-    // only under the lock
+    // The caller must hold _lock.
     void CloseIfUnused()
     {
         if (_isRetired && _users == 0)

@@ -4,13 +4,13 @@ using System.Net.Sockets;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// A TCP connection to one Redis server, on which the batches of several callers take turns. A batch that is cancelled
-/// before its turn has no effect. Once any of it was sent, a failure closes the connection, because late replies could
-/// be taken for those of the next batch. An idle connection reads nothing and holds no buffer.
+/// A TCP connection to one Redis server that runs its callers' batches one at a time. A batch that is cancelled while
+/// queued has no effect. Once any of it was sent, a failure closes the connection, because late replies could be
+/// mistaken for those of the next batch. An idle connection reads nothing and holds no buffer.
 /// </summary>
 public sealed class RedisConnection : IBulkSession
 {
-    // larger than most replies; rented for as long as a reply is being read
+    // Larger than most replies. The buffer is rented only while a reply is being read.
     const int ReadBufferSize = 16 << 10;
 
     readonly RedisConnectionOptions _options;
@@ -33,10 +33,10 @@ public sealed class RedisConnection : IBulkSession
 
     public RedisEndpoint Endpoint { get; }
 
-    /// <summary>3, or 2 where the server or its access list knows no HELLO.</summary>
+    /// <summary>The RESP version: 3, or 2 if the server or its ACL does not allow HELLO.</summary>
     public int Protocol { get; internal set; } = 2;
 
-    /// <summary>For use between batches only: then anything to read means that the connection is over.</summary>
+    /// <summary>Valid only between batches, when a readable socket means that the connection was closed.</summary>
     internal bool IsUsable => !_isClosed && !IsReadable();
 
     internal bool IsClosed => _isClosed;
@@ -69,7 +69,7 @@ public sealed class RedisConnection : IBulkSession
     public Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken = default) =>
         ExecuteAsync(commands, _options.CommandTimeout, cancellationToken);
 
-    /// <summary>The timeout includes waiting for the turn.</summary>
+    /// <summary>The timeout includes waiting for earlier batches.</summary>
     public async Task<IReadOnlyList<RespValue>> ExecuteAsync(
         IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -77,16 +77,16 @@ public sealed class RedisConnection : IBulkSession
         return await ExecuteAsync(commands, deadline);
     }
 
-    /// <summary>The bare connection, for data that are too large for a command. No batch can follow.</summary>
+    /// <summary>Returns the raw stream, for data that is too large for a command. No batch can follow.</summary>
     public Stream TakeStream()
     {
-        // What is unsent when the connection closes must not arrive minutes later, after newer data.
+        // Discard unsent data on close, so that it cannot arrive minutes later, after newer data.
         _socket.LingerState = new LingerOption(enable: true, seconds: 0);
         _isClosed = true;
         return _stream;
     }
 
-    /// <summary>A batch in flight fails.</summary>
+    /// <summary>Closes the connection, which fails a batch in flight.</summary>
     public ValueTask DisposeAsync()
     {
         Close();
@@ -163,11 +163,11 @@ public sealed class RedisConnection : IBulkSession
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // it is over
+            // The connection is closed.
         }
     }
 
-    /// <summary>Only for the caller whose turn it is; after an exception the connection must be closed.</summary>
+    /// <summary>Requires exclusive use of the connection, which must be closed after an exception.</summary>
     internal async Task<IReadOnlyList<RespValue>> ExchangeAsync(IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken)
     {
         await SendAsync(commands, cancellationToken);

@@ -1,14 +1,14 @@
 namespace Slotwise.Redis;
 
-/// <summary>One connection per node, opened at first use and closed when idle, forgotten or outdated.</summary>
+/// <summary>Keeps one connection per server, opened at first use and closed when idle, forgotten or outdated.</summary>
 public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
 {
-    /// <summary>How many connections may be being opened at a time.</summary>
+    /// <summary>The maximum number of concurrent connection attempts.</summary>
     public const int MaxDials = 256;
 
     /// <summary>
-    /// Longer than the pause between two passes over a settled cluster. So the operator always has a connection to each
-    /// server, and its end is the first sign that the server ended (<see cref="OnLost"/>).
+    /// The idle timeout. It exceeds the reconcile interval of a stable cluster, so the operator stays connected to each
+    /// server, and a disconnect is the first sign that the server has exited (<see cref="OnLost"/>).
     /// </summary>
     public static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(2);
 
@@ -27,7 +27,7 @@ public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
         _sweeper = _options.TimeProvider.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
     }
 
-    /// <summary>Gets the key of a node that closed an idle connection, as a dying process does. Set it first.</summary>
+    /// <summary>Called with a server's key when it closes an idle connection, as on exit. Set it before use.</summary>
     public Action<string>? OnLost { get; set; }
 
     public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
@@ -82,7 +82,7 @@ public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
         node?.Retire();
     }
 
-    /// <summary>Batches in flight end first.</summary>
+    /// <summary>Closes all connections. Batches in flight complete first.</summary>
     public async ValueTask DisposeAsync()
     {
         List<PooledRedisNode> nodes;

@@ -45,7 +45,7 @@ static class RedisDialer
         }
     }
 
-    /// <summary>Whether that would not wait, as on a socket that is closed.</summary>
+    /// <summary>Whether a read or write would not block. That is also true of a closed socket.</summary>
     public static bool IsReady(Socket socket, SelectMode mode)
     {
         try
@@ -58,8 +58,8 @@ static class RedisDialer
         }
     }
 
-    // TLS and the greeting have the time of a command. The kernel alone answers a connect; with that time-out, a server
-    // that has to wait for a processor would be dialled again for ever.
+    // TLS and HELLO use the command timeout. The connect timeout is short because the kernel alone accepts a
+    // connection; with that timeout, a CPU-starved server would never complete the handshake.
     static async Task<RedisConnection> GreetInTimeAsync(
         RedisEndpoint endpoint,
         Socket socket,
@@ -110,7 +110,7 @@ static class RedisDialer
             ? new RedisCommand("HELLO", 3)
             : new RedisCommand(["HELLO", 3, "AUTH", credentials.User, credentials.Password, .. naming]);
 
-        // A server of an earlier release may refuse that, and the connection works all the same.
+        // A server set up by an earlier release may reject CLIENT NO-EVICT. The connection still works.
         var isOwn = credentials?.User.StartsWith("slotwise-", StringComparison.Ordinal) == true;
         RedisCommand[] greeting = options.IsSpared && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];
         var reply = (await connection.ExchangeAsync(greeting, cancellationToken))[0];
@@ -119,7 +119,7 @@ static class RedisDialer
             return 3;
         }
 
-        // a server that wants credentials says so to every command, which is what callers without any want to know
+        // The server will answer every command with NOAUTH, which is what callers without credentials check for.
         if (reply.ErrorCode == "NOAUTH" && credentials is null)
         {
             return 2;

@@ -13,6 +13,6 @@ public readonly record struct RedisEndpoint(string Host, int Port)
 
 public sealed record RedisCredentials(string User, string Password)
 {
-    /// <summary>Without the password, which is never printed.</summary>
+    /// <summary>Omits the password.</summary>
     public override string ToString() => $"user {User}";
 }

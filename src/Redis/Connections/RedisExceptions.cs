@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>No message holds a secret.</summary>
+/// <summary>The base class of Redis errors. Messages never contain secrets.</summary>
 public abstract class RedisException(string message, Exception? innerException = null) : Exception(message, innerException);
 
 public class RedisConnectionException(RedisEndpoint endpoint, string message, Exception? innerException = null)
@@ -8,20 +8,20 @@ public class RedisConnectionException(RedisEndpoint endpoint, string message, Ex
 {
     public RedisEndpoint Endpoint { get; } = endpoint;
 
-    /// <summary>False when no command was sent, so that it is safe to repeat them.</summary>
+    /// <summary>False if no command was sent, so a retry is safe.</summary>
     public bool MayHaveBeenCarriedOut { get; init; }
 
-    /// <summary>The host answered that nobody listens on the port; a living server does, however busy.</summary>
+    /// <summary>Whether the connection was refused. That never happens with a running server, however busy.</summary>
     public bool IsRefused { get; init; }
 
-    /// <summary>No host answered the attempt to connect. The kernel does that even for a busy server.</summary>
+    /// <summary>Whether the connection attempt got no answer. The kernel answers even for a busy server.</summary>
     public bool IsUnreachable { get; init; }
 }
 
 public sealed class RedisTimeoutException(RedisEndpoint endpoint, string message, Exception? innerException = null)
     : RedisConnectionException(endpoint, message, innerException)
 {
-    /// <summary>The server accepted the connection, and did not answer the greeting.</summary>
+    /// <summary>Whether the server accepted the connection, but did not answer the TLS handshake or HELLO.</summary>
     public bool WasGreeting { get; init; }
 }
 
@@ -34,12 +34,12 @@ public sealed class RedisAuthenticationException(RedisEndpoint endpoint, RedisSe
 
 public sealed class RedisServerException(string text, Exception? innerException = null) : RedisException(text, innerException)
 {
-    /// <summary>The code of a reply that is no error, but not what the command answers either.</summary>
+    /// <summary>The code for a non-error reply that does not have the expected format.</summary>
     public const string UnexpectedReply = "UNEXPECTEDREPLY";
 
     /// <summary>The first word of the error: <c>ERR</c>, <c>NOAUTH</c>, <c>LOADING</c>, <c>MOVED</c>, ...</summary>
     public string Code { get; } = text.Split(' ', 2)[0];
 }
 
-/// <summary>What arrived is no RESP, or exceeds a limit.</summary>
+/// <summary>The received data is not valid RESP, or exceeds a limit.</summary>
 public sealed class RedisProtocolException(string message) : RedisException(message);

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Slotwise.Redis;
 
-/// <summary>Counts what is sent to servers, by verb and result. It costs nothing while nobody listens.</summary>
+/// <summary>Counts requests to servers by verb and result. It costs nothing without a metrics listener.</summary>
 static class RedisMetrics
 {
     static readonly Counter<long> Requests = new Meter("Slotwise.Redis").CreateCounter<long>(

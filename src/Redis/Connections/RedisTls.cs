@@ -4,29 +4,29 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Slotwise.Redis;
 
-/// <summary>How a connection is encrypted. All texts are PEM.</summary>
-/// <param name="Authorities">The roots that may have signed the server's certificate, and no others.</param>
+/// <summary>The TLS settings of a connection. Certificates and keys are PEM.</summary>
+/// <param name="Authorities">The only root CAs that are trusted for the server's certificate.</param>
 public sealed record RedisTls(string Authorities)
 {
     /// <summary>The name that the server's certificate must have; null for the host of the endpoint.</summary>
     public string? ServerName { get; init; }
 
-    /// <summary>What the server is shown, for those that ask for it; null for nothing.</summary>
+    /// <summary>The client certificate for servers that request one; null for none.</summary>
     public ClientCertificate? Certificate { get; init; }
 
     /// <summary>
-    /// Certificates that are trusted also when they have expired, or have the names of another namespace as after a
-    /// restore. So a server can be given the next certificate.
+    /// Certificates that are trusted even if they have expired or name another namespace, as after a restore. This lets
+    /// the operator connect to install the next certificate.
     /// </summary>
     public string Pinned { get; init; } = "";
 
-    /// <summary>Without any text, as one of them is a private key.</summary>
+    /// <summary>Omits the PEM data, which includes a private key.</summary>
     public override string ToString() => $"TLS to {ServerName}";
 
-    /// <summary>Without the texts, which have kilobytes.</summary>
+    /// <summary>Skips the PEM data, which is several kilobytes long.</summary>
     public override int GetHashCode() => HashCode.Combine(ServerName);
 
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A text cannot be read.</exception>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">The PEM is invalid.</exception>
     public SslClientAuthenticationOptions For(RedisEndpoint endpoint) => new()
     {
         TargetHost = ServerName ?? endpoint.Host,
@@ -48,8 +48,8 @@ public sealed record ClientCertificate(string Certificate, string Key)
 
     public override string ToString() => "a certificate";
 
-    /// <summary>Reads the texts for handshakes, once.</summary>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A text cannot be read.</exception>
+    /// <summary>Parses the certificate and key, and caches the result.</summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">The PEM is invalid.</exception>
     public SslStreamCertificateContext Load() =>
         Loaded.GetValue(this, texts => CertificateKeys.CreateContext(texts.Certificate, texts.Key));
 }

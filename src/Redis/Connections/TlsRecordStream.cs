@@ -4,13 +4,13 @@ using System.Net.Sockets;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Gives a blocking reader one TLS record at a time. Redis 8.8 sends a snapshot from its forked child, and the parent
-/// then ends the session with a record that cannot be decrypted. SslStream decrypts all records that it holds, and
-/// would drop the end of the snapshot with that one.
+/// Limits each synchronous read to one TLS record. Redis 8.8 sends a snapshot from its forked child, and the parent
+/// then closes the session with a record that cannot be decrypted. SslStream decrypts all buffered records at once, and
+/// would drop the end of the snapshot along with that record.
 /// </summary>
 sealed class TlsRecordStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
-    /// <summary>The type, two bytes of version, and two of length.</summary>
+    /// <summary>The record header: one byte of type, two of version and two of length.</summary>
     readonly byte[] _header = new byte[5];
     int _headerRead;
     int _bodyLeft;

@@ -7,7 +7,7 @@ namespace Slotwise.Redis;
 /// <summary>Checks the certificate of a peer against given roots, and no others.</summary>
 public static class TrustedRoots
 {
-    /// <summary>Loaded certificates lie outside the heap, where a copy for each connection would pile up.</summary>
+    /// <summary>Caches parsed certificates. They use native memory, so a copy per connection would pile up.</summary>
     static readonly ConditionalWeakTable<string, X509Certificate2Collection> Loaded = [];
 
     /// <summary>A policy that trusts the roots of a PEM text, and downloads nothing.</summary>
@@ -25,8 +25,8 @@ public static class TrustedRoots
     }
 
     /// <summary>
-    /// Whether a handshake may go on. Without key identifiers, a chain is built only with the first root of a name, so
-    /// roots that share their name are tried one by one.
+    /// Whether the peer's certificate is trusted. Without key identifiers, chain building tries only the first root
+    /// with a given subject, so roots that share a subject are tried one by one.
     /// </summary>
     public static bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>What a follower keeps in the cluster that it fills. docs/contributing/formats.md has the format.</summary>
+/// <summary>The keys in which a follower stores its state in the standby. See docs/contributing/formats.md.</summary>
 public static class FollowKeys
 {
     public const string Prefix = "slotwise-follow:";
@@ -8,19 +8,19 @@ public static class FollowKeys
 
     public static int ReportSlot { get; } = SlotHash.Of(Report);
 
-    /// <summary>The slot's place in the source's history.</summary>
+    /// <summary>The key with the slot's position in the source's replication stream.</summary>
     public static string Mark(int slot) => Prefix + SlotTags.Of(slot);
 
     /// <summary>Fingerprints of the slot's keys that have a TTL, until the source deletes those keys.</summary>
     public static string Expiring(int slot) => Mark(slot) + ":expiring";
 
-    /// <summary>The slot's keys that have to be read from the source again.</summary>
+    /// <summary>The key that lists the slot's keys that must be re-read from the source.</summary>
     public static string Owed(int slot) => Mark(slot) + ":owed";
 
-    /// <summary>How far some slots of the same master are without a write.</summary>
+    /// <summary>The key with the offset up to which idle slots of the same master have had no write.</summary>
     public static string Idle(int slot) => Mark(slot) + ":idle";
 
-    /// <summary>All lasting keys that a follower may have in the slot, apart from its report.</summary>
+    /// <summary>All persistent keys that a follower may have in the slot, except its report.</summary>
     public static RedisArgument[] NotesOf(int slot) => [Mark(slot), Expiring(slot), Owed(slot), Idle(slot)];
 
     public static bool IsOwn(ReadOnlySpan<byte> key) => key.StartsWith("slotwise-follow:"u8);

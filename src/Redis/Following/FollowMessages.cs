@@ -3,57 +3,57 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Redis;
 
-/// <summary>What the operator asks of a running follower.</summary>
+/// <summary>The operator's instructions to a running follower.</summary>
 public sealed record FollowOrders
 {
     public bool Promotes { get; init; }
 
-    /// <summary>False where the user has said that the writers have stopped, so the source may stay open.</summary>
+    /// <summary>Whether to make the source read-only. False if the user has declared its writers stopped.</summary>
     public bool ClosesSource { get; init; }
 
     /// <summary>The <see cref="FollowReport.Question"/> that the user has approved.</summary>
     public string? Approval { get; init; }
 
-    /// <summary>The ids of the <see cref="Hazard"/>s that the user has accepted, with commas.</summary>
+    /// <summary>The comma-separated IDs of the <see cref="Hazard"/>s that the user has accepted.</summary>
     public string? Accepted { get; init; }
 
-    /// <summary>Of the RedisCluster from which the orders follow.</summary>
+    /// <summary>The generation of the RedisCluster that these orders are based on.</summary>
     public long Generation { get; init; }
 
-    /// <summary>The token with which this cluster was closed, if it has taken no write since.</summary>
+    /// <summary>The switchover token that made this cluster read-only, if it has taken no write since.</summary>
     public int? HandedOver { get; init; }
 
-    /// <summary>Whether the cluster was promoted, so that only the follower's notes are left to remove.</summary>
+    /// <summary>Whether the cluster was promoted, so only the follower's own keys are left to remove.</summary>
     public bool IsOver { get; init; }
 
-    /// <summary>The token with which the source has to stay closed.</summary>
+    /// <summary>The switchover token with which the source must stay read-only.</summary>
     public int? KeepsClosed { get; init; }
 
-    /// <summary>The RedisCluster that has to stay closed when it is recreated; null while this one is closed.</summary>
+    /// <summary>The source to make read-only again if it is recreated; null while this cluster is read-only.</summary>
     public SourceCluster? Former { get; init; }
 
-    /// <summary>Whether the source was left open, so that later writes are worth a report.</summary>
+    /// <summary>Whether the source was left writable, so later writes to it should be reported.</summary>
     public bool WatchesSource { get; init; }
 
-    /// <summary>The <see cref="FollowReport.CatchesUpSince"/> for which clients cannot read.</summary>
+    /// <summary>The <see cref="FollowReport.CatchesUpSince"/> for which the operator has blocked reads.</summary>
     public DateTimeOffset? HiddenFor { get; init; }
 }
 
 /// <summary>A source that is a RedisCluster.</summary>
-/// <param name="BusPort">Follows from its namespace and name, so a recreated cluster has the same port.</param>
+/// <param name="BusPort">Derived from its namespace and name, so a recreated cluster has the same port.</param>
 public sealed record SourceCluster(string Uid, string BusPort)
 {
-    /// <summary>Whether the user has made it writable again, after which no cluster of its name is closed.</summary>
+    /// <summary>Whether the user made it writable again. Clusters of that name are then left writable.</summary>
     public bool IsReopened { get; init; }
 }
 
-/// <summary>What a follower says of itself twice a second, and what its successor has to know.</summary>
-/// <param name="Run">Names the time for which the cluster has refused its clients' writes.</param>
+/// <summary>The status that a follower publishes twice a second. Its successor resumes from it.</summary>
+/// <param name="Run">Identifies the period during which the cluster has rejected client writes.</param>
 public sealed record FollowReport(string Run)
 {
     public const string Field = "json";
 
-    /// <summary>A follower that is silent for longer does not run, or cannot reach its cluster.</summary>
+    /// <summary>An older report means that the follower is not running or cannot reach its cluster.</summary>
     public static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(30);
 
     public static RedisCommand<FollowReport?> Read { get; } = new(Parse, "HGETALL", FollowKeys.Report);
@@ -62,13 +62,13 @@ public sealed record FollowReport(string Run)
 
     public FollowPhase Phase { get; init; }
 
-    /// <summary>The address that the keys are from; null as long as the follower has changed no key.</summary>
+    /// <summary>The address that the keys were copied from; null until the follower has changed a key.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The <see cref="KeyChoice.Id"/> by which they were chosen.</summary>
+    /// <summary>The <see cref="KeyChoice.Id"/> of the key filter.</summary>
     public string? Choice { get; init; }
 
-    /// <summary>The keys outside the choice when it was made; null without a choice.</summary>
+    /// <summary>The number of keys that the filter excluded when it was set; null without a filter.</summary>
     public long? LeftBehind { get; init; }
 
     /// <summary>Whether other applications may use the source: there are patterns, or other databases in use.</summary>
@@ -78,38 +78,38 @@ public sealed record FollowReport(string Run)
 
     public string? Problem { get; init; }
 
-    /// <summary>What the user has to put into the annotation before keys are replaced.</summary>
+    /// <summary>The value that the user must put into the approval annotation before keys are replaced.</summary>
     public string? Question { get; init; }
 
-    /// <summary>What <see cref="Question"/> asks about, and what earlier questions have had approved.</summary>
+    /// <summary>The reasons for <see cref="Question"/>, and the reasons that were approved earlier.</summary>
     public IReadOnlyList<Doubt>? Doubts { get; init; }
 
-    /// <summary>Of the orders in force. No attempt under earlier orders can succeed any more.</summary>
+    /// <summary>The generation of the current orders. Attempts under earlier orders can no longer succeed.</summary>
     public long Generation { get; init; }
 
     public SourceTraits? Traits { get; init; }
 
     public IReadOnlyList<Hazard>? Hazards { get; init; }
 
-    /// <summary>What the switch-over saw of a source that stayed open.</summary>
+    /// <summary>What the switchover observed of writes to a source that stayed writable.</summary>
     public SourceWrites LastWrites { get; init; }
 
-    /// <summary>Which closed server could not write its configuration file, and the remedy.</summary>
+    /// <summary>Names a read-only source server that could not save its configuration file, and the fix.</summary>
     public string? Unsaved { get; init; }
 
-    /// <summary>The cluster has every write from before this time; null before its first whole copy.</summary>
+    /// <summary>The cluster has every write from before this time; null until the first full copy completes.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
-    /// <summary>When the follower last met a <see cref="HalfMark"/>, or a new trace of one.</summary>
+    /// <summary>When the follower last saw a <see cref="HalfMark"/> or a new restore ID in the source.</summary>
     public DateTimeOffset? SawRestoreAt { get; init; }
 
-    /// <summary>The last ids that the source had in <see cref="HalfMark.Trace"/>.</summary>
+    /// <summary>The most recent restore IDs from the source's <see cref="HalfMark.Trace"/>.</summary>
     public IReadOnlyList<string>? KnownRestores { get; init; }
 
-    /// <summary>Asks the operator to keep readers out, until the cluster has a restore of its source.</summary>
+    /// <summary>If set, asks the operator to block reads until a restore in the source has been replicated.</summary>
     public DateTimeOffset? CatchesUpSince { get; init; }
 
-    /// <summary>With that request: whether every master of the source can still be followed.</summary>
+    /// <summary>During that request, whether every master of the source can still be followed.</summary>
     public bool CanCatchUp { get; init; }
 
     [JsonIgnore]
@@ -123,7 +123,7 @@ public sealed record FollowReport(string Run)
 
     public long CopiedKeys { get; init; }
 
-    /// <summary>Of the copies that are under way.</summary>
+    /// <summary>The total number of keys in the copies that are in progress.</summary>
     public long TotalKeys { get; init; }
 
     /// <summary>How often slots had to be copied again.</summary>
@@ -133,31 +133,31 @@ public sealed record FollowReport(string Run)
 
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    /// <summary>The processes that led the cluster when its marks were last trusted.</summary>
+    /// <summary>Identifies the cluster's master processes when its slot marks were last trusted.</summary>
     public string? Lineup { get; init; }
 
-    /// <summary>The slots of each of them.</summary>
+    /// <summary>The slots of each of those masters.</summary>
     public IReadOnlyList<string>? Layout { get; init; }
 
-    /// <summary>The runs of the followers through which the keys come.</summary>
+    /// <summary>The runs of the followers further up the replication chain, for detecting cycles.</summary>
     public IReadOnlyList<string>? Upstream { get; init; }
 
-    /// <summary>See <see cref="WriteBar.FirstToken"/>; null where the source is not closed by the follower.</summary>
+    /// <summary>See <see cref="WriteBar.FirstToken"/>; null if the follower leaves the source writable.</summary>
     public int? Token { get; init; }
 
-    /// <summary>Of a source that is a RedisCluster, whose operator keeps it closed.</summary>
+    /// <summary>The source's UID if it is a RedisCluster, whose own operator keeps it read-only.</summary>
     public string? SourceUid { get; init; }
 
-    /// <summary>That RedisCluster; after the promotion, the last of its name that the follower has judged.</summary>
+    /// <summary>That RedisCluster. After the promotion, the last cluster of its name that was checked.</summary>
     public SourceCluster? Former { get; init; }
 
-    /// <summary>The processes of the source that an attempt may have closed, until each was opened again.</summary>
+    /// <summary>The run IDs of source servers that an attempt may have made read-only, until that is undone.</summary>
     public IReadOnlyList<string>? ClosedServers { get; init; }
 
-    /// <summary>On Redis 6, the commands of each user from before the source was closed.</summary>
+    /// <summary>On Redis 6, each user's ACL command rules from before the source was made read-only.</summary>
     public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
 
-    /// <summary>After the promotion: which server of the source was last found open, and for how long.</summary>
+    /// <summary>After the promotion: which source server was last found writable, and for how long.</summary>
     public string? FoundOpen { get; init; }
 
     /// <param name="closesSource">Whether the switchover is to make the whole source read-only.</param>
@@ -184,8 +184,8 @@ public sealed record FollowReport(string Run)
     }
 }
 
-/// <summary>One reason to ask before the cluster's keys are replaced.</summary>
-/// <param name="Subject">Tells it from all others, such as by the process that came back empty.</param>
+/// <summary>A reason to ask for approval before the cluster's keys are replaced.</summary>
+/// <param name="Subject">Identifies the reason, for example by the process that restarted empty.</param>
 /// <param name="LostSlots">The slots whose keys the source may have lost.</param>
 public sealed record Doubt(string Subject, string Situation, string? LostSlots = null, bool IsApproved = false);
 
@@ -198,10 +198,10 @@ public enum SourceWrites
     /// <summary>Other applications may have written, but the stream had no change of a chosen key.</summary>
     NoneChosen,
 
-    /// <summary>Other applications may have written, but two readings of the chosen keys were equal.</summary>
+    /// <summary>Other applications may have written, but two scans of the chosen keys gave the same result.</summary>
     SameReadings,
 
-    /// <summary>Chosen keys changed only as expiry changes them. A client that deletes looks the same.</summary>
+    /// <summary>The only changes to chosen keys look like expiry. Deletions by a client look the same.</summary>
     LikeExpiry,
 }
 
@@ -212,13 +212,13 @@ public enum FollowPhase
     Streaming,
     Scanning,
 
-    /// <summary>The source may be closed. A failure opens it again.</summary>
+    /// <summary>The source may be read-only. A failure makes it writable again.</summary>
     Closing,
 
-    /// <summary>The recorded point: the last write has arrived, and nothing opens the source any more.</summary>
+    /// <summary>The recorded point of no return: the last write has arrived, and the source stays read-only.</summary>
     Decided,
 
-    /// <summary>Replicas have that record too, so the cluster may open.</summary>
+    /// <summary>The replicas have that record too, so the cluster may accept writes.</summary>
     Promoted,
 }
 

@@ -3,11 +3,11 @@ using System.Security.Cryptography;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// A finding that would lose writes, or leave the application unable to write. No switch-over begins until the user
-/// has accepted it by its id.
+/// A finding that would lose writes or leave the application unable to write. It blocks the switchover until the user
+/// accepts it by its ID.
 /// </summary>
-/// <param name="Kind">Begins the id.</param>
-/// <param name="Text">What was found, and the remedy. It names no key, as it goes into the status.</param>
+/// <param name="Kind">The prefix of the ID.</param>
+/// <param name="Text">The finding and its fix. It appears in the status, so it must not name keys.</param>
 public sealed record Hazard(string Kind, string Text)
 {
     public const string Annotation = "slotwise.dev/accept-findings";
@@ -46,7 +46,7 @@ public sealed record Hazard(string Kind, string Text)
             + Annotation;
     }
 
-    /// <summary>The id names the run, so an acceptance that stays in Git does not count for a later move.</summary>
+    /// <summary>The ID depends on the run, so an acceptance left in Git does not apply to a later migration.</summary>
     public string IdIn(string run) =>
         $"{Kind}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(run)), 0, 3)}";
 

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>What applications rely on in a source besides its keys. Null stands for what it does not tell.</summary>
+/// <summary>The source's features that applications may rely on. Null means that it is not reported.</summary>
 public sealed record SourceTraits
 {
     /// <summary><c>noeviction</c> also for a source without a memory limit.</summary>
@@ -8,15 +8,15 @@ public sealed record SourceTraits
 
     public string? KeyspaceEvents { get; init; }
 
-    /// <summary>Without <c>default</c>, and without those of Slotwise.</summary>
+    /// <summary>The ACL users, except <c>default</c> and those of Slotwise.</summary>
     public IReadOnlyList<string>? Users { get; init; }
 
     public int? SearchIndexes { get; init; }
 
-    /// <summary>True if the follower logs in. For another RedisCluster, the spec does not show that.</summary>
+    /// <summary>Whether the follower authenticates. The spec does not show that for a source RedisCluster.</summary>
     public bool? HasPassword { get; init; }
 
     public bool? HasTls { get; init; }
-    /// <summary>Commands of clients that may span slots, and whose keys no stream shows whole.</summary>
+    /// <summary>Client commands that may span slots, but whose keys the stream does not fully show.</summary>
     public IReadOnlyList<string>? UnseenCommands { get; init; }
 }

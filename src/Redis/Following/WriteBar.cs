@@ -1,26 +1,26 @@
 namespace Slotwise.Redis;
 
 /// <summary>
-/// A server is closed by asking for more replicas than any server has. The number also says how far the switch-over
-/// is, so that the source's own operator can tell, and needs no connection to the other side.
+/// Makes a server read-only by setting min-replicas-to-write higher than any replica count. The value also encodes the
+/// switchover's stage, so the source's own operator can read it without a connection to the other side.
 /// </summary>
 public static class WriteBar
 {
     public const string Directive = "min-replicas-to-write";
 
-    /// <summary>A multiple of it is added to the former value while the switch-over may still be taken back.</summary>
+    /// <summary>A multiple of this is added to the previous value while the switchover can be rolled back.</summary>
     public const int Tentative = 1_000_000;
 
-    /// <summary>From here on the server is closed for good, and the number is the switch-over's token.</summary>
+    /// <summary>From this value on, the server stays read-only and the value is the switchover token.</summary>
     public const int FirstToken = 1_000_000_000;
 
-    /// <summary>A selector that allows no command marks a user of a RedisCluster who may not write.</summary>
+    /// <summary>An ACL selector without commands that marks a RedisCluster's user as read-only.</summary>
     public const string ReadOnlyMark = "(~slotwise-read-only";
 
-    /// <summary>The users of a RedisCluster have this word once its operator keeps it closed without the bar.</summary>
+    /// <summary>An ACL selector that shows that the operator now blocks writes without min-replicas-to-write.</summary>
     public const string HandedOverMark = "(~slotwise-handed-over";
 
-    /// <summary>The name of the connections of an operator that honours the bar. Earlier ones would reset it.</summary>
+    /// <summary>The client name of operators that preserve this setting. Earlier releases would reset it.</summary>
     public const string OperatorName = "slotwise-keeps-closed";
 
     public static int Read(IReadOnlyDictionary<string, string> directives) =>

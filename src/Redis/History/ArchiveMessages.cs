@@ -3,12 +3,12 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Redis;
 
-/// <summary>What the operator asks of a running archiver.</summary>
+/// <summary>The operator's instructions to a running archiver.</summary>
 public sealed record ArchiveOrders
 {
     public const int DefaultDays = 7;
 
-    /// <summary>How many days of restorable seconds stay.</summary>
+    /// <summary>The retention period for point-in-time restores.</summary>
     public int? Days { get; init; }
 
     public bool IsOfStandby { get; init; }
@@ -22,25 +22,25 @@ public sealed record ArchiveOrders
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DataOrigin? RestoredFrom { get; init; }
 
-    /// <summary>The user wants a base of each shard from after this time.</summary>
+    /// <summary>Requests a base snapshot of each shard that is newer than this time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? BasesAfter { get; init; }
 }
 
-/// <summary>What an archiver says of itself.</summary>
+/// <summary>The status that an archiver reports.</summary>
 public sealed record ArchiveReport(DateTimeOffset At, HistoryOutline History)
 {
     public string? Reason { get; init; }
 
     public string? Problem { get; init; }
 
-    /// <summary>What waits on the archiver's disk for the store.</summary>
+    /// <summary>The bytes on the archiver's disk that are waiting for upload.</summary>
     public long SpooledBytes { get; init; }
 
-    /// <summary>The fork of the shard whose last base is the oldest.</summary>
+    /// <summary>The fork time of the oldest among the shards' latest base snapshots.</summary>
     public DateTimeOffset? OldestBaseAt { get; init; }
 
-    /// <summary>Why bases keep failing. Like the next two, it can hold while every second is archived.</summary>
+    /// <summary>Why base snapshots keep failing. Like the next two, it can be set while archiving works.</summary>
     public string? FailingBases { get; init; }
 
     public string? MissingFiles { get; init; }

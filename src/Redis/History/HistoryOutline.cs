@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>What a store has of a history. Times are whole seconds, and lists begin with the oldest.</summary>
+/// <summary>Summarizes an archived history. Times are whole seconds, and lists are sorted oldest first.</summary>
 public sealed record HistoryOutline(
     IReadOnlyList<HistoryRange> Ranges,
     IReadOnlyList<HistoryGap> Gaps,
@@ -16,7 +16,7 @@ public sealed record HistoryOutline(
     public HistoryMix? Mixed { get; init; }
 }
 
-/// <summary>The newest keys of each slot, while no whole second is archived.</summary>
+/// <summary>A restore point with each slot's newest data, for when no second is archived for all slots.</summary>
 /// <param name="OlderSlots">The slots that are more than two seconds older than <paramref name="At"/>.</param>
 public sealed record HistoryMix(string Id, DateTimeOffset At, string OlderSlots, DateTimeOffset OldestAt)
 {
@@ -31,7 +31,7 @@ public sealed record HistoryMix(string Id, DateTimeOffset At, string OlderSlots,
     }
 }
 
-/// <summary>Seconds that can be restored, with both ends.</summary>
+/// <summary>An inclusive range of seconds that can be restored.</summary>
 public sealed record HistoryRange(DateTimeOffset From, DateTimeOffset To);
 
 /// <summary>The seconds between two ranges.</summary>
@@ -41,5 +41,5 @@ public sealed record HistoryGap(DateTimeOffset From, DateTimeOffset To, string C
 /// <param name="Before">A restorable second that precedes it in the stream.</param>
 public sealed record HistoryFlush(DateTimeOffset At, DateTimeOffset? Before);
 
-/// <summary>The last second before a loss of keys. It outlasts retention.</summary>
+/// <summary>The last second before keys were lost. It is exempt from retention.</summary>
 public sealed record HistoryHold(string Id, DateTimeOffset At, long Keys);

@@ -2,7 +2,7 @@ namespace Slotwise.Redis;
 
 public static class HistoryTime
 {
-    /// <summary>As a user writes it in the field <c>time</c>.</summary>
+    /// <summary>Formats a time as users write it in the field <c>time</c>.</summary>
     public static string Format(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 

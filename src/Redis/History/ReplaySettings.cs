@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// The settings on which the effect of a replicated command depends: encodings, and the defaults of modules. As a text,
-/// each line has a name and its value.
+/// The settings that affect the result of a replicated command: encodings and module defaults. They are serialized as
+/// one name and value per line.
 /// </summary>
 public static partial class ReplaySettings
 {
@@ -16,7 +16,7 @@ public static partial class ReplaySettings
 
     static readonly string[] OfKnownModules = ["ts-*", "bf-*", "cf-*", "bf.*"];
 
-    /// <summary>Other modules have their name and a dot before each setting.</summary>
+    /// <summary>Reads the settings. Those of other modules are prefixed with the module's name and a dot.</summary>
     public static RedisCommand<IReadOnlyDictionary<string, string>> Ask { get; } =
         ServerCommands.ConfigGet([.. OfEncodings, .. OfKnownModules, "*.*"]);
 
@@ -26,7 +26,7 @@ public static partial class ReplaySettings
             .OrderBy(one => one.Key, StringComparer.Ordinal)
             .Select(one => $"{one.Key} {one.Value}"));
 
-    /// <summary>Anybody who can write to a store can change the text, so it is filtered again.</summary>
+    /// <summary>Parses and filters the settings again, as anyone who can write to the store can edit them.</summary>
     public static IEnumerable<(string Name, string Value)> Read(string text) =>
         from line in text.Split('\n')
         let parts = line.Split(' ', 2)
@@ -35,7 +35,9 @@ public static partial class ReplaySettings
 
     public static bool IsOfModule(string name) => !FitsAny(OfEncodings, name);
 
-    /// <summary>A history's notes are not encrypted, and the text of an unknown module may be a password.</summary>
+    /// <summary>
+    /// Filters settings: history metadata is unencrypted, and an unknown module's string may be a password.
+    /// </summary>
     static bool Counts(string name, string value) => Name().IsMatch(name) && !OfProcess().IsMatch(name)
         && (FitsAny(OfEncodings, name) || FitsAny(OfKnownModules, name)
             ? PlainText().IsMatch(value)
@@ -47,7 +49,7 @@ public static partial class ReplaySettings
     [GeneratedRegex(@"^[A-Za-z0-9._-]{1,100}\z")]
     private static partial Regex Name();
 
-    /// <summary>These change no key.</summary>
+    /// <summary>Matches settings that do not affect keys.</summary>
     [GeneratedRegex(@"thread|^search\.|^lua\.|^ts-libmr|^ts-topology")]
     private static partial Regex OfProcess();
 

@@ -3,25 +3,25 @@ using System.Net;
 namespace Slotwise.Redis.Relays;
 
 /// <summary>
-/// Replaces the addresses in one reply. A replica that clients cannot reach is left out. Such a master keeps its address,
-/// as clients refuse a topology that lacks slots. An IPv6 address gets no brackets, as servers give it none.
+/// Rewrites the addresses in one reply. Replicas that clients cannot reach are omitted. Such masters keep their
+/// address, as clients reject a topology with missing slots. IPv6 addresses get no brackets, as in Redis' own replies.
 /// </summary>
 sealed class AddressRewriter(IAddressBook addresses, CancellationToken cancellationToken)
 {
     const int FieldsOfNodeLine = 8;
     const int FirstNodeOfRange = 2;
 
-    // CLUSTER SLOTS names a node once for each of its ranges
+    // Caches lookups, because CLUSTER SLOTS lists a server once for each of its ranges.
     readonly Dictionary<(string Ip, string Hostname), RedisEndpoint?> _found = [];
 
-    /// <summary>For a line such as <c>-MOVED 3999 10.0.0.7:6379</c>; null to leave it as it is.</summary>
+    /// <summary>Rewrites a line such as <c>-MOVED 3999 10.0.0.7:6379</c>; null leaves it unchanged.</summary>
     public async ValueTask<string?> RewriteRedirectionAsync(string line) =>
         line.TrimEnd().Split(' ') is [var code, var slot, var address] && ushort.TryParse(slot, out _) && HostOf(address) is { } host
         && await FindAsync(host) is { } outside
             ? $"{code} {slot} {outside.Host}:{outside.Port}\r\n"
             : null;
 
-    /// <summary>Null for a reply that has not the shape of its kind.</summary>
+    /// <summary>Returns null if the reply does not have the expected format.</summary>
     public async ValueTask<RespValue?> RewriteTopologyAsync(RequestKind kind, RespValue reply) => kind switch
     {
         RequestKind.Slots when All(reply, IsRange) => await MapAsync(reply, RewriteRangeAsync),
@@ -80,7 +80,7 @@ sealed class AddressRewriter(IAddressBook addresses, CancellationToken cancellat
         return new RespValue(map.Kind, items);
     }
 
-    // first slot, last slot, the master, its replicas; each node is endpoint, port, id and a map with its other names
+    // A range is: first slot, last slot, master, replicas. A server is: endpoint, port, ID, map of other addresses.
     async ValueTask<RespValue?> RewriteRangeAsync(RespValue range)
     {
         var items = range.Items.ToArray();
@@ -121,7 +121,7 @@ sealed class AddressRewriter(IAddressBook addresses, CancellationToken cancellat
             return TextOf(node, "role") is "master" or "primary" ? node : null;
         }
 
-        // A server that speaks only TLS names no port, but the relay's clients may be in the clear.
+        // A TLS-only server reports no "port", but the relay's clients may use plaintext.
         return WithAddress(node.TryGetEntry("port", out _) ? node : new RespValue(node.Kind, [.. node.Items, RespValue.Text("port"), RespValue.Null]), outside);
     }
 
@@ -157,8 +157,8 @@ sealed class AddressRewriter(IAddressBook addresses, CancellationToken cancellat
         return string.Join(' ', fields);
     }
 
-    // The endpoint is an address or a name. "?" is a name that the node lacks. Nothing at all means the host that the
-    // client dialled, which is an outside one already.
+    // The endpoint is an IP address or a hostname, and "?" means that the server has no hostname. An empty endpoint
+    // means the host that the client connected to, which is already an external address.
     async ValueTask<RedisEndpoint?> FindAsync(string endpoint, string ip = "", string hostname = "")
     {
         var node = IPAddress.TryParse(endpoint, out _) ? (endpoint, hostname) : (ip, endpoint is "" or "?" ? hostname : endpoint);

@@ -1,9 +1,9 @@
 namespace Slotwise.Redis.Relays;
 
 /// <summary>
-/// Matches the replies of one connection to its requests, by counting both. Only the few requests whose replies matter
-/// are remembered, so a pipeline of ordinary commands costs no memory. Where even the client could not count, as after
-/// a refused CLIENT REPLY, it gives up: from then on no reply is taken for a topology, and one is always owed.
+/// Matches a connection's replies to its requests by counting both. Only requests whose replies matter are stored, so a
+/// pipeline of ordinary commands costs no memory. If even the client could not count, as after a rejected CLIENT REPLY,
+/// tracking stops: no later reply is treated as a topology, and a reply always counts as outstanding.
 /// </summary>
 sealed class Conversation
 {
@@ -13,7 +13,7 @@ sealed class Conversation
     readonly Queue<(long Position, RequestKind Kind, int Arguments)> _remembered = new();
     readonly Dictionary<long, RequestKind> _queuedTopologies = [];
 
-    // what the requests say
+    // State derived from requests.
     long _sent;
     long _sentUpToBlocking;
     bool _isInMulti;
@@ -23,7 +23,7 @@ sealed class Conversation
     bool _hasAskedForSilence;
     bool _hasUncountedSync;
 
-    // what the replies say
+    // State derived from replies.
     long _answered;
     long _queued;
     int _confirmed;
@@ -36,7 +36,7 @@ sealed class Conversation
 
     public bool IsMonitoring { get; private set; }
 
-    /// <summary>Whether the server has carried out a request. Before a login it takes only RESET and QUIT.</summary>
+    /// <summary>Whether the server has executed a request. Before a login it accepts only RESET and QUIT.</summary>
     public bool HasServed { get; private set; }
 
     public bool OwesReply => _answered < _sent;
@@ -48,21 +48,21 @@ sealed class Conversation
     /// <summary>Whether the client should wait for replies before it sends more.</summary>
     public bool IsFull => _remembered.Count >= MostRemembered;
 
-    /// <summary>Whether anything but an error begins a replication stream.</summary>
+    /// <summary>Whether the next reply starts a replication stream, unless it is an error.</summary>
     public bool ExpectsReplication => _hasUncountedSync || Due == RequestKind.Sync;
 
-    /// <summary>In RESP2 messages and confirmations are arrays. While they can come, no stored value can.</summary>
+    /// <summary>Whether arrays are pub/sub pushes. In RESP2, a subscriber receives no stored values.</summary>
     public bool ArraysArePushes => !IsResp3 && (_subscriptions.Any || Due.ChangesSubscriptions());
 
     /// <summary>The kind of the oldest request that has no reply yet.</summary>
     public RequestKind Due => _remembered.TryPeek(out var request) && request.Position == _answered ? request.Kind : RequestKind.Ordinary;
 
-    /// <summary>What an item of the next reply answers, if that is the reply of an EXEC.</summary>
+    /// <summary>Returns the kind of the queued request at an index of the next EXEC reply.</summary>
     public RequestKind QueuedAt(long index) => _queuedTopologies.Count == 0 ? RequestKind.Ordinary : _queuedTopologies.GetValueOrDefault(index);
 
     public void Send(RequestKind kind, int arguments)
     {
-        // Servers differ in what becomes of CLIENT REPLY before an empty request, and within MULTI.
+        // Servers differ in how they handle CLIENT REPLY before an empty request and inside MULTI.
         var isUnclear = kind == RequestKind.Empty ? _skipsNextReply : _isInMulti && kind is RequestKind.ReplyOn or RequestKind.ReplyOff or RequestKind.ReplySkip;
         var isSilent = Follow(kind);
         if (HasGivenUp || isUnclear || (isSilent && kind.ChangesReplies()))
@@ -88,7 +88,7 @@ sealed class Conversation
         SkipSecondMonitor();
     }
 
-    /// <summary>A simple string, without its plus sign.</summary>
+    /// <summary>Handles a simple string reply, passed without its plus sign.</summary>
     public void ReceiveStatus(ReadOnlySpan<byte> text)
     {
         var due = Due;
@@ -106,7 +106,7 @@ sealed class Conversation
             return;
         }
 
-        // A subscription within MULTI puts more items into the reply of EXEC than that announces.
+        // A subscription inside MULTI adds more items to the EXEC reply than its header announces.
         if (due.ChangesReplies() || _queuedTopologies.Count >= MostRemembered)
         {
             GiveUp();
@@ -120,7 +120,7 @@ sealed class Conversation
         Answer();
     }
 
-    /// <summary>An error, without its minus sign.</summary>
+    /// <summary>Handles an error reply, passed without its minus sign.</summary>
     public void ReceiveError(ReadOnlySpan<byte> text)
     {
         if (_hasAskedForSilence && MayRefuseSilence(text))
@@ -129,7 +129,7 @@ sealed class Conversation
         }
         else if (_slotJustLeft != NoSlot && Ascii.Equals(text[..(text.LastIndexOf((byte)' ') + 1)], $"MOVED {_slotJustLeft} "))
         {
-            // The slot moved before the SUNSUBSCRIBE arrived. So the server had left the channel by itself, and this is the reply.
+            // The slot moved before SUNSUBSCRIBE arrived. The earlier confirmation was unsolicited; this is the reply.
             _slotJustLeft = NoSlot;
         }
         else if (text.StartsWith("EXECABORT"u8))
@@ -142,7 +142,7 @@ sealed class Conversation
         }
     }
 
-    /// <summary>Any other reply.</summary>
+    /// <summary>Handles any other reply.</summary>
     public void ReceiveValue(bool isMap)
     {
         HasServed = true;
@@ -152,7 +152,7 @@ sealed class Conversation
         Answer();
     }
 
-    /// <summary>A confirmation of pub/sub. A request gets one for each channel, and a server sends some unasked.</summary>
+    /// <summary>Handles a pub/sub confirmation. A request gets one per channel, and some are unsolicited.</summary>
     public void ReceiveConfirmation(RequestKind kind, int? slot, long count)
     {
         HasServed = true;
@@ -174,7 +174,7 @@ sealed class Conversation
         error.StartsWith("NOAUTH "u8) || error.StartsWith("BUSY "u8) || error.IndexOf("'client|reply'"u8) >= 0
         || Encoding.ASCII.GetString(error).StartsWith("ERR unknown command 'client'", StringComparison.OrdinalIgnoreCase);
 
-    // True when the request gets no reply.
+    // Updates the request state, and returns true if the request gets no reply.
     bool Follow(RequestKind kind)
     {
         var isSkipped = _skipsNextReply;
@@ -212,7 +212,7 @@ sealed class Conversation
         _confirmed = 0;
         _slotJustLeft = NoSlot;
 
-        // A server that closes a connection may say why without being asked.
+        // A server may send an unsolicited error before it closes the connection.
         if (due == RequestKind.Uncountable || !OwesReply)
         {
             return;
@@ -227,7 +227,7 @@ sealed class Conversation
         SkipSecondMonitor();
     }
 
-    // A server does not answer the MONITOR of a client that monitors already.
+    // A server does not reply to MONITOR if the client is already monitoring.
     void SkipSecondMonitor()
     {
         while (IsMonitoring && Due == RequestKind.Monitor)

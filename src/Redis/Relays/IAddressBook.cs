@@ -1,15 +1,15 @@
 namespace Slotwise.Redis.Relays;
 
-/// <summary>Knows at which address a relay's clients reach a node.</summary>
+/// <summary>Maps a server's internal address to the one that a relay's clients use.</summary>
 public interface IAddressBook
 {
     /// <summary>
-    /// Looks a node up by what a server said of it. One of the two may be empty: a redirection has only one, and a node may have lost its address.
-    /// An answer that needs a question to somebody else takes a few seconds at most.
+    /// Looks up a server by IP address or hostname. Either may be empty: a redirection has only one, and a server's
+    /// address may be unknown. A remote lookup takes a few seconds at most.
     /// </summary>
-    /// <param name="ip">Its address inside, without brackets.</param>
-    /// <param name="hostname">The name that it announces.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>Null for a node that clients cannot reach.</returns>
+    /// <param name="ip">The internal address, without brackets.</param>
+    /// <param name="hostname">The announced hostname.</param>
+    /// <param name="cancellationToken">Cancels the lookup.</param>
+    /// <returns>Null if clients cannot reach the server.</returns>
     ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken);
 }

@@ -5,20 +5,20 @@ using System.Net.Sockets;
 namespace Slotwise.Redis.Relays;
 
 /// <summary>
-/// Passes the bytes of one client to one server and back. It changes nothing but the addresses in redirections and in
-/// the replies of CLUSTER SLOTS, SHARDS, NODES and REPLICAS. Only these replies are ever held as a whole.
+/// Proxies one client connection to one server. It changes only the addresses in redirections and in the replies to
+/// CLUSTER SLOTS, SHARDS, NODES and REPLICAS. Only these replies are buffered completely.
 /// </summary>
 public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
 {
     const int BufferSize = 64 << 10;
 
-    // twice a CLUSTER SLOTS that has a range for each slot, with six nodes each
+    // Twice the size of a CLUSTER SLOTS reply with one range per slot and six servers per range.
     const int LongestTopology = 32 << 20;
 
-    // how long a client that has sent its last byte waits for a silent server
+    // How long to wait for an unresponsive server after the client has finished sending.
     static readonly TimeSpan ReplyPatience = TimeSpan.FromSeconds(10);
 
-    // A blocked pop must not outlive its client, or it takes an element that nobody gets.
+    // A blocking pop must not outlive its client, or the popped element is lost.
     static readonly TimeSpan BlockedPatience = TimeSpan.FromMilliseconds(100);
 
     // guards the conversation, its scanners and the fields below
@@ -33,17 +33,17 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     bool _isPassingReplies;
     long _serverReads;
 
-    // of the replies' direction alone
+    // Used only by the task that forwards replies, so it needs no lock.
     ArrayBufferWriter<byte>? _topology;
 
-    /// <summary>Whether the server has carried out a request. One that demands a password does that only after a login.</summary>
+    /// <summary>Whether the server has executed a request. If it requires a password, this implies a login.</summary>
     public bool HasServed => _conversation.HasServed;
 
     /// <summary>
-    /// Runs until one side ends or fails; neither is an error. The caller disposes of both streams.
+    /// Runs until either side closes or fails, which does not throw. The caller disposes both streams.
     /// </summary>
-    /// <param name="drain">Ends it at the first moment when no reply is owed, no request is half sent and no MULTI or WATCH is open.</param>
-    /// <param name="cancellationToken">Ends it at once, with an exception.</param>
+    /// <param name="drain">Stops the relay once no reply, partial request, MULTI or WATCH is pending.</param>
+    /// <param name="cancellationToken">Aborts the relay with an exception.</param>
     public async Task RunAsync(CancellationToken drain, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -57,7 +57,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
 
     static bool IsEndOfConnection(Exception exception) => exception is IOException or SocketException or ObjectDisposedException;
 
-    // A read of no bytes waits for some, so that an idle connection holds no buffer.
+    // A zero-byte read waits for data, so an idle connection holds no buffer.
     static ValueTask<int> WaitForBytesAsync(Stream stream, CancellationToken stop) => stream.ReadAsync(Memory<byte>.Empty, stop);
 
     async Task RunToEndAsync(Func<CancellationToken, Task> direction, CancellationToken stop)
@@ -96,7 +96,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             }
             finally
             {
-                // requests carry passwords
+                // Requests can contain passwords.
                 buffer.AsSpan(0, length).Clear();
                 ArrayPool<byte>.Shared.Return(buffer);
             }
@@ -111,7 +111,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         await WaitForLastRepliesAsync(stop);
     }
 
-    // False when a drain has ended the relay. The server then sees nothing of these requests.
+    // Returns false if a drain has stopped the relay. These requests are then not forwarded.
     bool TryScan(RequestScanner scanner, ReadOnlySpan<byte> requests)
     {
         lock (_lock)
@@ -128,7 +128,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    // A server that refuses a request says why and closes. That reply must still reach the client.
+    // A server may reply with an error and close the connection. That reply must still reach the client.
     async ValueTask<bool> TrySendAsync(ReadOnlyMemory<byte> requests, CancellationToken stop)
     {
         try
@@ -143,14 +143,14 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    // The client may have closed only its sending half. The server is not told so without need, as it would drop
-    // what it has not yet written.
+    // The client may have only half-closed its connection. The half-close is forwarded only when necessary, because the
+    // server would drop its unsent replies.
     async Task WaitForLastRepliesAsync(CancellationToken stop)
     {
         bool mayBlock, hasGivenUp;
         lock (_lock)
         {
-            // half a request may be enough for an error
+            // Even a partial request can cause an error reply.
             if (_isInRequest)
             {
                 _conversation.Send(RequestKind.Uncountable, 0);
@@ -238,7 +238,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    // Writes what was read at once in one write. Returns how much of it was used.
+    // Forwards the data of one read in one write. Returns the number of bytes consumed.
     async ValueTask<int> PassAsync(ReplyScanner scanner, ReadOnlyMemory<byte> replies, CancellationToken stop)
     {
         ArrayBufferWriter<byte>? changed = null;
@@ -325,7 +325,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    // Sets one of the flags, and draws the consequences.
+    // Sets a state flag, then resumes reading requests or stops the relay if the new state allows it.
     void Note(ref bool flag, bool value)
     {
         lock (_lock)

@@ -2,17 +2,17 @@ using System.Runtime.InteropServices;
 
 namespace Slotwise.Redis.Relays;
 
-/// <summary>Bytes of a server that are treated alike.</summary>
-/// <param name="Length">Zero when more bytes are needed to tell.</param>
-/// <param name="Topology">The request that they answer, if that asked for addresses.</param>
-/// <param name="IsRedirection">Whether they are one whole MOVED or ASK.</param>
-/// <param name="EndsTopology">Whether the reply to that request ends with them.</param>
+/// <summary>A run of bytes from the server that the relay handles as a unit.</summary>
+/// <param name="Length">Zero if more input is needed.</param>
+/// <param name="Topology">The kind of topology request that the bytes answer, if any.</param>
+/// <param name="IsRedirection">Whether the bytes are one complete MOVED or ASK error.</param>
+/// <param name="EndsTopology">Whether the bytes complete the topology reply.</param>
 readonly record struct ReplyPiece(int Length, RequestKind Topology = RequestKind.Ordinary, bool IsRedirection = false, bool EndsTopology = false);
 
-/// <summary>Finds the replies in what a server sends, cut anywhere, and sets those with addresses apart. It keeps no bytes.</summary>
+/// <summary>Finds the replies with addresses in a server's output, split at any byte, without buffering.</summary>
 sealed class ReplyScanner(Conversation conversation)
 {
-    // a line or a channel's name up to this length is seen as a whole
+    // Lines and channel names up to this length are parsed only once they are complete.
     const int LongestText = 512;
 
     readonly List<Collection> _open = [];
@@ -23,7 +23,7 @@ sealed class ReplyScanner(Conversation conversation)
     RequestKind _topology;
     int _topologyDepth;
 
-    // of the outermost collection
+    // The state of the outermost collection.
     RespType _type;
     long _items;
     Push? _push;
@@ -34,7 +34,7 @@ sealed class ReplyScanner(Conversation conversation)
 
     long Index => _items - _open[0].Left;
 
-    /// <summary>The next piece at the beginning of the input. The caller offers what follows it again.</summary>
+    /// <summary>Returns the first piece of the input. The caller passes the remainder to the next call.</summary>
     public ReplyPiece Next(ReadOnlySpan<byte> input)
     {
         var at = 0;
@@ -94,7 +94,7 @@ sealed class ReplyScanner(Conversation conversation)
         return new ReplyPiece(at, _topology);
     }
 
-    /// <summary>Lets the rest of a topology pass like any reply. False if none has begun.</summary>
+    /// <summary>Treats the rest of the current topology reply as an ordinary reply. False if there is none.</summary>
     public bool TryEndTopology()
     {
         var hadBegun = _topology != RequestKind.Ordinary;
@@ -127,7 +127,7 @@ sealed class ReplyScanner(Conversation conversation)
         return length;
     }
 
-    // A value is counted where it begins. False when more bytes are needed first.
+    // Counts a value at its header line. Returns false if more input is needed.
     bool TryRead(in RespLine line, ReadOnlySpan<byte> following)
     {
         _isInLongLine = line.IsCut;
@@ -177,7 +177,7 @@ sealed class ReplyScanner(Conversation conversation)
         return true;
     }
 
-    // The first item of a push says what it is. The second is the channel.
+    // The first item of a push is its type, and the second is the channel.
     void ReadPushed(ReadOnlySpan<byte> item)
     {
         if (Index == 1)
@@ -206,7 +206,7 @@ sealed class ReplyScanner(Conversation conversation)
             _push = isPush ? default(Push) : null;
         }
 
-        // Attributes and pushes may stand within the reply of an EXEC, and are none of its items.
+        // Attributes and pushes can appear inside an EXEC reply, but do not count as its items.
         _open.Add(new Collection(Math.Max(items, 1), IsItem: type is not (RespType.Attributes or RespType.Push)));
         if (items <= 0)
         {

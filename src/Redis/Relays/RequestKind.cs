@@ -1,15 +1,15 @@
 namespace Slotwise.Redis.Relays;
 
-/// <summary>What a relay has to know of a request. A confirmation of pub/sub has the kind of the request that causes it.</summary>
+/// <summary>Classifies requests for the relay. A pub/sub confirmation has the kind of its request.</summary>
 enum RequestKind : byte
 {
-    /// <summary>Gets one reply, which is none of our business.</summary>
+    /// <summary>Gets one reply, which the relay does not inspect.</summary>
     Ordinary,
 
     /// <summary>An empty line or array, which gets no reply.</summary>
     Empty,
 
-    /// <summary>May wait for ever, and then take an element away.</summary>
+    /// <summary>May block indefinitely, and then consume an element.</summary>
     Blocking,
     Multi,
 
@@ -40,16 +40,16 @@ enum RequestKind : byte
     /// <summary>SYNC or PSYNC.</summary>
     Sync,
 
-    /// <summary>Nobody can tell which replies follow.</summary>
+    /// <summary>The replies that follow cannot be predicted.</summary>
     Uncountable,
 }
 
 static class RequestKinds
 {
-    /// <summary>No word that matters is longer.</summary>
+    /// <summary>The length of the longest word that affects the classification.</summary>
     public const int LongestWord = 12;
 
-    /// <summary>From the first three words, in lower case, and the number of all words.</summary>
+    /// <summary>Classifies a request by its first three words, in lower case, and its word count.</summary>
     public static RequestKind Of(ReadOnlySpan<char> name, ReadOnlySpan<char> second, ReadOnlySpan<char> third, long words) => name switch
     {
         _ when words == 0 => RequestKind.Empty,
@@ -93,6 +93,6 @@ static class RequestKinds
 
     public static bool ChangesSubscriptions(this RequestKind kind) => kind is >= RequestKind.Subscribe and <= RequestKind.ShardUnsubscribe;
 
-    /// <summary>Whether the server may send other things after it than before.</summary>
+    /// <summary>Whether the request can change what the server sends afterwards.</summary>
     public static bool ChangesReplies(this RequestKind kind) => kind >= RequestKind.Subscribe;
 }

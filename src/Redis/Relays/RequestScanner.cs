@@ -1,26 +1,26 @@
 namespace Slotwise.Redis.Relays;
 
 /// <summary>
-/// Finds the requests in what a client sends, cut anywhere, and keeps only the beginnings of their first three words.
-/// It refuses nothing: at bytes that it does not understand it stops looking, and the server judges them.
+/// Finds the requests in a client's input, split at any byte, and keeps only a prefix of their first three words. It
+/// rejects nothing: on malformed input it stops parsing and leaves validation to the server.
 /// </summary>
 sealed class RequestScanner(Conversation conversation)
 {
     const int KeptWords = 3;
 
-    // one more than the longest word that matters, so that a longer one equals none of them
+    // One extra character, so that a truncated word cannot match a known one.
     const int KeptLength = RequestKinds.LongestWord + 1;
 
     readonly char[] _kept = new char[KeptWords * KeptLength];
     readonly int[] _keptLengths = new int[KeptWords];
 
-    // the beginning of a line whose end has not arrived
+    // Buffers an incomplete line.
     readonly byte[] _line = new byte[RespLine.LongestWithCount];
     int _lineLength;
 
     State _state;
 
-    // with the two bytes after the word, which the server skips without looking at them
+    // Includes the two bytes after the word, which the server skips without checking them.
     long _wordLeft;
     long _expectedWords;
     long _words;
@@ -131,7 +131,7 @@ sealed class RequestScanner(Conversation conversation)
             case (_, '\0') or (State.InlineQuoted or State.InlineEscaped, '\n'):
                 return State.Malformed;
             case (State.InlineQuoted, '\\'):
-                // an escape could spell any command
+                // An escape sequence could spell any command name.
                 Keep([next]);
                 return _words == 0 ? State.Malformed : State.InlineEscaped;
             case (State.InlineQuoted, _) when next == _quote:

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis.Relays;
 
-/// <summary>How many subscriptions a connection has, by the server's confirmations.</summary>
+/// <summary>Counts a connection's subscriptions from the server's confirmations.</summary>
 struct Subscriptions
 {
     long _channels;
@@ -10,8 +10,8 @@ struct Subscriptions
     public readonly bool Any => _channels + _patterns + _shardChannels > 0;
 
     /// <param name="kind">What was confirmed.</param>
-    /// <param name="count">The confirmation's number. It counts channels and patterns together, and shard channels apart.</param>
-    /// <returns>How many of that sort there are now.</returns>
+    /// <param name="count">The count in the confirmation: channels plus patterns, or shard channels alone.</param>
+    /// <returns>The current number of subscriptions of that kind.</returns>
     public long Confirm(RequestKind kind, long count) => kind switch
     {
         RequestKind.Subscribe or RequestKind.Unsubscribe => _channels = count - _patterns,

@@ -6,7 +6,7 @@ public class RedisCommand
 
     readonly ReadOnlyMemory<byte>[] _arguments;
 
-    /// <summary>Texts are sent as UTF-8, numbers in decimal.</summary>
+    /// <summary>Strings are sent as UTF-8, numbers in decimal.</summary>
     public RedisCommand(params ReadOnlySpan<RedisArgument> arguments)
     {
         if (arguments.IsEmpty)
@@ -21,16 +21,16 @@ public class RedisCommand
         }
     }
 
-    /// <summary>The name comes first.</summary>
+    /// <summary>The command name, followed by its arguments.</summary>
     public ReadOnlySpan<ReadOnlyMemory<byte>> Arguments => _arguments;
 
-    /// <summary>In upper case, with a subcommand: <c>GET</c>, <c>CLUSTER NODES</c>. Holds no secret.</summary>
+    /// <summary>The upper-case name with any subcommand, such as <c>CLUSTER NODES</c>. It is safe to log.</summary>
     public string Name => field ??= BuildName();
 
-    /// <summary>Empty if there are fewer arguments; 0 is the name.</summary>
+    /// <summary>Returns an argument, or an empty string if there is none. Index 0 is the command name.</summary>
     public string ArgumentText(int index) => index < _arguments.Length ? Encoding.UTF8.GetString(_arguments[index].Span) : "";
 
-    /// <summary>The name alone: arguments may be passwords.</summary>
+    /// <summary>Returns only the name, because arguments may be passwords.</summary>
     public override string ToString() => Name;
 
     string BuildName()
@@ -40,11 +40,11 @@ public class RedisCommand
     }
 }
 
-/// <summary>A command that reads its own reply, sent alone or in a batch.</summary>
+/// <summary>A command with a parser for its reply. It can be sent alone or in a batch.</summary>
 public sealed class RedisCommand<T>(Func<RespValue, T> read, params ReadOnlySpan<RedisArgument> arguments)
     : RedisCommand(arguments)
 {
-    /// <summary>An error, or a reply of another shape, is a <see cref="RedisServerException"/>.</summary>
+    /// <summary>Parses the reply. An error or unexpected format throws <see cref="RedisServerException"/>.</summary>
     public T Read(RespValue reply)
     {
         reply.ThrowIfError();

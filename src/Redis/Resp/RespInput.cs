@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Slotwise.Redis;
 
-/// <summary>Gives the lines of a stream and the bytes between them. It holds one buffer, and never a value.</summary>
+/// <summary>Reads RESP lines and blobs from a stream through one fixed buffer, without materializing values.</summary>
 /// <param name="receive">Waits for at least one byte, or throws.</param>
 /// <param name="bufferSize">At least <see cref="LongestLine"/>.</param>
 public sealed class RespInput(Func<Span<byte>, int> receive, int bufferSize)
@@ -20,7 +20,7 @@ public sealed class RespInput(Func<Span<byte>, int> receive, int bufferSize)
 
     ReadOnlySpan<byte> Unread => new(_buffer, _at, _end - _at);
 
-    /// <summary>Valid until the next read. A long line is cut, and the next call skips its rest.</summary>
+    /// <summary>The line is valid until the next read. If it is truncated, the next call skips its rest.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public RespLine ReadLine()
     {
@@ -40,7 +40,7 @@ public sealed class RespInput(Func<Span<byte>, int> receive, int bufferSize)
         return line;
     }
 
-    /// <summary>Reads a blob after its line. What does not fit the target is skipped, and so is the line end.</summary>
+    /// <summary>Reads the blob after a header line. Skips what does not fit the target, and the CR LF.</summary>
     /// <param name="target">No longer than the blob.</param>
     public void ReadBlob(long length, Span<byte> target)
     {
@@ -62,7 +62,7 @@ public sealed class RespInput(Func<Span<byte>, int> receive, int bufferSize)
         }
     }
 
-    /// <summary>At least one byte, whatever it means. Bytes that have yet to arrive bypass the buffer.</summary>
+    /// <summary>Reads at least one raw byte. If the buffer is empty, it reads directly into the target.</summary>
     public int Read(Span<byte> target)
     {
         if (_at == _end)

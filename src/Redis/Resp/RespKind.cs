@@ -11,7 +11,7 @@ public enum RespKind : byte
     BulkString,
     Array,
 
-    /// <summary>Keys and values in turn.</summary>
+    /// <summary>The items alternate between keys and values.</summary>
     Map,
     Set,
     Double,
@@ -21,6 +21,6 @@ public enum RespKind : byte
     /// <summary>Text with a three-letter format.</summary>
     VerbatimString,
 
-    /// <summary>Not an answer to any command.</summary>
+    /// <summary>An out-of-band message, not a reply to a command.</summary>
     Push,
 }

@@ -3,15 +3,15 @@ using System.Runtime.CompilerServices;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// The grammar of RESP2 and RESP3: each value begins with a line, which says what follows. All readers parse by it, and
-/// differ in how much they hold of what follows.
+/// The header line that starts every RESP2 or RESP3 value. All readers share this parser, and differ in how much of the
+/// following data they buffer.
 /// </summary>
 public readonly ref struct RespLine
 {
-    /// <summary>Of CR LF, which also follows the bytes of a blob.</summary>
+    /// <summary>The length of CR LF, which also follows the bytes of a blob.</summary>
     public const int EndLength = 2;
 
-    /// <summary>No line that begins a blob or a collection is longer.</summary>
+    /// <summary>The maximum length of the header line of a blob or collection.</summary>
     public const int LongestWithCount = 1 + MostDigits + EndLength;
 
     // Twice such a number still fits a long.
@@ -28,13 +28,13 @@ public readonly ref struct RespLine
 
     public RespType Type { get; }
 
-    /// <summary>The bytes of a blob, or the entries of a collection; -1 for the nulls of RESP2.</summary>
+    /// <summary>The byte count of a blob or the entry count of a collection; -1 for RESP2 nulls.</summary>
     public long Count { get; }
 
-    /// <summary>How many bytes of the input it takes.</summary>
+    /// <summary>The number of input bytes consumed.</summary>
     public int Length => _bytes.Length;
 
-    /// <summary>Whether this is only the beginning of a line that is too long.</summary>
+    /// <summary>Whether the line was too long and is truncated.</summary>
     public bool IsCut => _bytes[^1] != '\n';
 
     public bool BeginsBlob => IsBlob(Type);
@@ -44,7 +44,7 @@ public readonly ref struct RespLine
     /// <summary>How many values follow in a collection.</summary>
     public long Items => Type is RespType.Map or RespType.Attributes ? Count * 2 : Count;
 
-    /// <summary>Without the line end.</summary>
+    /// <summary>The line without its terminator.</summary>
     public ReadOnlySpan<byte> Content => _bytes switch
     {
         [.. var content, (byte)'\r', (byte)'\n'] => content,
@@ -52,7 +52,7 @@ public readonly ref struct RespLine
         _ => _bytes,
     };
 
-    /// <summary>Without the type and the line end.</summary>
+    /// <summary>The line without its type byte and terminator.</summary>
     public ReadOnlySpan<byte> Text => Type == RespType.Invalid ? Content : _bytes[1..^(IsCut ? 0 : EndLength)];
 
     /// <summary>An integer, or the <see cref="Count"/>; null if the line has neither.</summary>
@@ -64,7 +64,7 @@ public readonly ref struct RespLine
     };
 
     /// <summary>Reads the line at the beginning of the input. False when more bytes are needed.</summary>
-    /// <param name="longest">Where a line is cut; at least <see cref="LongestWithCount"/>.</param>
+    /// <param name="longest">Longer lines are truncated. At least <see cref="LongestWithCount"/>.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(ReadOnlySpan<byte> input, int longest, out RespLine line)
     {
@@ -76,7 +76,7 @@ public readonly ref struct RespLine
         return line.Length > 0;
     }
 
-    /// <summary>How many bytes of the input belong to a line that was cut.</summary>
+    /// <summary>Returns how many input bytes belong to the rest of a truncated line.</summary>
     public static int MeasureRest(ReadOnlySpan<byte> input, out bool goesOn)
     {
         var end = input.IndexOf((byte)'\n');
@@ -84,7 +84,7 @@ public readonly ref struct RespLine
         return goesOn ? input.Length : end + 1;
     }
 
-    /// <summary>For a line that is invalid, or whose text does not suit its type. It quotes no text.</summary>
+    /// <summary>Creates the exception for a malformed line. The message does not quote the line.</summary>
     public RedisProtocolException Refusal() => new(_bytes switch
     {
         not [_, .., (byte)'\r', (byte)'\n'] => "a line is empty or does not end with CR LF",

@@ -7,7 +7,7 @@ static class RespNumber
     public static bool TryParseInteger(ReadOnlySpan<byte> text, out long number) =>
         Utf8Parser.TryParse(text, out number, out var used) && used == text.Length;
 
-    // inf and nan are not the words that .NET reads
+    // .NET does not parse "inf" and "nan".
     public static bool TryParseDouble(ReadOnlySpan<byte> text, out double number)
     {
         number = text.SequenceEqual("inf"u8) ? double.PositiveInfinity

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Reads the RESP2 and RESP3 replies of one connection from bytes that may be cut anywhere. It keeps what it has read
-/// of a reply, so nothing is scanned twice. After an exception it is of no use.
+/// Parses one connection's RESP2 and RESP3 replies incrementally, from input split at any byte. It keeps a partial
+/// reply, so nothing is scanned twice. It cannot be used after an exception.
 /// </summary>
 public sealed class RespReader(RespLimits? limits = null)
 {
@@ -19,7 +19,7 @@ public sealed class RespReader(RespLimits? limits = null)
     Blob? _blob;
     long _charged;
 
-    /// <summary>Moves the buffer past what was read; false when the reply goes on beyond it.</summary>
+    /// <summary>Advances the buffer past the consumed bytes. Returns false if the reply is incomplete.</summary>
     public bool TryRead(ref ReadOnlySequence<byte> buffer, out RespValue value)
     {
         while (true)
@@ -69,7 +69,7 @@ public sealed class RespReader(RespLimits? limits = null)
         return true;
     }
 
-    // Copies a line that spans segments, once it has ended or is too long.
+    // Copies a line that spans segments, once it is complete or too long.
     static byte[] JoinLine(ReadOnlySequence<byte> buffer, int longest)
     {
         var start = buffer.Slice(0, Math.Min(buffer.Length, longest));
@@ -81,7 +81,7 @@ public sealed class RespReader(RespLimits? limits = null)
         return start.Length == longest ? start.ToArray() : [];
     }
 
-    // True when the line is the whole value.
+    // Returns true if the line is a complete value.
     bool TryStart(in RespLine line, out RespValue value)
     {
         value = RespValue.Null;
@@ -144,7 +144,7 @@ public sealed class RespReader(RespLimits? limits = null)
         Charge(line.Items, ItemSize);
         if (line.Items == 0)
         {
-            // attributes without entries are as good as none
+            // Empty attributes are ignored.
             value = kind is null ? default : new RespValue(kind.Value, Array.Empty<RespValue>());
             return kind is not null;
         }
@@ -165,7 +165,7 @@ public sealed class RespReader(RespLimits? limits = null)
         var blob = _blob!;
         while (blob.Filled < blob.Length && !buffer.IsEmpty)
         {
-            // grows with what has arrived, not with what was announced
+            // Grow with the received data, not with the announced length.
             if (blob.Filled == blob.Bytes.Length)
             {
                 Array.Resize(ref blob.Bytes, (int)Math.Min(blob.Length, blob.Bytes.Length * 2L));
@@ -200,7 +200,7 @@ public sealed class RespReader(RespLimits? limits = null)
         return true;
     }
 
-    // Adds a complete value to its collection and closes those that it completes; true when it is the reply.
+    // Adds a value to its collection and closes all completed collections. Returns true if the reply is complete.
     bool TryClose(ref RespValue value)
     {
         while (_open.TryPeek(out var collection))
@@ -219,7 +219,7 @@ public sealed class RespReader(RespLimits? limits = null)
             _open.Pop();
             if (collection.Kind is not { } kind)
             {
-                // attributes say something about the value that follows; nobody here wants to know it
+                // Attributes are metadata about the next value, and are discarded.
                 return false;
             }
 
@@ -257,7 +257,7 @@ public sealed class RespReader(RespLimits? limits = null)
         public int Filled;
     }
 
-    /// <summary>Still arriving; without a kind it holds attributes.</summary>
+    /// <summary>An incomplete collection. The kind is null for attributes.</summary>
     sealed class Collection(RespKind? kind, RespValue[] items, int total)
     {
         public readonly RespKind? Kind = kind;
@@ -268,8 +268,8 @@ public sealed class RespReader(RespLimits? limits = null)
 }
 
 /// <summary>
-/// Limits of one reply, so that no server can exhaust memory. Announced bytes count before they arrive. Redis itself
-/// nests replies less than 10 deep.
+/// Limits for one reply, so that a server cannot exhaust memory. Announced lengths count before the data arrives. Redis
+/// itself nests replies fewer than 10 levels deep.
 /// </summary>
 public sealed record RespLimits(int MaxReplyBytes = 64 << 20, int MaxDepth = 32, int MaxLineBytes = 64 << 10)
 {

@@ -1,12 +1,12 @@
 namespace Slotwise.Redis;
 
-/// <summary>The first byte of a line. <see cref="RespKind"/> says what the value is once it has been read.</summary>
+/// <summary>The type byte that starts a RESP line. <see cref="RespKind"/> is the type of the parsed value.</summary>
 public enum RespType : byte
 {
-    /// <summary>The line is no RESP.</summary>
+    /// <summary>The line is not valid RESP.</summary>
     Invalid,
 
-    // The line is the whole value.
+    // Simple types: the line is the complete value.
     SimpleString = (byte)'+',
     Error = (byte)'-',
     Integer = (byte)':',
@@ -26,6 +26,6 @@ public enum RespType : byte
     Set = (byte)'~',
     Push = (byte)'>',
 
-    /// <summary>A map that describes the next value, and is no value itself.</summary>
+    /// <summary>A map of metadata about the next value. It does not count as a value.</summary>
     Attributes = (byte)'|',
 }

@@ -5,12 +5,12 @@ public readonly struct RespValue : IEquatable<RespValue>
 {
     const int VerbatimPrefixLength = 4;
 
-    /// <summary>Also <c>default</c>.</summary>
+    /// <summary>The null reply, which equals <c>default</c>.</summary>
     public static readonly RespValue Null;
 
     public static readonly RespValue Ok = SimpleString("OK");
 
-    // the bytes, or the items, or nothing; the number carries integers, booleans, and the bits of doubles
+    // _content holds bytes, items or null. _number holds an integer, a boolean or the bits of a double.
     readonly object? _content;
     readonly long _number;
 
@@ -41,13 +41,13 @@ public readonly struct RespValue : IEquatable<RespValue>
     /// <summary>The first word, such as <c>MOVED</c>; empty unless the reply is an error.</summary>
     public string ErrorCode => ErrorText.Split(' ', 2)[0];
 
-    /// <summary>With its code; empty unless the reply is an error.</summary>
+    /// <summary>The error message including its code; empty unless the reply is an error.</summary>
     public string ErrorText => IsError ? Encoding.UTF8.GetString(Bytes) : "";
 
-    /// <summary>Of a map, keys and values in turn; empty for a reply without items.</summary>
+    /// <summary>The items of a collection, otherwise empty. A map alternates keys and values.</summary>
     public ReadOnlySpan<RespValue> Items => _content as RespValue[];
 
-    /// <summary>Of a text, a big number or an error; empty for any other reply.</summary>
+    /// <summary>The bytes of a string, big number or error; empty for any other reply.</summary>
     public ReadOnlySpan<byte> Bytes => AsMemory().Span;
 
     /// <summary>The items are not copied.</summary>
@@ -59,7 +59,7 @@ public readonly struct RespValue : IEquatable<RespValue>
     /// <summary>A bulk string; the bytes are not copied.</summary>
     public static RespValue Blob(byte[] bytes) => new(RespKind.BulkString, bytes);
 
-    /// <summary>One line.</summary>
+    /// <summary>The text must be a single line.</summary>
     public static RespValue SimpleString(string line) => new(RespKind.SimpleString, Encoding.UTF8.GetBytes(line));
 
     /// <summary>Such as <c>ERR Unknown node 0123</c>.</summary>
@@ -75,7 +75,7 @@ public readonly struct RespValue : IEquatable<RespValue>
         ? bytes.AsMemory(Kind == RespKind.VerbatimString ? VerbatimPrefixLength : 0)
         : default;
 
-    /// <summary>As redis-cli shows it; null for null and for collections.</summary>
+    /// <summary>Formats a scalar as redis-cli does. Returns null for null and for collections.</summary>
     public string? AsText() => Kind switch
     {
         RespKind.Integer => _number.ToString(CultureInfo.InvariantCulture),
@@ -84,7 +84,7 @@ public readonly struct RespValue : IEquatable<RespValue>
         _ => _content is byte[]? Encoding.UTF8.GetString(Bytes) : null,
     };
 
-    /// <summary>Of an integer, a boolean, or a text that is an integer.</summary>
+    /// <summary>Reads an integer, a boolean, or a string that contains an integer.</summary>
     public bool TryGetInteger(out long number)
     {
         number = _number;
@@ -97,7 +97,7 @@ public readonly struct RespValue : IEquatable<RespValue>
         };
     }
 
-    /// <summary>In a map, or in a flat array of keys and values.</summary>
+    /// <summary>Looks up a key in a map, or in a flat array of keys and values.</summary>
     public bool TryGetEntry(string key, out RespValue value)
     {
         var items = Items;
@@ -131,7 +131,7 @@ public readonly struct RespValue : IEquatable<RespValue>
 
     public static bool operator !=(RespValue left, RespValue right) => !left.Equals(right);
 
-    /// <summary>In the manner of redis-cli.</summary>
+    /// <summary>Formats the reply like redis-cli.</summary>
     public override string ToString() => Kind switch
     {
         RespKind.Null => "(nil)",

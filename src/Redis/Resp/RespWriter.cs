@@ -18,7 +18,7 @@ public static class RespWriter
         }
     }
 
-    /// <summary>An upper bound for <see cref="WriteCommand"/>.</summary>
+    /// <summary>Returns an upper bound for the bytes that <see cref="WriteCommand"/> writes.</summary>
     public static int MaxLength(RedisCommand command)
     {
         var length = LongestLengthLine;
@@ -30,7 +30,7 @@ public static class RespWriter
         return length;
     }
 
-    /// <summary>Writes a reply as a server does. Only null depends on the protocol; the other kinds were read in it.</summary>
+    /// <summary>Serializes a reply. Only null depends on the RESP version; other kinds keep their own type.</summary>
     public static void WriteReply(IBufferWriter<byte> output, RespValue reply, bool isResp3)
     {
         switch (reply.Kind)

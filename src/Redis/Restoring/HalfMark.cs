@@ -1,17 +1,17 @@
 namespace Slotwise.Redis;
 
 /// <summary>
-/// The function library that every master has from before an exact restore changes a key, until the result is checked
-/// and on the replicas. It is copied and saved with the keys.
+/// A function library that marks an exact restore as incomplete. Every master has it from before the first key changes
+/// until the result is verified and replicated. It is replicated and persisted with the keys.
 /// </summary>
 public static class HalfMark
 {
     public const string Library = "slotwise_restoring";
 
-    /// <summary>Comes with the mark and stays, so that a standby also learns of a restore that it has missed.</summary>
+    /// <summary>A second library that outlives the mark, so a standby can detect a restore that it missed.</summary>
     public const string Trace = "slotwise_exact";
 
-    /// <summary>What clients lose meanwhile. Standbys and backups from a terminal read by PSYNC, as clients.</summary>
+    /// <summary>What clients are denied during the restore, including PSYNC for standbys and CLI backups.</summary>
     public const string Denial = "resetkeys -@write -@read -psync -sync";
 
     static readonly byte[] StartOfCode = Encoding.ASCII.GetBytes($"#!lua name={Library}\n");
@@ -24,14 +24,14 @@ public static class HalfMark
 
     public static RedisCommand Remove { get; } = new("FUNCTION", "DELETE", Library);
 
-    /// <param name="id">A hash that no other restore has.</param>
+    /// <param name="id">A hash that is unique to this restore.</param>
     public static RedisCommand[] Begin(string id)
     {
         var code = $"#!lua name={Trace}\nredis.register_function('{Trace}', function() return '{id}' end)";
         return [Write, new("FUNCTION", "LOAD", "REPLACE", code)];
     }
 
-    /// <summary>A full server refuses libraries. Its limit is lifted and put back within one packet.</summary>
+    /// <summary>Lifts and restores maxmemory in the same packet, as a full server rejects FUNCTION LOAD.</summary>
     public static RedisCommand[] BeginWhenFull(string id, string maxMemory) =>
         [ServerCommands.ConfigSet("maxmemory", "0"), .. Begin(id), ServerCommands.ConfigSet("maxmemory", maxMemory)];
 

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>The ACL rules of a RedisRestore's Job. Only running servers get more than those for reading.</summary>
+/// <summary>The ACL rules of a RedisRestore's Job. Rules beyond reading are granted only at runtime.</summary>
 public static class InPlaceRights
 {
     public const string Reading =
@@ -8,7 +8,7 @@ public static class InPlaceRights
         + "+acl|list +client|setname +client|list +function|list +function|dump +wait +exists +scan +dump "
         + "+pexpiretime +memory|usage +client|no-evict";
 
-    /// <summary>The check has a server load one expired value of each module; a full one by a script.</summary>
+    /// <summary>Lets the check load one expired value per module. On a server at maxmemory, it uses a script.</summary>
     const string Probing = "(~slotwise-probe:* +restore +eval)";
 
     const string BackingUp = "+client|pause +client|unpause +replconf +psync";
@@ -19,7 +19,7 @@ public static class InPlaceRights
 
     const string Replacing = $"{Adding} +function|delete +client|kill +config|set";
 
-    /// <summary>What follows <see cref="Reading"/> in the grant's stage.</summary>
+    /// <summary>Returns the rules to append to <see cref="Reading"/> in the grant's stage.</summary>
     public static string During(RestoreGrant grant, bool isExact)
     {
         var rights = grant.Stage switch

@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// How far the Job of a RedisRestore may go. It is a selector of the Job's own ACL user, so it reaches each server
-/// together with the rights of that stage.
+/// The stage that a RedisRestore's Job may run. It is stored as a selector of the Job's ACL user, so each server
+/// receives it together with that stage's permissions.
 /// </summary>
-/// <param name="Source">What the first check has read; empty until then.</param>
+/// <param name="Source">The source that the first check read; empty until then.</param>
 public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
 {
     public const string User = "slotwise-inplace";
@@ -32,21 +32,21 @@ public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
             : null;
 }
 
-/// <summary>The stages of a RedisRestore. Only the mode Exact has the four before the writing.</summary>
+/// <summary>The stages of a RedisRestore. The four stages before Writing occur only in mode Exact.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<RestoreStage>))]
 public enum RestoreStage
 {
     Checking,
     AwaitingApproval,
 
-    /// <summary>Pods get a closed ACL file while clients go on, as its arrival can take a minute.</summary>
+    /// <summary>Pods get a restrictive ACL file while clients still run, as its delivery can take a minute.</summary>
     Preparing,
     ClosingWrites,
     BackingUp,
     ClosingReads,
     Writing,
 
-    /// <summary>The Job loses its user first. Then clients get their rights back.</summary>
+    /// <summary>The Job's ACL user is removed first. Then clients get their permissions back.</summary>
     Ending,
     Ended,
 }

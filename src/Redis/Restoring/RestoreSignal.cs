@@ -5,8 +5,8 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// What the Job of a RedisRestore tells the operator while it runs. It is the name of a connection to the master of
-/// slot 0: a full server takes that too, no data changes, and it ends with the Job.
+/// The status that a RedisRestore's Job reports to the operator. It is encoded in the client name of a connection to
+/// the master of slot 0, which works at maxmemory, changes no data, and disappears when the Job exits.
 /// </summary>
 public sealed record RestoreSignal(string Run)
 {
@@ -37,13 +37,13 @@ public sealed record RestoreSignal(string Run)
     }
 }
 
-/// <summary>What a restore would do to the chosen keys. Clients went on while they were counted.</summary>
-/// <param name="Kept">Keys of the source that the cluster has, and that stay as they are.</param>
+/// <summary>What a restore would do to the chosen keys. The counts were taken while clients kept running.</summary>
+/// <param name="Kept">The source's keys that already exist in the cluster and stay unchanged.</param>
 public sealed record RestorePreview(string Source, long Added, long Changed, long Deleted, long Kept)
 {
     public string? Warning { get; init; }
 
-    /// <summary>For Missing: whether the source's store has files of an earlier cluster of this name.</summary>
+    /// <summary>In mode Missing, whether the store has files of an earlier cluster with the same name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPredecessor { get; init; }
 

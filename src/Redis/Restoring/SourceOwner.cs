@@ -3,13 +3,13 @@ using System.Text.RegularExpressions;
 
 namespace Slotwise.Redis;
 
-/// <summary>How the id of a backup or of an archived second tells which cluster has made it, and when.</summary>
+/// <summary>Derives the originating cluster and the time from the ID of a backup or archived second.</summary>
 public static partial class SourceOwner
 {
     public static string LineageOf(string identity) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)), 0, 5);
 
-    /// <summary>False also for an earlier cluster of the same name, and for plain files.</summary>
+    /// <summary>Whether this cluster created the ID; false for plain files and a predecessor of its name.</summary>
     public static bool HasMade(string id, string identity, DateTimeOffset createdAt) =>
         id.Split('-').Contains($"{LineageOf(identity)}{createdAt.ToUnixTimeSeconds():x8}");
 

@@ -1,18 +1,18 @@
 namespace Slotwise.Redis.Sizes;
 
 /// <summary>
-/// The levels of <see cref="MemoryUse.Lasting"/> at which each remedy begins. They divide the headroom of a server that
-/// is full and compact, and leave a quarter of it for buffers and for the fork that copies the keys.
+/// The thresholds of <see cref="MemoryUse.Lasting"/> at which each mitigation starts. They divide the headroom of a
+/// full, unfragmented server, and leave a quarter of it for buffers and for the fork that copies the keys.
 /// </summary>
 public readonly record struct MemoryLevels
 {
-    /// <summary>The code of the server, and what it allocates at its start.</summary>
+    /// <summary>The server's binary and its startup allocations.</summary>
     const long Program = 8 << 20;
 
     /// <summary>Less than this is noise in any server.</summary>
     const long LeastNotable = 8 << 20;
 
-    /// <summary>With less, a server that only fills could cross all levels between two samples.</summary>
+    /// <summary>With less headroom, normal growth could cross all thresholds between two samples.</summary>
     const long LeastHeadroom = 24 << 20;
 
     /// <param name="limit">The memory limit of the container.</param>
@@ -24,7 +24,7 @@ public readonly record struct MemoryLevels
         var highest = new ContainerMemory(0, limit).Ceiling - (limit / 32);
         Full = Math.Min(MaxMemory + (MaxMemory / MemoryUse.MetadataPart) + Program, highest);
 
-        // A small pod gets by with less reserve, as the pages of the program's code are not charged to it.
+        // A small pod can use a smaller reserve, as the binary's pages are not charged to its container.
         var least = Math.Min(LeastHeadroom, limit - Full + (Program / 2));
         Headroom = Math.Max(new ContainerMemory(Full, limit).Room, least);
     }
@@ -40,10 +40,10 @@ public readonly record struct MemoryLevels
     /// <summary>The free memory of such a server.</summary>
     public long Headroom { get; }
 
-    /// <summary>The fragmentation from which a server defragments.</summary>
+    /// <summary>The fragmentation in bytes at which a server starts to defragment.</summary>
     public long DefragmentFrom => Math.Max(LeastNotable / 2, Headroom / 8);
 
-    /// <summary>The amount from which a consumer of memory is reported.</summary>
+    /// <summary>The size at which a consumer of memory is reported.</summary>
     public long Notable => Math.Max(LeastNotable, Headroom / 4);
 
     /// <summary>Above this level, free pages and cached scripts are released, and a cache evicts more keys.</summary>
@@ -55,7 +55,7 @@ public readonly record struct MemoryLevels
     /// <summary>At this level, maxmemory has reached its minimum.</summary>
     public long Top => At(0.75);
 
-    /// <summary>Whether the server would lack these bytes once it has filled up with values of another size.</summary>
+    /// <summary>Whether the server would need these bytes once it has filled up with values of another size.</summary>
     public bool WouldMiss(MemoryUse use, long bytes) => use.Lasting + bytes >= Full;
 
     /// <summary>Whether fragmentation is large, and takes memory that the server is about to need.</summary>

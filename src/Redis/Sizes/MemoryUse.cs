@@ -1,17 +1,17 @@
 namespace Slotwise.Redis.Sizes;
 
 /// <summary>
-/// What a server's container holds, in bytes, apart from the pages of a fork. <c>maxmemory</c> counts live allocations,
+/// The memory use of a server's container in bytes, excluding a fork's pages. <c>maxmemory</c> counts live allocations,
 /// but the kernel counts pages and socket buffers.
 /// </summary>
 /// <param name="Info">The server's INFO, with the sections memory and clients.</param>
-/// <param name="Sockets">Its socket buffers, as far as the kernel charges them to the container.</param>
+/// <param name="Sockets">The socket buffers that the kernel charges to the container.</param>
 public sealed record MemoryUse(RedisInfo Info, long Sockets)
 {
-    /// <summary>The buffers of a settled connection on Redis 7.0. Later servers need less.</summary>
+    /// <summary>The steady-state buffers of one connection on Redis 7.0. Later versions need less.</summary>
     const long PerConnection = 24 << 10;
 
-    /// <summary>jemalloc's metadata takes up to one part in so many of the pages that it manages.</summary>
+    /// <summary>jemalloc's metadata takes up to 1/24 of the pages that it manages.</summary>
     public const int MetadataPart = 24;
 
     /// <summary>Free pages that the allocator keeps for 10 s. MEMORY PURGE returns them at once.</summary>
@@ -27,7 +27,7 @@ public sealed record MemoryUse(RedisInfo Info, long Sockets)
     /// <summary>The scripts that EVAL and SCRIPT LOAD have cached. Most of that lies outside maxmemory.</summary>
     public long Scripts => Info.Number("used_memory_lua") + Info.Number("used_memory_scripts_eval");
 
-    /// <summary>Writes that wait for replicas, for the append-only file, or for the end of a full copy.</summary>
+    /// <summary>Writes buffered for replicas, for the append-only file, or until a full sync completes.</summary>
     public long WriteBuffers => Info.Number("mem_not_counted_for_evict")
         + Info.Number("mem_replica_full_sync_buffer")
         + Info.Number("mem_replicas_repl_buffer");
@@ -37,8 +37,8 @@ public sealed record MemoryUse(RedisInfo Info, long Sockets)
 
     /// <summary>Bytes that the container holds beyond the server's live allocations.</summary>
     /// <remarks>
-    /// A server samples its resident memory only every 0.1 s. The difference from the same sample stays valid when a
-    /// large buffer has been freed since, which the resident memory itself does not.
+    /// A server samples its RSS only every 0.1 s, so the RSS is stale after a large buffer is freed. The difference
+    /// between RSS and allocations in the same sample stays valid.
     /// </remarks>
     public long Overhead => Info.Number("mem_fragmentation_bytes") - Releasable + Sockets;
 

@@ -1,12 +1,10 @@
 namespace Slotwise.Redis.Sizes;
 
-/// <summary>
-/// Finds the sizes of one master's slots: by their counts, one key of each, and more keys of those that stand out.
-/// </summary>
-/// <param name="isLate">Ends all that goes beyond the counts.</param>
+/// <summary>Estimates a master's slot sizes from key counts, one key per slot, and more keys of large slots.</summary>
+/// <param name="isLate">Stops the sampling when it returns true. Counting is not affected.</param>
 public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, CancellationToken token)
 {
-    /// <summary>Slots or keys in one write. Clients wait for a millisecond or two.</summary>
+    /// <summary>The slots or keys per pipeline. One pipeline delays clients by a millisecond or two.</summary>
     const int AtOnce = 1000;
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5);
@@ -43,7 +41,7 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
         }
     }
 
-    /// <summary>Microseconds so far. Servers count those of a script without a #!lua line for no slot.</summary>
+    /// <summary>Reads the microseconds spent in scripts. Those without a #!lua line count for no slot.</summary>
     public async Task<long> ReadScriptTimeAsync()
     {
         var info = await node.ExecuteAsync(ServerCommands.Info("commandstats"), AnswerWithin, token);
@@ -65,7 +63,7 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
         double Guess(SlotSize slot) => slot.Stats.Bytes ?? (Math.Max(slot.MeanKey, usual) * slot.Stats.Keys);
     }
 
-    /// <summary>Looks for large keys that the samples have missed, for as long as there is time.</summary>
+    /// <summary>Searches for large keys that the sampling missed, until time runs out.</summary>
     public Task SearchAsync(Random random) => ReadKeysAsync(_slots.OrderBy(_ => random.Next()), 5 * AtOnce);
 
     async Task ReadKeysAsync(IEnumerable<SlotSize> slots, int most)

@@ -5,7 +5,7 @@ public sealed class SlotSize(SlotStats stats)
 {
     public const long LargeKey = 1 << 20;
 
-    /// <summary>Fewer keys say less about the slot's other keys than the server's average does.</summary>
+    /// <summary>With fewer sampled keys, the server's average is the better estimate for the other keys.</summary>
     const int TellingSample = 8;
 
     const int LongestTag = 60;
@@ -26,7 +26,7 @@ public sealed class SlotSize(SlotStats stats)
 
     public double MeanKey => (double)_sampledBytes / Math.Max(1, Sampled);
 
-    /// <summary>The largest key counts once, as it may be the only one of its kind.</summary>
+    /// <summary>Estimates the slot's bytes. The largest key is not extrapolated, as it may be an outlier.</summary>
     public double Estimate(double usualKey) => stats.Bytes ?? (_sampledBytes + (Math.Max(0, stats.Keys - Sampled)
         * (Sampled < TellingSample ? usualKey : (_sampledBytes - LargestKey) / (Sampled - 1.0))));
 

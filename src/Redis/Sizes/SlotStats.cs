@@ -1,10 +1,10 @@
 namespace Slotwise.Redis.Sizes;
 
-/// <summary>What CLUSTER SLOT-STATS says of one slot. A figure that the server does not keep is null.</summary>
-/// <param name="Microseconds">Processor time of the slot's commands, since the server last reset it.</param>
+/// <summary>One slot's entry in CLUSTER SLOT-STATS. Metrics that the server does not track are null.</summary>
+/// <param name="Microseconds">The CPU time of the slot's commands since the last reset.</param>
 public readonly record struct SlotStats(int Slot, long Keys, long? Bytes = null, long? Microseconds = null)
 {
-    /// <summary>Switches the counting of processor time on. Servers that have the command know the directive.</summary>
+    /// <summary>The directive that enables CPU time tracking. Every server with SLOT-STATS supports it.</summary>
     public const string Directive = "cluster-slot-stats-enabled";
 
     /// <summary>Servers answer only for their own slots.</summary>

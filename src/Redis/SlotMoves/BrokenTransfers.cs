@@ -1,12 +1,12 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// The open slots of one shard whose keys count against the target's copies, which a broken transfer has left. The
-/// servers cannot tell that. Without this memory both copies stay, and the user decides.
+/// Tracks a shard's open slots in which an interrupted MIGRATE may have left stale copies on the target, which may be
+/// overwritten. Servers cannot report this. If this state is lost, both copies stay and the user decides.
 /// </summary>
 /// <remarks>
-/// The source answers for every key that it has, and no key can appear there while the slot has its mark. So its copy
-/// is the true one if the target began empty, and the source has neither lost the mark nor gone back in time.
+/// The source serves every key that it has, and no key can be created there while the slot is migrating. So its copy is
+/// authoritative if the target started empty, and the source has lost neither the migrating state nor any writes.
 /// </remarks>
 public sealed class BrokenTransfers
 {
@@ -18,7 +18,7 @@ public sealed class BrokenTransfers
     /// <summary>The slots that this process has opened, and has not closed yet.</summary>
     public SlotSet Opened { get; private set; } = SlotSet.Empty;
 
-    /// <summary>For slots that are closed, or whose owner may have taken writes without its mark.</summary>
+    /// <summary>Drops slots that are closed, or whose owner may have taken writes while not migrating.</summary>
     public void Forget(SlotSet slots)
     {
         lock (_lock)
@@ -29,7 +29,7 @@ public sealed class BrokenTransfers
 
     internal bool Contains(int slot) => _broken.Contains(slot);
 
-    /// <summary>For slots that are being opened, and have no key at the target.</summary>
+    /// <summary>Tracks slots that are being opened and have no keys on the target.</summary>
     internal void Open(SlotSet slots)
     {
         lock (_lock)
@@ -47,8 +47,8 @@ public sealed class BrokenTransfers
     }
 
     /// <summary>
-    /// A promoted replica inherits the slots only if it has seen every confirmed key leave. Of the keys that were under
-    /// way it can lack the last writes, as after any failover.
+    /// Checks the source for a failover. A promoted replica keeps the tracked slots only if it has replicated every
+    /// confirmed key transfer. For keys that were in flight it can lack the last writes, as after any failover.
     /// </summary>
     internal void Observe(RedisInfo source)
     {

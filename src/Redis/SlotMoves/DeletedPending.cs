@@ -3,7 +3,7 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Finds out whether a stream has pending entries whose messages were deleted or trimmed.</summary>
 static class DeletedPending
 {
-    /// <summary>A group with more doubtful entries counts as having such a one.</summary>
+    /// <summary>A consumer group with this many candidates is assumed to have a deleted pending entry.</summary>
     const int MostChecked = 256;
 
     public static RedisCommand Describe(RedisArgument key) => new("XINFO", "STREAM", key, "FULL", "COUNT", 1);
@@ -29,8 +29,8 @@ static class DeletedPending
 
         return false;
 
-        // A queue deletes acknowledged messages out of order, so only each message itself tells. An entry that is
-        // acknowledged meanwhile is pending no more.
+        // A queue deletes acknowledged messages out of order, so each message has to be checked. The second XPENDING
+        // excludes entries that were acknowledged meanwhile.
         async Task<bool> LacksOneAsync(RespValue group)
         {
             var list = new RedisCommand("XPENDING", key, group.AsMemory(), "-", lastDeleted.AsMemory(), MostChecked);

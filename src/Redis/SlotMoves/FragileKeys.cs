@@ -1,17 +1,17 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// Searches one master, in slices, for the slots with a kind of keys that a move would damage. If this memory is lost,
-/// the master is searched again.
+/// Scans one master incrementally for slots with keys that a migration would damage. If this state is lost, the scan
+/// starts over.
 /// </summary>
 public sealed class FragileKeys
 {
     const int KeysAtOnce = 2000;
 
-    /// <summary>A result stands for so many times as long as its search took, which bounds the cost.</summary>
+    /// <summary>A result stays valid for this multiple of the scan's duration, which bounds the cost.</summary>
     const int StandsForSearches = 10;
 
-    /// <summary>A failover may be waiting for the end of the caller's pass.</summary>
+    /// <summary>The time budget of one call. A failover may be waiting for the caller's reconcile to finish.</summary>
     static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(500);
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
@@ -32,22 +32,22 @@ public sealed class FragileKeys
 
     delegate Task<bool> JudgeAsync(RedisArgument key, RespValue description, AskAsync ask);
 
-    /// <summary>No way of moving a time series carries its compaction rules.</summary>
+    /// <summary>Finds time series with compaction rules, which no migration method preserves.</summary>
     public static FragileKeys SeriesWithRules() => new(
         ModuleCommands.TimeSeriesType,
         ModuleCommands.HasCompactionRules,
         (key, description, _) => Task.FromResult(ModuleCommands.HasCompactionRules(key).Read(description)));
 
     /// <summary>
-    /// The servers' own migrations send a stream as commands, and XCLAIM drops a pending entry whose message was
-    /// deleted or trimmed. MIGRATE keeps it.
+    /// Finds streams with pending entries whose messages were deleted or trimmed. Native migrations send a stream as
+    /// commands, and XCLAIM drops such entries. MIGRATE keeps them.
     /// </summary>
     public static FragileKeys StreamsWithDeletedPending() =>
         new("stream", DeletedPending.Describe, DeletedPending.AreInAsync) { _skipsSlots = true };
 
-    /// <summary>Those of the slots that have such keys; null while the search goes on.</summary>
-    /// <param name="scope">The master's slots that calls may ask for. Those that are added need a new search.</param>
-    /// <param name="version">Changes when such a key is known to have come, which ends a result.</param>
+    /// <summary>Returns those of the slots that have such keys; null while the scan is incomplete.</summary>
+    /// <param name="scope">The master's slots that callers may ask about. Added slots need a new scan.</param>
+    /// <param name="version">Changes when such a key is known to have appeared, which invalidates the result.</param>
     public async Task<SlotSet?> FindAsync(
         IRedisSession master, SlotSet slots, SlotSet scope, string version, TimeProvider time, CancellationToken token)
     {
@@ -77,8 +77,8 @@ public sealed class FragileKeys
     }
 
     /// <summary>
-    /// Moves a cursor to the next slot of the scope. Servers with jobs scan slot after slot, and keep the slot in the
-    /// cursor's lowest bits. They do not promise that, so a server that fails to show it once is searched in full.
+    /// Advances a cursor to the next slot in scope. Servers with native migration scan slot by slot, and keep the slot
+    /// in the cursor's lowest bits. That is not guaranteed, so after one failed probe the server is scanned in full.
     /// </summary>
     async Task<string> SkipAsync(IRedisSession master, string cursor, SlotSet scope, CancellationToken token)
     {
@@ -101,7 +101,7 @@ public sealed class FragileKeys
         var (next, keys) = scan.Read((await SendAsync([scan]))[0]);
         var found = new List<int>();
 
-        // Few at a time, as the answer about a stream includes its first message.
+        // Use small batches, as the reply for a stream includes its first message.
         foreach (var some in keys.Chunk(64))
         {
             foreach (var (key, reply) in some.Zip(await SendAsync([.. some.Select(key => _describe(key.AsMemory()))])))
@@ -120,7 +120,7 @@ public sealed class FragileKeys
             await master.ExecuteAsync(commands, AnswerWithin, token);
     }
 
-    /// <param name="Cursor">Null when the search has ended.</param>
-    /// <param name="At">When it last went on.</param>
+    /// <param name="Cursor">Null once the scan is complete.</param>
+    /// <param name="At">The timestamp of its last progress.</param>
     sealed record Search(SlotSet Scope, string Version, SlotSet Found, string? Cursor, TimeSpan Took, long At);
 }

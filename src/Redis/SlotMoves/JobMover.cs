@@ -1,8 +1,8 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// Starts a server's own job for slots of a pair; <see cref="SlotMoveJob"/> shows its progress. Servers start none
-/// while a slot is open, so open slots are finished key by key first.
+/// Starts a native slot migration between two masters; <see cref="SlotMoveJob"/> shows its progress. Servers reject one
+/// while a slot is open, so open slots are first finished key by key.
 /// </summary>
 public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMover
 {
@@ -12,7 +12,7 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar =
         ServerCommands.ConfigGet(WriteBar.Directive);
 
-    /// <summary>For Valkey. Redis deletes in the background, so its pause does not grow with the job.</summary>
+    /// <summary>For Valkey only. Redis deletes in the background, so its pause does not grow with the job.</summary>
     public JobSize Size { get; init; } = new();
 
     public async Task<SlotMoveResult> MoveAsync(SlotMove move, CancellationToken cancellationToken)
@@ -53,8 +53,8 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
     }
 
     /// <summary>
-    /// A switch-over may have closed the target since the plan was made, or close it at this very moment. The task
-    /// would then lose its keys: see <see cref="ClusterInfo.HasSlotTasks"/>.
+    /// Starts a Redis task, unless a switchover has made the target read-only since planning or does so concurrently.
+    /// The task would then lose its keys: see <see cref="ClusterInfo.HasSlotTasks"/>.
     /// </summary>
     static async Task<RespValue> StartTaskAsync(IRedisSession target, SlotSet slots, CancellationToken token)
     {

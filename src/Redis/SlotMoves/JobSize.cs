@@ -1,37 +1,37 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// How many keys a Valkey server gives away in one job. At the end of a job it deletes them in one go, and answers
-/// nobody. Small jobs keep that pause short, but each forks the server and waits for several ticks of its timer. If
-/// this memory is lost, the next job is a first one again.
+/// Chooses how many keys a Valkey server migrates in one job. At the end of a job the server blocks while it deletes
+/// them. Small jobs keep that pause short, but each one forks and waits for several timer ticks. If this state is lost,
+/// sizing restarts from the initial value.
 /// </summary>
 public sealed class JobSize
 {
     const long FirstKeys = 100_000;
 
-    /// <summary>A long pause after fewer keys has another cause, which more jobs would only repeat.</summary>
+    /// <summary>The minimum. With fewer keys, a long pause has another cause, which more jobs would repeat.</summary>
     const long LeastKeys = 8000;
 
-    /// <summary>A short pause is measured roughly.</summary>
+    /// <summary>Limits growth per job, because short pauses are measured imprecisely.</summary>
     const int MostGrowth = 2;
 
-    /// <summary>What a job costs besides its keys grows with the server, and is many times its fork.</summary>
+    /// <summary>A job's fixed cost grows with the server's size, and is many times its fork time.</summary>
     const int ForksPerPause = 20;
 
-    /// <summary>Deleting a key takes this or more. A pause shorter than the fork spares clients nothing.</summary>
+    /// <summary>The minimum time to delete a key. Clients gain nothing from a pause shorter than the fork.</summary>
     static readonly TimeSpan ForkPerKey = TimeSpan.FromMicroseconds(1);
 
-    /// <summary>The aim for a small server.</summary>
+    /// <summary>The target pause for a small server.</summary>
     static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The aim for a large server: half the time after which a pass takes it for silent.</summary>
+    /// <summary>The target pause for a large server: half the time after which it counts as unresponsive.</summary>
     static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(750);
 
     (SlotSet Slots, long Keys)? _last;
     long _keysPerShortPause = FirstKeys;
 
-    /// <summary>The first of the fewest equal jobs that move the slots; at least one slot.</summary>
-    /// <param name="keys">How many each slot has.</param>
+    /// <summary>Splits the slots into the fewest equal jobs, and returns the first, with at least one slot.</summary>
+    /// <param name="keys">The key count of each slot.</param>
     /// <param name="fork">How long the server's last fork took.</param>
     public SlotSet TakeNext(SlotSet slots, IReadOnlyList<long> keys, TimeSpan fork)
     {
@@ -50,7 +50,7 @@ public sealed class JobSize
         return _last.Value.Slots;
     }
 
-    /// <summary>Takes note of how long the server stood still at the end of a job.</summary>
+    /// <summary>Adjusts the job size to how long the server blocked at the end of the last job.</summary>
     public void Learn(SlotSet slots, TimeSpan pause)
     {
         if (_last is not { } last || last.Slots != slots)

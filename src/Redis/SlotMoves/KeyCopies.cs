@@ -1,8 +1,8 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// Compares the keys that source and target both have. DEBUG DIGEST-VALUE is usually disabled, so it compares DUMPs,
-/// and the elements where equal contents may be stored in different orders or pieces.
+/// Compares keys that exist on both source and target. DEBUG DIGEST-VALUE is usually disabled, so it compares DUMPs,
+/// and then the elements for types whose equal contents can serialize differently.
 /// </summary>
 sealed class KeyCopies(SlotMove move)
 {
@@ -12,7 +12,7 @@ sealed class KeyCopies(SlotMove move)
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
     static readonly RedisCommand Asking = new("ASKING");
 
-    /// <summary>Same also has the keys that the target lacks, Different those too large to compare.</summary>
+    /// <summary>Keys that the target lacks count as Same. Keys too large to compare count as Different.</summary>
     public async Task<(IReadOnlyList<SizedKey> Same, IReadOnlyList<SizedKey> Different)> CompareAsync(
         IReadOnlyList<SizedKey> keys, CancellationToken cancellationToken)
     {

@@ -5,18 +5,18 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Lists keys with their sizes, which decide the batches and whether a slot can move at all.</summary>
 sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
 {
-    /// <summary>Keys of a slot listed at a time; one with more is sent in several rounds.</summary>
+    /// <summary>The keys listed per slot at a time. A larger slot is sent in several rounds.</summary>
     const int MaxKeys = 5000;
 
-    /// <summary>Questions in one write; each takes the source some microseconds.</summary>
+    /// <summary>The MEMORY USAGE commands per pipeline. Each takes the source a few microseconds.</summary>
     const int MaxQuestions = 250;
 
-    /// <summary>Names that one write asks for, where slots are smaller. Clients wait half a millisecond.</summary>
+    /// <summary>The key names per pipeline, unless one slot has more. Clients wait about 0.5 ms for it.</summary>
     const int MaxNames = 1000;
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
-    /// <summary>Without empty slots and those that a large key blocks.</summary>
+    /// <summary>Lists the slots' keys, omitting empty slots and those that a large key blocks.</summary>
     /// <param name="expected">About how many keys the slots have.</param>
     public async Task<IReadOnlyList<ListedSlot>> ReadAsync(
         SlotSet slots, long expected, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
             var sized = new List<SizedKey>(keys.Count);
             foreach (var key in keys)
             {
-                // An expired key is still listed. A migrating slot loses it only by MIGRATE, which takes it for sent.
+                // Expired keys are still listed. In a migrating slot only MIGRATE removes them, as if they were sent.
                 var size = sizes.Dequeue();
                 sized.Add(new SizedKey(key, KeyCopies.IsGone(size) ? 0 : Replies.Integer(size.ThrowIfError())));
             }
@@ -85,7 +85,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
 
 sealed record ListedSlot(int Slot, IReadOnlyList<SizedKey> Keys)
 {
-    /// <summary>In the source's memory.</summary>
+    /// <summary>The memory that the keys use on the source.</summary>
     public long Bytes => Keys.Sum(key => key.Bytes);
 }
 

@@ -1,20 +1,20 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Sends the keys of open slots in batches that hold neither server up for long.</summary>
+/// <summary>Migrates the keys of open slots in batches that block neither server for long.</summary>
 sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, SlotMoveObstacles obstacles, TimeProvider time)
 {
-    /// <summary>Failures to reach the target before the rest is left for the next call.</summary>
+    /// <summary>After this many failures to reach the target, the rest is left for the next call.</summary>
     const int MaxBreaks = 3;
 
-    /// <summary>Commands in one write, one for each slot.</summary>
+    /// <summary>The MIGRATE commands per pipeline, one for each slot.</summary>
     const int MaxCommands = 8;
 
-    /// <summary>What a healthy target under load may need.</summary>
+    /// <summary>The time that a healthy target may need under load.</summary>
     static readonly TimeSpan LeastTimeout = TimeSpan.FromMilliseconds(200);
 
     static readonly TimeSpan MostTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The target's error comes within the source's.</summary>
+    /// <summary>Matched as substrings, because the source's error wraps the target's.</summary>
     static readonly string[] MissingRights = ["NOPERM ", "WRONGPASS ", "NOAUTH "];
 
     static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
@@ -30,7 +30,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     /// <summary>Slots of the last <see cref="SendAsync"/> that may still have keys at the source.</summary>
     public SlotSet Unfinished { get; private set; } = SlotSet.Empty;
 
-    /// <summary>Sends the keys of open slots, the listed ones first, until none is left or it is late.</summary>
+    /// <summary>Sends the keys of open slots, the listed ones first, until none is left or time runs out.</summary>
     public async Task SendAsync(SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isLate, CancellationToken cancellationToken)
     {
         Unfinished = slots;
@@ -45,14 +45,14 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
                 }
             }
 
-            // No key can appear in the slots any more, so one that has none now is done.
+            // No key can be created in a migrating slot, so a slot that is empty now is done.
             listed = await listing.ReadAsync(Unfinished.Except(obstacles.Blocked), expected: 0, cancellationToken);
             Unfinished = Unfinished.Intersect(obstacles.Blocked.Union(SlotSet.Of([.. listed.Select(slot => slot.Slot)])));
         }
         while (!Unfinished.IsSubsetOf(obstacles.Blocked) && !isLate() && await room.HoldsAsync(listed, cancellationToken));
     }
 
-    // Batches of one slot each, together as much as may be under way at a time.
+    // Groups the keys into pipelines that fit the window. Each batch in a pipeline has keys of one slot.
     IEnumerable<List<ListedSlot>> Writes(IReadOnlyList<ListedSlot> listed)
     {
         var write = new List<ListedSlot>();
@@ -111,8 +111,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         }
     }
 
-    // The target has copies, which a broken transfer left behind. Equal ones are replaced. Others only if the source
-    // is known to have the true values.
+    // The target has copies left by an interrupted transfer. Equal copies are replaced. Differing ones are replaced
+    // only if the source is known to be authoritative.
     async Task ReplaceAsync(ListedSlot batch, CancellationToken cancellationToken)
     {
         if (!move.Broken.Contains(batch.Slot))
@@ -158,8 +158,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     RedisCommand Migrate(ListedSlot batch, TimeSpan timeout, bool isReplacing) =>
         ServerCommands.Migrate(move.Target.Session.Endpoint, timeout, isReplacing, move.Credentials, batch.Keys.Select(key => key.Name));
 
-    // The limit for each answer of the target. While it hangs, the source stands still that long for each command under
-    // way; together that must stay below what makes other nodes suspect it.
+    // The timeout for each reply of the target. A hung target blocks the source this long for each command in flight,
+    // and the total must be too short for other servers to suspect a failure.
     TimeSpan Timeout(List<ListedSlot> batches)
     {
         var share = move.MaxStall / batches.Count;

@@ -1,12 +1,12 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Redis 8 counts its strings, lists, sets, sorted sets and hashes, none of which a move can damage.</summary>
+/// <summary>Uses Redis 8's counts of strings, lists, sets, sorted sets and hashes, which all migrate safely.</summary>
 public static class PlainKeys
 {
     /// <summary>Each is a histogram, such as <c>1=20,64=3,1K=1</c>.</summary>
     static readonly string[] Fields = ["strings_sizes", "lists_items", "sets_items", "zsets_items", "hashes_items"];
 
-    /// <summary>Whether the server has no other keys. False where it does not tell.</summary>
+    /// <summary>Checks whether all keys have these types. False if the server does not report the counts.</summary>
     public static RedisCommand<bool> AreAll { get; } = new(ReadAreAll, "INFO", "keysizes", "keyspace");
 
     static bool ReadAreAll(RespValue reply)

@@ -1,9 +1,9 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// Moves slots by CLUSTER SETSLOT and MIGRATE. The order makes it safe: importing on the target, migrating on the
-/// source, the keys, the owner on the target, the owner on the source (redis #7116). Each step waits for the answer to
-/// the one before, so no key is ever out of reach and the next call sees where to go on.
+/// Migrates slots with CLUSTER SETSLOT and MIGRATE, in the safe order: IMPORTING on the target, MIGRATING on the
+/// source, the keys, NODE on the target, NODE on the source (redis #7116). Each step waits for the previous reply, so
+/// every key stays reachable and the next call can resume.
 /// </summary>
 public sealed class SetSlotMover(TimeProvider time) : ISlotMover
 {

@@ -6,10 +6,10 @@ sealed class SetSlotRun
     /// <summary>A slot with this many keys is a group of its own.</summary>
     const int MaxGroupKeys = 10_000;
 
-    // Open slots send clients to and fro, but every group costs all nodes a write of their nodes.conf.
+    // Open slots cause ASK redirections, but every group makes all servers rewrite their nodes.conf.
     const int MaxGroupSlots = 128;
 
-    // Slices that a call may take to finish the slots that it opened, so that few stay open between calls.
+    // A call may take this many time slices to finish the slots that it opened, so few stay open between calls.
     const int Overtime = 3;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
@@ -44,7 +44,7 @@ sealed class SetSlotRun
 
     bool IsTimeUp => _obstacles.IsStopped || _time.GetElapsedTime(_started) >= _move.Slice;
 
-    /// <summary>Comes first, because clients are being sent to and fro for open slots.</summary>
+    /// <summary>Finishes the open slots. This runs first, because they cause redirections for clients.</summary>
     public async Task MoveOpenAsync(CancellationToken cancellationToken)
     {
         var counts = await CountAsync(_situation.Open, cancellationToken);
@@ -116,7 +116,7 @@ sealed class SetSlotRun
         }
     }
 
-    // A target without slots gets one slot first: then its replica can be elected, and later keys have two copies.
+    // A target without slots gets one slot first, so its replica can be elected and later keys survive a failure.
     IEnumerable<SlotSet> FirstAlone(IEnumerable<SlotSet> groups)
     {
         foreach (var group in groups)
@@ -140,7 +140,7 @@ sealed class SetSlotRun
         return [.. slots.Select((slot, index) => (slot, commands[index].Read(replies[index])))];
     }
 
-    // The group must fit into one pipeline; listed are the keys known before it was opened.
+    // The group must fit into one pipeline. "listed" has the keys that were listed before the group was opened.
     async Task MoveGroupAsync(SlotSet group, IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         var open = await ImportAsync(group, cancellationToken);
@@ -162,14 +162,14 @@ sealed class SetSlotRun
         var set = SlotSet.Of([.. slots.Where(slot => !_situation.IsImporting(slot))]);
         var (accepted, without) = await SetAndCountAsync(_move.Target, slots, set, slot => ClusterCommands.SetSlotImporting(slot, _move.Source.Id), cancellationToken);
 
-        // Closed until now and empty at the target: all that comes there is from the source or through its
-        // redirections.
+        // These slots were closed and are empty on the target, so all keys that arrive there come from the source or
+        // through its redirections.
         _move.Broken.Forget(SlotSet.Of([.. group.Where(slot => !_situation.IsMigrating(slot))]));
         _move.Broken.Open(without.Intersect(_situation.Closed));
         return group.Except(slots).Union(accepted);
     }
 
-    // The source now sends clients to the target for keys that it lacks, so no key can appear there any more.
+    // From now on the source redirects clients to the target for missing keys, so no key can be created on it.
     async Task<(SlotSet Opened, SlotSet Keyed)> MigrateAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         var set = SlotSet.Of([.. slots.Where(slot => !_situation.IsMigrating(slot))]);
@@ -177,7 +177,7 @@ sealed class SetSlotRun
         return (accepted, accepted.Except(without));
     }
 
-    // Sets some of the slots and counts the keys of all; refused slots are in neither result.
+    // Sends SETSLOT for toSet, and counts the keys of all slots. Rejected slots are in neither result.
     async Task<(SlotSet Accepted, SlotSet Empty)> SetAndCountAsync(
         SlotMoveEnd end, SlotSet slots, SlotSet toSet, Func<int, RedisCommand> set, CancellationToken cancellationToken)
     {
@@ -215,7 +215,7 @@ sealed class SetSlotRun
         return (slots.Except(no), empty.Build().Except(no));
     }
 
-    // The target takes the slots, which raises its epoch and tells everybody at once; then the source consents.
+    // The target takes ownership, which raises its epoch and is broadcast at once. Then the source confirms.
     async Task FinishAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         var toTake = SlotSet.Of([.. slots.Where(slot => !_situation.IsOwnedByTarget(slot))]);

@@ -1,20 +1,20 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// Spreads batches of SETSLOT over several connections to one server, each of which has proved whom it leads to.
-/// Valkey 8.0 blocks a connection until the replicas confirm a change: thousands of empty slots would take minutes.
-/// What is about one slot stays in order on one connection; everything else uses the first.
+/// Spreads SETSLOT batches over several connections to one server, whose identity was verified on each. Valkey 8.0
+/// blocks a connection until the replicas confirm a change, so thousands of empty slots would take minutes. Commands
+/// for one slot stay in order on one connection; all other commands use the first connection.
 /// </summary>
 public sealed class SideBySideSession(IReadOnlyList<IRedisSession> sessions) : IRedisSession
 {
     public const int Connections = 8;
 
-    /// <summary>Fewer slots than this are done before further connections are.</summary>
+    /// <summary>Fewer slots than this are migrated faster than extra connections can be opened.</summary>
     public const int LeastSlots = 32;
 
     /// <summary>
-    /// While writes are throttled, a connection completes one SETSLOT for each pause. So many slots get their answers
-    /// in time. A usual group would time out, and be opened and closed again without end.
+    /// The most slots that get their replies in time while writes are throttled, when a connection completes one
+    /// SETSLOT per pause. A normal group would time out, and be opened and closed again forever.
     /// </summary>
     public const int MostThrottledSlots = 4 * Connections;
 
@@ -27,7 +27,7 @@ public sealed class SideBySideSession(IReadOnlyList<IRedisSession> sessions) : I
             return await sessions[0].ExecuteAsync(commands, timeout, cancellationToken);
         }
 
-        // By their rank, as the slots that an interrupted batch has left are no even sample of numbers.
+        // Distribute by rank, because the slot numbers left by an interrupted batch are not evenly spread.
         var slots = commands.Select(Slot).Distinct().Order().ToList();
         var shares = Enumerable.Range(0, commands.Count)
             .ToLookup(index => slots.BinarySearch(Slot(commands[index])) % sessions.Count);

@@ -1,28 +1,28 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>For servers that move slots by themselves.</summary>
+/// <summary>Commands for the servers' native slot migrations.</summary>
 public static class SlotJobCommands
 {
-    /// <summary>Asks which kind of job the server knows, because versions lie.</summary>
+    /// <summary>Detects the supported migration method from the commands, as version numbers are unreliable.</summary>
     public static RedisCommand<SlotMoveMethod> Method { get; } = new(ReadMethod, "COMMAND", "INFO", "cluster|migrateslots", "cluster|migration");
 
-    /// <summary>Running and ended jobs of this server (Valkey 9.0).</summary>
+    /// <summary>Lists this server's running and finished jobs (Valkey 9.0).</summary>
     public static RedisCommand<IReadOnlyList<SlotMoveJob>> ValkeyJobs { get; } = new(reply => ReadAll(reply, ReadValkeyJob), "CLUSTER", "GETSLOTMIGRATIONS");
 
-    /// <summary>Running and ended tasks of this server (Redis 8.4).</summary>
+    /// <summary>Lists this server's running and finished tasks (Redis 8.4).</summary>
     public static RedisCommand<IReadOnlyList<SlotMoveJob>> RedisTasks { get; } = new(reply => ReadAll(reply, ReadRedisTask), "CLUSTER", "MIGRATION", "STATUS", "ALL");
 
-    /// <summary>To the source: ends all its jobs, or answers <c>No migrations ongoing</c> (Valkey 9.0).</summary>
+    /// <summary>Cancels all jobs of the source, or replies <c>No migrations ongoing</c> (Valkey 9.0).</summary>
     public static RedisCommand<string> CancelValkeyJobs { get; } = new(Replies.Done, "CLUSTER", "CANCELSLOTMIGRATIONS");
 
-    /// <summary>To the target, which tries again if only the source is told; answers a count (Redis 8.4).</summary>
+    /// <summary>Send it to the target, which retries if only the source cancels. Returns a count (Redis 8.4).</summary>
     public static RedisCommand<long> CancelRedisTask(string id) => new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ID", id);
 
-    /// <summary>To the source: one job for all slots, at least one, or a refusal (Valkey 9.0).</summary>
+    /// <summary>Starts one job on the source for one or more slots, or fails for all (Valkey 9.0).</summary>
     public static RedisCommand<string> StartValkeyJob(SlotSet slots, NodeId target) =>
         new(Replies.Done, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. Ends(slots), "NODE", target]);
 
-    /// <summary>To the target: one task for at least one slot, all of one owner; answers its id (Redis 8.4).</summary>
+    /// <summary>Starts a task on the target for one or more slots of one owner. Returns its ID (Redis 8.4).</summary>
     public static RedisCommand<string> StartRedisTask(SlotSet slots) =>
         new(Replies.Text, ["CLUSTER", "MIGRATION", "IMPORT", .. Ends(slots)]);
 
@@ -71,7 +71,7 @@ public static class SlotJobCommands
             "completed" => SlotMoveJobState.Done,
             "failed" => SlotMoveJobState.Failed,
 
-            // Redis ends its tasks at every CLIENT PAUSE. Nobody has asked for that.
+            // Redis cancels its tasks at every CLIENT PAUSE. That is unintended, so it counts as a failure.
             "canceled" when Text(task, "last_error").Contains("client pause", StringComparison.Ordinal) =>
                 SlotMoveJobState.Failed,
             "canceled" => SlotMoveJobState.Cancelled,

@@ -2,47 +2,47 @@ namespace Slotwise.Redis.SlotMoves;
 
 public sealed record SlotMove
 {
-    /// <summary>The bytes of a key for which both servers may stand still for a second.</summary>
+    /// <summary>The key size in bytes that may block both servers for one second.</summary>
     public const long StallingKey = 25 << 20;
 
-    /// <summary>The longest that a server may stand still for one key; 30 s.</summary>
+    /// <summary>The longest that one key may block a server.</summary>
     public static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(30);
 
     public required SlotMoveEnd Source { get; init; }
 
     public required SlotMoveEnd Target { get; init; }
 
-    /// <summary>The mover leaves out those that have moved already.</summary>
+    /// <summary>The slots to migrate. Those that have already moved are skipped.</summary>
     public required SlotSet Slots { get; init; }
 
-    /// <summary>For the source at the target (MIGRATE AUTH2); null for none.</summary>
+    /// <summary>The source's credentials for the target (MIGRATE AUTH2); null for none.</summary>
     public RedisCredentials? Credentials { get; init; }
 
-    /// <summary>After this time nothing new is begun.</summary>
+    /// <summary>The time budget of a call, after which no new work starts.</summary>
     public TimeSpan Slice { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>For one key. To allow more than a quarter of cluster-node-timeout, raise that first.</summary>
+    /// <summary>How long one key may block. To exceed a quarter of cluster-node-timeout, raise that first.</summary>
     public required TimeSpan MaxStall { get; init; }
 
     /// <summary>
-    /// How many sources may be sending to the target. Each of several takes only its part of the room, and no large
-    /// key: the transfers of the others would time out behind that key.
+    /// How many sources may be sending to the target. With several, each uses only its share of the free memory and
+    /// sends no large key, because the other transfers would time out behind that key.
     /// </summary>
     public int Senders { get; init; } = 1;
 
-    /// <summary>The target may evict keys to make room, which loses them.</summary>
+    /// <summary>Whether the target may evict keys to free memory, which loses them.</summary>
     public bool AllowEviction { get; init; }
 
-    /// <summary>What earlier calls for the source's shard have left.</summary>
+    /// <summary>The interrupted transfers of earlier calls for the source's shard.</summary>
     public BrokenTransfers Broken { get; init; } = new();
 }
 
-/// <summary>The server has proved on the session that it has this id.</summary>
+/// <summary>The source or target of a migration. Its node ID has been verified on the session.</summary>
 public sealed record SlotMoveEnd(IRedisSession Session, NodeId Id);
 
-/// <summary>Moves slots between masters. The servers tell what earlier calls have done.</summary>
+/// <summary>Migrates slots between masters. It reads the progress of earlier calls from the servers.</summary>
 public interface ISlotMover
 {
-    /// <summary>May be repeated or abandoned at any time; the next call goes on from there.</summary>
+    /// <summary>Can be repeated or abandoned at any time; the next call resumes.</summary>
     Task<SlotMoveResult> MoveAsync(SlotMove move, CancellationToken cancellationToken);
 }

@@ -1,9 +1,9 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>
-/// A server's own job to move slots, which it forgets when it restarts. IsExport: the reporting server gives the slots
-/// away. Source, Target and UpdatedAt, by the server's clock, are null where it does not say. Message is its last
-/// error, or its word for the state.
+/// A native slot migration, which the server forgets when it restarts. IsExport means that the reporting server is the
+/// source. Source, Target and UpdatedAt (by the server's clock) are null if not reported. Message is the last error, or
+/// else the server's name for the state.
 /// </summary>
 public sealed record SlotMoveJob(
     string Id,
@@ -18,16 +18,15 @@ public sealed record SlotMoveJob(
 
 public enum SlotMoveJobState
 {
-    /// <summary>Also every unknown state: servers add stages.</summary>
+    /// <summary>Includes unknown states, because new server versions add stages.</summary>
     InProgress,
 
     /// <summary>The slots have moved.</summary>
     Done,
 
-    /// <summary>Redis tries a failed import again every second until it is cancelled.</summary>
+    /// <summary>Redis retries a failed import every second until it is cancelled.</summary>
     Failed,
 
-    /// <summary>Somebody ended it.</summary>
     Cancelled,
 }
 

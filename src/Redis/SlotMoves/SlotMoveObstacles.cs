@@ -1,6 +1,6 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>What one call of a mover found in its way.</summary>
+/// <summary>Collects the obstacles that one call of a mover encounters.</summary>
 sealed class SlotMoveObstacles(IEnumerable<SlotMoveObstacle> known)
 {
     readonly List<SlotMoveObstacle> _all = [.. known];
@@ -9,7 +9,7 @@ sealed class SlotMoveObstacles(IEnumerable<SlotMoveObstacle> known)
 
     public SlotSet Blocked { get; private set; } = SlotSet.Empty;
 
-    /// <summary>Nothing more can be moved between these two now.</summary>
+    /// <summary>Whether no more slots can be migrated between these two servers for now.</summary>
     public bool IsStopped { get; private set; }
 
     /// <summary>Keeps only the obstacle's slots from moving.</summary>

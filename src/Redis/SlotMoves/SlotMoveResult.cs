@@ -1,6 +1,6 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Moved are the slots that both servers give to the target. No obstacles: only the time ran out.</summary>
+/// <summary>Moved has the slots that both servers assign to the target. Without obstacles, only time ran out.</summary>
 public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<SlotMoveObstacle> Obstacles)
 {
     /// <summary>The memory that the keys took at the source.</summary>
@@ -14,17 +14,17 @@ public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<Slot
         new(SlotSet.Empty, 0, [new SlotMoveObstacle(SlotMoveObstacleKind.NotReady, SlotSet.Empty, reason)]);
 }
 
-/// <summary>Without slots, none can move. The message names slots and numbers, never keys.</summary>
+/// <summary>Why slots cannot move. An empty set means all slots. The message never names keys.</summary>
 public sealed record SlotMoveObstacle(SlotMoveObstacleKind Kind, SlotSet Slots, string Message)
 {
-    /// <summary>How long both servers would stand still for a large key.</summary>
+    /// <summary>How long a large key would block both servers.</summary>
     public TimeSpan Stall { get; init; }
 }
 
-/// <summary>Those that somebody has to do something about come first.</summary>
+/// <summary>The kinds that need intervention come first.</summary>
 public enum SlotMoveObstacleKind
 {
-    /// <summary>A key would hold both servers up for longer than allowed.</summary>
+    /// <summary>A key would block both servers for longer than allowed.</summary>
     LargeKey,
 
     /// <summary>The target has another value for a key that the source has too.</summary>
@@ -32,10 +32,10 @@ public enum SlotMoveObstacleKind
 
     NoMemory,
 
-    /// <summary>A user lacks a right: the server still has an older list of users.</summary>
+    /// <summary>An ACL user lacks a permission, because the server still has outdated ACLs.</summary>
     NoPermission,
 
-    /// <summary>A server refused or could not reach the other one; it may do so next time.</summary>
+    /// <summary>A server rejected a command or could not reach the other one. A retry may succeed.</summary>
     Refused,
 
     /// <summary>The plan is out of date: the servers are not ready, or the slots are not theirs.</summary>

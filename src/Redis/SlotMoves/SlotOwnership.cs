@@ -3,7 +3,7 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Changes the owner of slots that are open on both sides and have no key left at the source.</summary>
 sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 {
-    // Questions to the source until it has heard of the new owner: one or two, on an overloaded machine a hundred.
+    // The polls until the source learns of the new owner. It takes one or two, or a hundred on an overloaded machine.
     const int MaxQuestions = 300;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
@@ -14,9 +14,9 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     static readonly RedisCommand<RedisInfo> Role = ServerCommands.Info("replication");
 
     /// <summary>
-    /// Why the slots must not be taken any more, or null. A demoted source lists them as empty while clients write to
-    /// its successor. After the operator stood still for minutes they may belong to another node, whose keys would be
-    /// deleted.
+    /// Returns why the target must no longer take the slots, or null. A demoted source reports them as empty while
+    /// clients write to its successor. If the operator was suspended for minutes, they may belong to another server,
+    /// whose keys would be deleted.
     /// </summary>
     public async Task<string?> FindChangeAsync(SlotSet slots, CancellationToken cancellationToken)
     {
@@ -28,10 +28,10 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     }
 
     /// <summary>
-    /// Makes the target the owner; returns the slots for which it refused. After each SETSLOT NODE it tells every node,
-    /// which costs each 20 microseconds: 4 s of processor time for 4096 slots and 50 nodes. So of many slots the first
-    /// raises the epoch, the others are taken in silence, and the last announces all: in one transaction, so that no
-    /// node hears of outdated claims. Valkey has its replicas confirm each SETSLOT, which is worth more.
+    /// Makes the target the owner, and returns the slots that it rejected. Each SETSLOT NODE is broadcast, which costs
+    /// every server 20 microseconds: 4 s of CPU time for 4096 slots and 50 servers. So the first slot raises the epoch,
+    /// the others are added without a broadcast, and the last announces all. One transaction keeps outdated claims from
+    /// spreading. Valkey gets single SETSLOTs, as its replicas confirm each one, which is worth the cost.
     /// </summary>
     public async Task<(SlotSet Slots, string Error)> TakeAsync(SlotSet slots, CancellationToken cancellationToken) =>
         slots.Count > 2 && !isTargetValkey && await TakeTogetherAsync(slots, cancellationToken)
@@ -40,7 +40,7 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 
     async Task<bool> TakeTogetherAsync(SlotSet slots, CancellationToken cancellationToken)
     {
-        // Unlike SETSLOT, the others would do it on a replica too.
+        // Check the role: unlike SETSLOT, DELSLOTSRANGE and ADDSLOTSRANGE also succeed on a replica.
         var replies = await AskAsync(move.Target, [Role, Multi], cancellationToken);
         if (replies[1].IsError)
         {
@@ -63,23 +63,23 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
                 ClusterCommands.DelSlotsRange(silent),
                 ClusterCommands.AddSlotsRange(silent),
 
-                // These change nothing. The archiver knows a move by one closing command for each slot (SlotAccount).
+                // These are no-ops. The archiver detects a migration by one closing command per slot (SlotAccount).
                 .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), silent.Count - 1),
                 ClusterCommands.SetSlotNode(last, move.Target.Id),
                 Exec,
             ],
             cancellationToken);
 
-        // Whatever it was: one by one, each slot says what is the matter with it.
+        // After any failure the caller assigns the slots one by one, which gives each slot its own error.
         return replies[^1] is { IsError: false } executed && executed.Items.Length == replies.Count - 1 && !executed.Items.ToArray().Any(reply => reply.IsError);
     }
 
     /// <summary>
-    /// Has the source agree, which ends the migration. Returns the slots that it refused, or without an error those of
-    /// whose new owner it has not heard yet, which can wait for the next call. Told too early, Redis 7.0 takes older
-    /// messages of the target for a sign that nobody claims the slots. It remembers that (owner_not_claiming_slot in
-    /// cluster.c), and when it owns them again it loses them to any older claim. With slots that went to and fro under
-    /// load, one run in eight lost a slot in this way.
+    /// Completes the migration on the source. Returns the slots that it rejected and, without an error, those whose new
+    /// owner it has not learned by gossip yet; these wait for the next call. If SETSLOT NODE comes too early, Redis 7.0
+    /// concludes from the target's older messages that the slots are unclaimed. It remembers that
+    /// (owner_not_claiming_slot in cluster.c), and when it owns them again it loses them to any older claim. With slots
+    /// moving back and forth under load, one run in eight lost a slot in this way.
     /// </summary>
     public async Task<(SlotSet Slots, string Error)> GiveAsync(SlotSet slots, CancellationToken cancellationToken)
     {
@@ -111,7 +111,7 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
         return (refused.Build(), error);
     }
 
-    // The source may have given its last slot away by gossip and be a replica already (redis #9223).
+    // The source may have lost its last slot through gossip, and already be a replica (redis #9223).
     static bool IsDoneAnyway(string error) =>
         error.Contains("Please use SETSLOT only with masters", StringComparison.Ordinal)
         || error.Contains("Please use SETSLOT only with primaries", StringComparison.Ordinal);

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>How the slots of a move stand, by what both servers say.</summary>
+/// <summary>The state of a migration's slots, as both servers report it.</summary>
 sealed class SlotSituation
 {
     readonly ClusterNode _source;
@@ -17,7 +17,7 @@ sealed class SlotSituation
         _importing = Towards(target.Importing, move.Source.Id);
         Elsewhere = move.Slots.Intersect(All(source.Migrating)).Except(_migrating);
 
-        // Redis up to 8.0 calls a slot migrating until it is told itself, even if gossip told it of the new owner.
+        // Redis up to 8.0 shows a slot as migrating until it gets SETSLOT, even if it knows the new owner by gossip.
         var ours = move.Slots.Intersect(source.Slots.Union(_migrating.Intersect(target.Slots))).Except(Elsewhere);
         Moved = move.Slots.Intersect(target.Slots).Except(ours).Except(Elsewhere);
         Open = ours.Intersect(_migrating.Union(_importing).Union(target.Slots));
@@ -28,25 +28,25 @@ sealed class SlotSituation
 
     public bool IsTargetValkey { get; }
 
-    /// <summary>Nobody elects the replica of a master without slots, whatever keys both hold.</summary>
+    /// <summary>Whether the target has slots. If not, its replica cannot be elected, even if both hold keys.</summary>
     public bool IsTargetVoter => !_target.Slots.IsEmpty;
 
-    /// <summary>The target refuses keys of slots that have no owner in its table, so it must be told.</summary>
+    /// <summary>Slots without an owner in the target's view. It rejects their keys until an owner is set.</summary>
     public SlotSet UnknownToTarget { get; }
 
     /// <summary>The target owns them and the source no longer claims them.</summary>
     public SlotSet Moved { get; }
 
-    /// <summary>Begun on one side or on both, or complete but for the source's consent.</summary>
+    /// <summary>Slots whose migration has started on either side, or only awaits the source's confirmation.</summary>
     public SlotSet Open { get; }
 
     /// <summary>Slots of the source that nobody has begun to move.</summary>
     public SlotSet Closed { get; }
 
-    /// <summary>The source gives them to another node, which may have keys of them already.</summary>
+    /// <summary>Slots that the source is migrating to a third server, which may already have some keys.</summary>
     public SlotSet Elsewhere { get; }
 
-    /// <summary>Neither of the two owns them.</summary>
+    /// <summary>Slots that neither server owns.</summary>
     public SlotSet Strange { get; }
 
     public IReadOnlyList<SlotMoveObstacle> Obstacles => Array.FindAll<SlotMoveObstacle>(
@@ -56,7 +56,7 @@ sealed class SlotSituation
         ],
         obstacle => !obstacle.Slots.IsEmpty);
 
-    /// <summary>False, with the reason, where nothing can be moved between these two now.</summary>
+    /// <summary>Returns false and a reason if no slot can be migrated between these servers now.</summary>
     public static bool TryRead(SlotMove move, SlotMoveView source, SlotMoveView target, out SlotSituation situation, out string reason)
     {
         situation = null!;
@@ -88,7 +88,7 @@ sealed class SlotSituation
             return $"{view.Endpoint} is not a master any more";
         }
 
-        // A target that does not serve would leave the slot open with clients sent from one to the other.
+        // If the target does not serve queries, the slot would stay open and clients would bounce between the two.
         if (!view.Cluster.IsOk)
         {
             return $"{view.Endpoint} does not serve: its cluster_state is not ok";
@@ -97,9 +97,9 @@ sealed class SlotSituation
         return view.Nodes.Find(other) is { IsMaster: true, HasFailed: false } ? null : $"{view.Endpoint} does not know {other} as a living master";
     }
 
-    // The target raises its epoch above all that it knows. If that is not above the source's, an older message of the
-    // source takes the slot back, and the target deletes the keys that it just got. Seen where slots went to and fro
-    // within a second.
+    // The target raises its epoch above all that it knows. If that does not exceed the source's, an older message from
+    // the source takes the slot back, and the target deletes the keys that it just received. This was seen when slots
+    // moved back and forth within a second.
     static string? DoubtEpochs(SlotMoveView source, SlotMoveView target)
     {
         var epoch = source.Nodes.Myself!.ConfigEpoch;
@@ -116,7 +116,7 @@ sealed class SlotSituation
     static SlotSet All(IReadOnlyList<OpenSlot> open) => SlotSet.Of([.. open.Select(slot => slot.Slot)]);
 }
 
-/// <summary>What one side of a move says about the cluster.</summary>
+/// <summary>The cluster as the source or the target of a migration sees it.</summary>
 sealed record SlotMoveView(RedisEndpoint Endpoint, ClusterNodesTable Nodes, ClusterInfo Cluster, RedisInfo Server)
 {
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);

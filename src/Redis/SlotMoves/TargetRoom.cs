@@ -1,6 +1,6 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Keeps a tenth of the target's memory free: what it evicts to make room is lost.</summary>
+/// <summary>Keeps a tenth of the target's maxmemory free, because keys that it evicts are lost.</summary>
 sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
 {
     /// <summary>Batches of smaller keys have this size at most, which fits the limit of the smallest server.</summary>
@@ -11,9 +11,9 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
     static readonly RedisCommand NoClientLimit = ServerCommands.ConfigSet("maxmemory-clients", "0");
 
     /// <summary>
-    /// The target takes the source for a client, and MIGRATE cannot exempt itself from <c>maxmemory-clients</c>. So a
-    /// large key needs that limit lifted. The next reconcile sets a user's limit again. The memory guard sets its own
-    /// at once, which admits every key that the target has the memory for.
+    /// Lifts <c>maxmemory-clients</c> on the target before a large key, as the source is an ordinary client there and
+    /// MIGRATE cannot exempt itself. The next reconcile restores a user's limit. The memory guard restores its own at
+    /// once, but that one admits every key that fits into the target's memory.
     /// </summary>
     public async Task AdmitAsync(IReadOnlyList<ListedSlot> batches, CancellationToken cancellationToken)
     {
@@ -23,7 +23,7 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
         }
     }
 
-    /// <summary>Asked before each batch, since clients write meanwhile; stops the move if there is no room.</summary>
+    /// <summary>Stops the migration unless the keys fit. It runs before each batch, as clients keep writing.</summary>
     public async Task<bool> HoldsAsync(IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         if (listed.Count == 0 || move.AllowEviction)

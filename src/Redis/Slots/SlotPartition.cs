@@ -2,13 +2,13 @@ namespace Slotwise.Redis;
 
 public static class SlotPartition
 {
-    /// <summary>The contiguous shares of <c>redis-cli --cluster create</c>, for 1 to 16384 shards.</summary>
+    /// <summary>Splits the slots as <c>redis-cli --cluster create</c> does, for 1 to 16384 shards.</summary>
     public static IReadOnlyList<SlotSet> Split(int shards)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(shards, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(shards, SlotSet.SlotCount);
 
-        // redis-cli.c adds up single-precision numbers; wider ones would round some shares the other way
+        // redis-cli.c uses single precision. Doubles would round some boundaries differently.
         var perShard = SlotSet.SlotCount / (float)shards;
         var cursor = 0f;
         var first = 0;

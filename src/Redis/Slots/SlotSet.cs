@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// An immutable set of hash slots: a bit map without the empty words at both ends, so that the contiguous share of one
-/// master of many takes a few bytes, not 2 KB.
+/// An immutable set of hash slots, stored as a bitmap without leading and trailing zero words. One master's contiguous
+/// range in a large cluster thus takes a few bytes, not 2 KB.
 /// </summary>
 public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
 {
@@ -40,7 +40,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
 
     public bool IsFull => Count == SlotCount;
 
-    /// <summary>In rising order; neighbours are merged.</summary>
+    /// <summary>The maximal ranges of consecutive slots, in ascending order.</summary>
     public IEnumerable<SlotRange> Ranges
     {
         get
@@ -88,7 +88,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return FromBits(bits);
     }
 
-    /// <summary>Such as <c>0-5460,5462</c>; blanks separate too, and empty text is the empty set.</summary>
+    /// <summary>Parses a list such as <c>0-5460,5462</c>. Spaces also separate, and the list may be empty.</summary>
     public static SlotSet Parse(string text)
     {
         var slots = new SlotSetBuilder();
@@ -105,7 +105,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return slots.Build();
     }
 
-    /// <summary>False for any number that is no slot.</summary>
+    /// <summary>Returns false for a number outside the slot range.</summary>
     public bool Contains(int slot) => (uint)slot < SlotCount && (Word(slot >> 6) & (1UL << slot)) != 0;
 
     public SlotSet Union(SlotSet other)
@@ -286,7 +286,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(slot, SlotCount);
     }
 
-    /// <summary>The slot must be in the set.</summary>
+    /// <summary>Returns the last slot of the range that contains this slot, which must be in the set.</summary>
     int LastOfRun(int slot) => FirstBit(slot, WordCount, ulong.MaxValue) is >= 0 and var gap ? gap - 1 : SlotCount - 1;
 
     /// <summary>The index after the last word.</summary>

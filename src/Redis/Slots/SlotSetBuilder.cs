@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>One builder may build many sets.</summary>
+/// <summary>A reusable builder of slot sets.</summary>
 public sealed class SlotSetBuilder
 {
     readonly ulong[] _bits = new ulong[SlotSet.WordCount];
@@ -15,7 +15,7 @@ public sealed class SlotSetBuilder
 
     public void Add(int slot) => Add(slot, slot);
 
-    /// <summary>Also empties the builder.</summary>
+    /// <summary>Returns the set and clears the builder.</summary>
     public SlotSet Build()
     {
         if (_isEmpty)

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>For each slot, a hash tag that puts a key there: the lowest number that does, in braces.</summary>
+/// <summary>Provides a hash tag for each slot: the lowest number that hashes to the slot, in braces.</summary>
 public static class SlotTags
 {
     static readonly int[] Numbers = FindNumbers();

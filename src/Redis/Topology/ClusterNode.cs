@@ -1,12 +1,12 @@
 namespace Slotwise.Redis;
 
-/// <summary>One line of CLUSTER NODES: what the node that was asked believes about one node.</summary>
+/// <summary>One line of CLUSTER NODES: the queried server's view of one server.</summary>
 public sealed record ClusterNode
 {
-    /// <summary>In handshake a random one that the node loses again.</summary>
+    /// <summary>The node ID. During the handshake it is random and temporary.</summary>
     public required NodeId Id { get; init; }
 
-    /// <summary>Empty if unknown, as for a node that never joined.</summary>
+    /// <summary>Empty if unknown, as for a server that never joined a cluster.</summary>
     public string Ip { get; init; } = "";
 
     /// <summary>0 if unknown; the TLS port if asked over TLS.</summary>
@@ -23,21 +23,21 @@ public sealed record ClusterNode
     /// <summary>Null on a master, or if unknown.</summary>
     public NodeId? MasterId { get; init; }
 
-    /// <summary>Unix milliseconds of the server; 0 if no ping is unanswered.</summary>
+    /// <summary>When the unanswered ping was sent, in the server's Unix milliseconds; 0 if there is none.</summary>
     public long PingSentMs { get; init; }
 
-    /// <summary>For a replica its master's.</summary>
+    /// <summary>For a replica, this is its master's epoch.</summary>
     public long ConfigEpoch { get; init; }
 
-    /// <summary>On the cluster bus; always true for myself.</summary>
+    /// <summary>Whether the cluster bus link is connected; always true for the queried server itself.</summary>
     public bool IsLinkUp { get; init; }
 
     public SlotSet Slots { get; init; } = SlotSet.Empty;
 
-    /// <summary>Slots that leave; known only of the node that was asked.</summary>
+    /// <summary>The outgoing slots. Only the queried server's own line has them.</summary>
     public IReadOnlyList<OpenSlot> Migrating { get; init; } = [];
 
-    /// <summary>Slots that arrive; known only of the node that was asked.</summary>
+    /// <summary>The incoming slots. Only the queried server's own line has them.</summary>
     public IReadOnlyList<OpenSlot> Importing { get; init; } = [];
 
     public bool IsMyself => Has(ClusterNodeFlags.Myself);
@@ -49,7 +49,7 @@ public sealed record ClusterNode
     /// <summary>A majority of the masters declared it failed (<c>fail</c>).</summary>
     public bool HasFailed => Has(ClusterNodeFlags.Failed);
 
-    /// <summary>The node that was asked cannot reach it (<c>fail?</c>).</summary>
+    /// <summary>The queried server cannot reach it (<c>fail?</c>).</summary>
     public bool IsPossiblyFailing => Has(ClusterNodeFlags.PossiblyFailing);
 
     public bool IsInHandshake => Has(ClusterNodeFlags.Handshake);
@@ -59,7 +59,7 @@ public sealed record ClusterNode
     bool Has(ClusterNodeFlags flag) => (Flags & flag) != 0;
 }
 
-/// <summary>A slot on its way to or from the peer, as the node that was asked sees it.</summary>
+/// <summary>A slot that is migrating to or importing from the peer, as the queried server sees it.</summary>
 public readonly record struct OpenSlot(int Slot, NodeId Peer);
 
 [Flags]
@@ -72,10 +72,10 @@ public enum ClusterNodeFlags
     PossiblyFailing = 8,
     Failed = 16,
 
-    /// <summary>Met, but has not proved itself yet.</summary>
+    /// <summary>The handshake after CLUSTER MEET is not complete.</summary>
     Handshake = 32,
     NoAddress = 64,
 
-    /// <summary>A replica that does not try to replace its master.</summary>
+    /// <summary>A replica that does not start automatic failovers.</summary>
     NoFailover = 128,
 }

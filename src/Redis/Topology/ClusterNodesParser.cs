@@ -3,9 +3,9 @@ using System.Buffers.Text;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Reads <c>id ip:port@busport[,hostname[,name=value]...] flags master|- ping pong epoch link [slots]...</c> (redis
-/// cluster_legacy.c, clusterGenNodeDescription). The format is extensible, so what is unknown is left out; only a line
-/// without a node id or with less than eight fields is no node.
+/// Parses <c>id ip:port@busport[,hostname[,name=value]...] flags master|- ping pong epoch link [slots]...</c> (redis
+/// cluster_legacy.c, clusterGenNodeDescription). The format is extensible, so unknown parts are ignored. A line is
+/// skipped only if it has no node ID or fewer than eight fields.
 /// </summary>
 static class ClusterNodesParser
 {
@@ -71,7 +71,7 @@ static class ClusterNodesParser
         return (node, ParseNumber(heard));
     }
 
-    // Takes the text up to the separator away, or all of it.
+    // Removes and returns the text before the separator, or all of it if there is none.
     public static ReadOnlySpan<byte> Cut(ref ReadOnlySpan<byte> text, char separator)
     {
         var end = text.IndexOf((byte)separator);
@@ -86,7 +86,7 @@ static class ClusterNodesParser
         var hostname = Text(Cut(ref field, ','));
         var plain = Cut(ref busPort, '@');
 
-        // an IPv6 address is printed without brackets, so only the last colon is the port's
+        // IPv6 addresses have no brackets here, so the port follows the last colon.
         var colon = plain.LastIndexOf((byte)':');
         return colon < 0
             ? (Text(plain), 0, (int)ParseNumber(busPort), hostname)
@@ -131,7 +131,7 @@ static class ClusterNodesParser
         }
     }
 
-    // [93->-id] leaves for id, [77-<-id] comes from id
+    // [93->-id] is migrating to id, and [77-<-id] is importing from id.
     static void ParseOpenSlot(ReadOnlySpan<byte> item, ref List<OpenSlot>? migrating, ref List<OpenSlot>? importing)
     {
         const int arrowLength = 3;

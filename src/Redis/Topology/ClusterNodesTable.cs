@@ -1,15 +1,15 @@
 namespace Slotwise.Redis;
 
-/// <summary>The whole cluster as one node sees it, in the order of CLUSTER NODES.</summary>
+/// <summary>One server's view of the cluster, in the order of CLUSTER NODES.</summary>
 public sealed class ClusterNodesTable
 {
     readonly Dictionary<NodeId, int> _places;
     readonly IReadOnlyList<long>? _pongs;
 
-    /// <summary>The line of <see cref="Common"/> in whose place <see cref="Myself"/> stands.</summary>
+    /// <summary>The line of <see cref="Common"/> that <see cref="Myself"/> replaces.</summary>
     readonly ClusterNode? _replaced;
 
-    /// <summary>Of two nodes with the same id the first counts.</summary>
+    /// <summary>If two lines have the same node ID, lookups return the first.</summary>
     /// <param name="pongs">The <see cref="PongReceivedMs"/> of each node.</param>
     public ClusterNodesTable(IReadOnlyList<ClusterNode> nodes, IReadOnlyList<long>? pongs = null)
     {
@@ -33,13 +33,13 @@ public sealed class ClusterNodesTable
         _replaced = own;
     }
 
-    /// <summary>Those in handshake included.</summary>
+    /// <summary>All servers, including those in handshake.</summary>
     public IReadOnlyList<ClusterNode> Nodes => field ??= [.. Common.Nodes.Select(MarkMyself)];
 
     /// <summary>The table from which <see cref="AsSeenBy"/> made this one; else this one.</summary>
     public ClusterNodesTable Common { get; }
 
-    /// <summary>The node that was asked; null if the text has no line for it.</summary>
+    /// <summary>The queried server; null if the text has no line for it.</summary>
     public ClusterNode? Myself { get; }
 
     public SlotSet CoveredSlots => field ??= SlotSet.UnionOf(Common.Nodes.Select(node => node.Slots));
@@ -47,13 +47,13 @@ public sealed class ClusterNodesTable
     public ClusterNode? Find(NodeId id) =>
         _places.TryGetValue(id, out var place) ? MarkMyself(Common.Nodes[place]) : null;
 
-    /// <summary>When the server last heard of one of its nodes, in its Unix milliseconds; 0 if never.</summary>
+    /// <summary>When the queried server last got a pong from a peer, in its Unix milliseconds; 0 if never.</summary>
     public long PongReceivedMs(ClusterNode node) => _pongs?[_places[node.Id]] ?? 0;
 
-    /// <summary>For a table without <see cref="Myself"/>: the same lines, as one of its nodes gives them.</summary>
+    /// <summary>For a table without <see cref="Myself"/>, returns it as the given server would report it.</summary>
     public ClusterNodesTable AsSeenBy(ClusterNode own) => new(this, own);
 
-    /// <summary>The agreement that <c>redis-cli --cluster check</c> asks for; open slots do not count.</summary>
+    /// <summary>Compares slot owners as <c>redis-cli --cluster check</c> does, ignoring open slots.</summary>
     public bool AgreesOnSlotsWith(ClusterNodesTable other)
     {
         return OwnsNothingElse(this, other) && OwnsNothingElse(other, this);
@@ -62,7 +62,7 @@ public sealed class ClusterNodesTable
             left.Nodes.All(node => node.Slots.IsEmpty || node.Slots == right.Find(node.Id)?.Slots);
     }
 
-    /// <summary>Also reads a nodes.conf; lines that describe no node are left out.</summary>
+    /// <summary>Parses CLUSTER NODES or a nodes.conf. Lines that describe no server are skipped.</summary>
     public static ClusterNodesTable Parse(ReadOnlySpan<byte> utf8) => ClusterNodesParser.Parse(utf8);
 
     public static ClusterNodesTable Parse(string text) => ClusterNodesParser.Parse(Encoding.UTF8.GetBytes(text));

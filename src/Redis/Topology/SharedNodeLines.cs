@@ -3,14 +3,14 @@ using System.Collections.Concurrent;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Reads CLUSTER NODES of many servers, also on several threads. Servers that agree on a node mostly differ only in
-/// when they last heard of it. Such a line is parsed once, and their tables share it.
+/// A thread-safe parser for the CLUSTER NODES replies of many servers. Their lines about a peer mostly differ only in
+/// the pong time, so such a line is parsed once and shared between their tables.
 /// </summary>
 public sealed class SharedNodeLines
 {
     const int FieldsBeforePong = 5;
 
-    /// <summary>The last line about each node, with its text before and after the time.</summary>
+    /// <summary>The last line for each node ID, with its text before and after the pong time.</summary>
     readonly ConcurrentDictionary<NodeId, Line> _last = [];
 
     public ClusterNodesTable Read(RespValue reply) =>
