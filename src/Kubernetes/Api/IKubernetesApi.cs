@@ -1,12 +1,12 @@
 namespace Slotwise.Kubernetes.Api;
 
 /// <summary>
-/// What this project asks of the Kubernetes API. HTTP stays behind it, so that all else can run against a simulated
-/// server on a simulated clock.
+/// The Kubernetes API operations that this project uses. The interface hides HTTP, so all other code can run against a
+/// simulated server and clock.
 /// </summary>
 /// <remarks>
-/// Every method throws <see cref="KubernetesApiException"/> when the server refuses, and
-/// <see cref="KubernetesUnreachableException"/> when no answer came. There is no general replace: the models are
+/// Every method throws <see cref="KubernetesApiException"/> for an error response, and <see
+/// cref="KubernetesUnreachableException"/> if there is no response. There is no general replace: the models are
 /// partial, and a PUT would erase the fields that they do not know.
 /// </remarks>
 public interface IKubernetesApi
@@ -14,7 +14,7 @@ public interface IKubernetesApi
     Task<T> GetAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
-    /// <summary>An object's <c>metadata.managedFields</c>, which the models leave out. Empty where none are kept.</summary>
+    /// <summary>Reads <c>metadata.managedFields</c>, which the models omit. Empty if none are recorded.</summary>
     Task<JsonArray> GetFieldManagersAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => Task.FromResult(new JsonArray());
 
@@ -22,7 +22,7 @@ public interface IKubernetesApi
     Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
-    /// <summary>Keeps only a part of each object; over HTTP, thousands of objects are never in memory whole.</summary>
+    /// <summary>Trims each object with keep. Over HTTP that happens while reading, which saves memory.</summary>
     async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> keep, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
@@ -30,13 +30,13 @@ public interface IKubernetesApi
         return page with { Items = [.. page.Items.Select(keep)] };
     }
 
-    /// <summary>Follows changes until the server closes the watch.</summary>
+    /// <summary>Streams changes until the server closes the watch.</summary>
     IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(string? ns, WatchOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
     /// <summary>
-    /// The same for a caller that keeps only a part of each object. A watch holds on to its last event, so over HTTP
-    /// the part is taken at once; other watches leave that to the caller.
+    /// Watches for a caller that keeps only part of each object. A watch retains its last event, so the HTTP client
+    /// trims objects immediately. Other implementations leave that to the caller.
     /// </summary>
     IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
         string? ns, WatchOptions options, Func<T, T> keep, CancellationToken cancellationToken)
@@ -46,39 +46,36 @@ public interface IKubernetesApi
         where T : class, IKubernetesObject<T>;
 
     /// <summary>
-    /// Has the server check a creation in full, admission included, and store nothing. A name that is taken is refused
-    /// last. The object is JSON, as a policy may judge fields that the models do not know.
+    /// Validates a creation, including admission, without storing it. A name conflict is checked last. The object is
+    /// raw JSON, because a policy may check fields that the models do not know.
     /// </summary>
-    /// <returns>The object as admission would change it.</returns>
+    /// <returns>The object as admission would mutate it.</returns>
     Task<T> DryRunCreateAsync<T>(string ns, JsonObject obj, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
     /// <summary>
-    /// Server-side apply. The object has its name and the owned fields only, no resourceVersion and no status. Fields
-    /// that the manager applied before and no longer gives are removed.
+    /// Server-side apply. The object must have only its name and the owned fields, without resourceVersion or status.
+    /// Fields that the manager applied earlier and now omits are removed.
     /// </summary>
     Task<T> ApplyAsync<T>(T obj, ApplyOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
-    /// <summary>JSON merge patch (RFC 7386): the one way to remove a field by a null.</summary>
+    /// <summary>JSON merge patch (RFC 7386). It is the only method in which a null removes a field.</summary>
     Task<T> MergePatchAsync<T>(string? ns, string name, JsonObject patch, string? subresource, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
-    /// <summary>409 if the lease was written since its <c>metadata.resourceVersion</c>.</summary>
+    /// <summary>Fails with 409 if the lease has changed since its <c>metadata.resourceVersion</c>.</summary>
     Task<V1Lease> ReplaceLeaseAsync(V1Lease lease, CancellationToken cancellationToken);
 
-    /// <summary>The object may live on until its finalizers are gone and its grace period is over.</summary>
+    /// <summary>The object may remain until its finalizers are removed and its grace period has passed.</summary>
     Task DeleteAsync<T>(string? ns, string name, DeleteOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
-    /// <summary>Deletes a pod as a drain does: 429 if its disruption budget does not allow it now.</summary>
+    /// <summary>Evicts a pod as a drain does. Fails with 429 if its PodDisruptionBudget does not allow it.</summary>
     Task EvictAsync(string ns, string pod, DeleteOptions options, CancellationToken cancellationToken);
 }
 
-/// <summary>
-/// One page of a list. A watch may start at its resource version; Continue is where the next page starts, null after
-/// the last one.
-/// </summary>
+/// <summary>One page of a list. A watch can start at its resource version. Continue is null on the last page.</summary>
 public sealed record KubernetesList<T>(IReadOnlyList<T> Items, string ResourceVersion, string? Continue);
 
 public enum WatchEventType
@@ -87,13 +84,13 @@ public enum WatchEventType
     Modified,
     Deleted,
 
-    /// <summary>Only the resource version moved on: a place to resume from.</summary>
+    /// <summary>Only the resource version has advanced. A watch can resume from it.</summary>
     Bookmark,
 }
 
 /// <summary>
-/// One change. The object is the one after the change, the last one if deleted, null for a bookmark. An ERROR event
-/// becomes a <see cref="KubernetesApiException"/>.
+/// A watch event. Object is the new state, the last state for a deletion, or null for a bookmark. An ERROR event is
+/// thrown as a <see cref="KubernetesApiException"/>.
 /// </summary>
 public sealed record WatchEvent<T>(WatchEventType Type, T? Object, string ResourceVersion)
     where T : class;

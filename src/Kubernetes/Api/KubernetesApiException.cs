@@ -2,11 +2,11 @@ using System.Net;
 
 namespace Slotwise.Kubernetes.Api;
 
-/// <summary>No answer came from the API server: whether the request took effect is unknown.</summary>
+/// <summary>The API server did not respond, so it is unknown whether the request took effect.</summary>
 public sealed class KubernetesUnreachableException(string message, Exception? innerException = null)
     : Exception(message, innerException);
 
-/// <summary>The API server refused a request and said why.</summary>
+/// <summary>The API server returned an error status.</summary>
 public sealed class KubernetesApiException(HttpStatusCode code, V1Status status, TimeSpan? retryAfter = null)
     : Exception(status?.Message ?? $"the API server answered {(int)code}")
 {
@@ -14,7 +14,7 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
 
     public V1Status Status { get; } = status ?? new V1Status();
 
-    /// <summary>How long the server asks to be left alone.</summary>
+    /// <summary>How long the server asks the client to wait before a retry.</summary>
     public TimeSpan? RetryAfter => retryAfter;
 
     public string Reason => Status.Reason ?? "";
@@ -27,28 +27,28 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
     public bool IsAlreadyExists => Code == HttpStatusCode.Conflict && Reason == "AlreadyExists";
 
     /// <summary>
-    /// The server does not have the state that a resource version or continue token names: list again, without it. It
-    /// is too old, or newer than all that the server has, as after a restore of etcd (504).
+    /// Whether the resource version or continue token is unavailable, so the caller must list again without it. It is
+    /// too old, or newer than the server's state, as after a restore of etcd (504).
     /// </summary>
     public bool IsExpired =>
         Code == HttpStatusCode.Gone || Reason is "Expired" or "Gone" || HasCause(V1StatusCause.ResourceVersionTooLarge);
 
     public bool IsForbidden => Code == HttpStatusCode.Forbidden;
 
-    /// <summary>The namespace is being deleted, with all that is in it; nothing can be created there.</summary>
+    /// <summary>Whether the namespace is being deleted, so nothing can be created in it.</summary>
     public bool IsNamespaceTerminating => IsForbidden && HasCause(V1StatusCause.NamespaceTerminating);
 
     public bool IsUnauthorized => Code == HttpStatusCode.Unauthorized;
 
-    /// <summary>The object itself is at fault; the same request will be refused again.</summary>
+    /// <summary>Whether the object itself is invalid, so a retry would fail again.</summary>
     public bool IsInvalid =>
         ((Code is HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest) && !IsOfAnother) || IsUndeclared;
 
-    // An apply of a field that its schema does not have is answered 500, as if something were wrong with the server.
+    // Applying a field that is not in the schema returns 500, although the request is at fault.
     public bool IsUndeclared => Code == HttpStatusCode.InternalServerError
         && Message.Contains("field not declared in schema", StringComparison.Ordinal);
 
-    // A patch that names another uid is refused with 422, where a PUT or a DELETE is answered 409 (seen on 1.36).
+    // A patch with a mismatched UID returns 422, whereas a PUT or DELETE returns 409 (seen on 1.36).
     bool IsOfAnother =>
         Code == HttpStatusCode.UnprocessableEntity && Status.Details?.Causes is [{ Field: "metadata.uid" }];
 

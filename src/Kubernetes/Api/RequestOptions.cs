@@ -6,12 +6,12 @@ public sealed record ListOptions
 
     public string? FieldSelector { get; init; }
 
-    /// <summary>Objects a page. A server that answers from its cache, as for version 0, sends all of them.</summary>
+    /// <summary>The page size. The server ignores it when it answers from its cache, as for version 0.</summary>
     public int? Limit { get; init; } = 500;
 
     public string? Continue { get; init; }
 
-    /// <summary>Null: the newest state; <c>0</c>: whatever the server has at hand.</summary>
+    /// <summary>Null for the latest state; <c>0</c> for any state that the server has cached.</summary>
     public string? ResourceVersion { get; init; }
 }
 
@@ -38,13 +38,13 @@ public sealed record ApplyOptions
     /// <summary>Such as <c>status</c>; null for the object itself.</summary>
     public string? Subresource { get; init; }
 
-    /// <summary>The request is checked in full, and nothing is written.</summary>
+    /// <summary>Validates the request fully, but persists nothing.</summary>
     public bool DryRun { get; init; }
 }
 
 public sealed record DeleteOptions
 {
-    /// <summary>Refuses (409) to delete another object of the same name.</summary>
+    /// <summary>Makes the deletion fail with 409 if the object has another UID.</summary>
     public string? PreconditionUid { get; init; }
 
     public string? PreconditionResourceVersion { get; init; }

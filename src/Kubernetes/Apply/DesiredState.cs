@@ -1,14 +1,14 @@
 namespace Slotwise.Kubernetes.Apply;
 
 /// <summary>
-/// Compares desired fields with a live object. The API server fills in defaults, reorders lists that are maps, and
-/// writes amounts in its own way; none of that is a difference.
+/// Compares desired fields with a live object. It ignores what the API server changes by itself: defaults, the order of
+/// map-like lists, and the format of quantities.
 /// </summary>
 public static class DesiredState
 {
     /// <summary>
-    /// The fields by which the API tells elements of a list apart (<c>listMapKey</c>): the first that all elements
-    /// have, each with another value. Several mounts may share the name of a volume, so their path comes first.
+    /// Candidates for a list's <c>listMapKey</c>. The first field that is present and unique in all elements is used.
+    /// Several mounts may share a volume name, so mountPath comes first.
     /// </summary>
     static readonly string[] ElementKeys = ["mountPath", "name", "containerPort", "port", "uid", "topologyKey", "type", "key", "ip"];
 
@@ -16,16 +16,16 @@ public static class DesiredState
 
     static readonly SortedSet<string> QuantityFields = new(StringComparer.Ordinal) { "storage", "sizeLimit", "divisor" };
 
-    /// <summary>The server leaves these maps out when they are empty; <c>emptyDir: {}</c> has a meaning.</summary>
+    /// <summary>Maps that the server omits when empty. Others, such as <c>emptyDir: {}</c>, are meaningful.</summary>
     static readonly SortedSet<string> OmittedWhenEmpty = new(StringComparer.Ordinal)
     {
         "labels", "annotations", "matchLabels", "nodeSelector", "data", "binaryData", "limits", "requests",
     };
 
-    /// <summary>Below these every list counts as a whole: one more port would be a hole in a policy.</summary>
+    /// <summary>Lists under these fields must match completely: an extra port would be a hole in a policy.</summary>
     static readonly SortedSet<string> Rules = new(StringComparer.Ordinal) { "ingress", "egress" };
 
-    /// <summary>Every desired field has its value in the live object; other fields may have any.</summary>
+    /// <summary>Whether the live object has every desired value. Other fields are ignored.</summary>
     public static bool IsSatisfiedBy(JsonNode? desired, JsonNode? live) => IsSatisfied(desired, live, new Place("", IsQuantity: false, IsRule: false));
 
     static bool IsSatisfied(JsonNode? desired, JsonNode? live, Place place) => desired switch

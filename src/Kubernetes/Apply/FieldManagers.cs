@@ -1,16 +1,18 @@
 namespace Slotwise.Kubernetes.Apply;
 
 /// <summary>
-/// Makes a copy of an applied object behave like the original. Whoever created the copy manages all of its fields, and
-/// an apply removes no field that another manager has. So a key of a Secret or a container would stay for ever.
+/// Transfers field ownership of a copied object, such as a restored one, to the operator. The copy's creator owns all
+/// its fields, and an apply never removes another manager's fields, so a Secret key or a container would stay forever.
 /// </summary>
 public static class FieldManagers
 {
     const string Fields = "fieldsV1";
 
-    /// <summary>The managers after the content has passed to the operator; null if the operator applied it.</summary>
+    /// <summary>
+    /// Returns the managers with spec and data moved to the operator; null if it already applied them.
+    /// </summary>
     /// <param name="managers">The object's <c>metadata.managedFields</c>.</param>
-    /// <param name="annotations">Annotations that pass too. All other metadata stays with its managers.</param>
+    /// <param name="annotations">Annotations to transfer too. All other metadata stays with its managers.</param>
     public static JsonArray? PassToOperator(JsonArray managers, IEnumerable<string> annotations)
     {
         var entries = managers.DeepClone().AsArray();
@@ -43,8 +45,8 @@ public static class FieldManagers
     }
 
     /// <summary>
-    /// The managers after the operator has applied over a copy, and has taken the content from the copy's creator.
-    /// Null if nobody else manages content.
+    /// For a copy that the operator has already applied over, returns the managers with spec and data moved to the
+    /// operator. Returns null if no other manager owns any of these fields.
     /// </summary>
     public static JsonArray? TakeFromOthers(JsonArray managers)
     {

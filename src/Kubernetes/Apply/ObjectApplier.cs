@@ -9,19 +9,19 @@ public sealed class ObjectApplier(IKubernetesApi api)
 {
     public const string FieldManager = "slotwise";
 
-    /// <summary>A hash of the object as last applied: it shows that a field is no longer desired.</summary>
+    /// <summary>A hash of the last applied object. It reveals when a field is no longer desired.</summary>
     public static readonly Annotation<string> StampAnnotation =
         new("slotwise.dev/applied", Carrier.AppliedObject, Lasts.WithObject, Codecs.Text);
 
     /// <summary>
-    /// The desired object has its name and the fields to own, no resourceVersion and no status. Fields that the cache
-    /// does not keep of the live one count as missing.
+    /// Applies the desired object if needed. It must have only its name and the fields to own, without resourceVersion
+    /// or status. Fields that the cache has trimmed from the live object count as missing.
     /// </summary>
     public Task<Applied<T>> ApplyIfChangedAsync<T>(T desired, T? live, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
         ApplyIfChangedAsync(desired, live, Task.FromResult, cancellationToken);
 
-    /// <summary>The same, with additions that are made only for a write, and that the stamp leaves out.</summary>
+    /// <summary>This overload adds fields only when it writes. They are not part of the stamp.</summary>
     public async Task<Applied<T>> ApplyIfChangedAsync<T>(
         T desired, T? live, Func<T, Task<T>> addAsync, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
@@ -38,21 +38,21 @@ public sealed class ObjectApplier(IKubernetesApi api)
             await TakeFieldsAsync<T>(applied.Metadata, cancellationToken);
         }
 
-        // the server may write a value in another form: then the object looks different for ever and nothing changes
+        // If the server normalizes a value, the object always looks different although the apply changes nothing.
         return new Applied<T>(applied, Written: live is null || applied.Metadata.ResourceVersion != live.Metadata.ResourceVersion);
     }
 
-    /// <summary>The live object was last applied from this desired one, whatever others have changed since.</summary>
+    /// <summary>Whether the live object was last applied from this desired one, ignoring later changes.</summary>
     public static bool IsMadeFrom<T>(T desired, T live)
         where T : class, IKubernetesObject<T> =>
         StampAnnotation.Read(live) is { } stamp && stamp == StampOf(desired);
 
-    /// <summary>Applying would change nothing, nor remove a field that was desired earlier.</summary>
+    /// <summary>Whether an apply would neither change a field nor remove one that was desired earlier.</summary>
     public static bool IsApplied<T>(T desired, T? live)
         where T : class, IKubernetesObject<T> =>
         live is not null && IsMadeFrom(desired, live) && DesiredState.IsSatisfiedBy(ToJson(desired), ToJson(live));
 
-    /// <summary>The object as it is sent, with its hash.</summary>
+    /// <summary>Returns the object with its hash annotation, as it is sent.</summary>
     public static T Stamp<T>(T desired)
         where T : class, IKubernetesObject<T>
     {
@@ -63,8 +63,8 @@ public sealed class ObjectApplier(IKubernetesApi api)
     }
 
     /// <summary>
-    /// A restore of the namespace may create an object between the look and the apply, and would then keep its fields
-    /// from ever being removed. Such a copy has the tool's labels, or notes beyond the stamp.
+    /// Detects an object that a namespace restore created between the cache read and the apply, whose fields could
+    /// otherwise never be removed. Such a copy has the restore tool's labels, or annotations besides the stamp.
     /// </summary>
     static bool HasMoreMetadata(V1ObjectMeta applied, V1ObjectMeta desired) =>
         applied.Labels?.Count > (desired.Labels?.Count ?? 0)
@@ -92,7 +92,7 @@ public readonly record struct Applied<T>(T Object, bool Written);
 
 public static class ContentHash
 {
-    /// <summary>16 hexadecimal digits, whatever the order of keys.</summary>
+    /// <summary>Returns a hash of 16 hexadecimal digits that does not depend on the order of keys.</summary>
     public static string Of(JsonNode value) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Sorted(value)!.ToJsonString())))[..16];
 

@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Cache;
 
 /// <summary>
-/// Waits before the API server is asked again, like client-go's reflector: 800 ms, doubled up to 30 s, plus up to as
-/// much at random. Two minutes without failure start it anew.
+/// Exponential backoff like that of client-go's reflector: 800 ms, doubling up to 30 s, plus up to 100% jitter. It
+/// resets after two minutes without a failure.
 /// </summary>
 sealed class Backoff(TimeProvider time, Random random)
 {

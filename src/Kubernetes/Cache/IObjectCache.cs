@@ -1,8 +1,6 @@
 namespace Slotwise.Kubernetes.Cache;
 
-/// <summary>
-/// The objects that an informer knows, in the order of names. They may be stale: act idempotently, or read again.
-/// </summary>
+/// <summary>An informer's objects, sorted by name. They may be stale, so act idempotently or read again.</summary>
 public interface IObjectCache<T>
     where T : class, IKubernetesObject<T>
 {

@@ -10,13 +10,13 @@ public interface IInformer
 
     bool HasSynced { get; }
 
-    /// <summary>Why the copy is behind; null when it is not.</summary>
+    /// <summary>Why the cache is out of date; null if it is healthy.</summary>
     string? Trouble { get; }
 
-    /// <summary>Lists and watches until cancelled, and tries again after errors.</summary>
+    /// <summary>Lists and watches until cancelled, and retries after errors.</summary>
     Task RunAsync(CancellationToken cancellationToken);
 
-    /// <summary>Completes when the first complete list is in.</summary>
+    /// <summary>Completes once the initial list is in the cache.</summary>
     Task WaitForSyncAsync(CancellationToken cancellationToken);
 }
 
@@ -38,8 +38,8 @@ public sealed record InformerOptions<T>
 }
 
 /// <summary>
-/// Keeps a copy of one kind, like client-go's reflector: lists it once, then follows its changes, and lists again after
-/// a gap. <paramref name="random"/> must not be shared with other threads.
+/// Caches the objects of one kind, like client-go's reflector: it lists, then watches, and lists again after a gap.
+/// <paramref name="random"/> must not be shared with other threads.
 /// </summary>
 public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> options, TimeProvider time, Random random, ILogger logger) : IObjectCache<T>, IInformer
     where T : class, IKubernetesObject<T>
@@ -62,8 +62,8 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
     public NamespacedName? OwnerOf(T obj) => options.OwnerOf?.Invoke(obj);
 
     /// <summary>
-    /// Gets each object before and after a change, null before an addition and after a deletion. Add handlers before
-    /// <see cref="RunAsync"/>; they must return at once.
+    /// Adds a handler that receives the old and the new object; the old is null for an addition, the new for a
+    /// deletion. Add handlers before <see cref="RunAsync"/>. They must not block.
     /// </summary>
     public void AddHandler(Action<T?, T?> handler) => _handlers.Add(handler);
 
@@ -77,7 +77,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        string? listFrom = "0"; // the server's cache: many clients that start at once must not all read from etcd
+        string? listFrom = "0"; // Use the server's cache, so clients that start together do not overload etcd.
         while (!cancellationToken.IsCancellationRequested)
         {
             try
@@ -89,7 +89,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
             catch (KubernetesApiException refusal) when (refusal.IsExpired && listFrom is not null)
             {
                 LogExpired(logger, Name, refusal.Message);
-                listFrom = null; // the newest state: always there
+                listFrom = null; // The latest state cannot have expired.
             }
             catch (Exception exception) when (exception is KubernetesApiException or KubernetesUnreachableException)
             {
@@ -102,10 +102,10 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         }
     }
 
-    /// <summary>Reads all pages before anything is changed: an object on a page not read yet is not gone.</summary>
+    /// <summary>Reads all pages before it updates the cache, so objects on later pages do not look deleted.</summary>
     async Task ListAsync(string? from, CancellationToken cancellationToken)
     {
-        // the server pages a list from an old version only by reading exactly that version, which etcd may have dropped
+        // The server pages a list at an old version by reading exactly that version, which etcd may have compacted.
         var page = new ListOptions
         {
             LabelSelector = options.LabelSelector,
@@ -131,7 +131,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         _synced.Set();
     }
 
-    // If the pages have expired, all is read at once: another try by pages would be no faster.
+    // If the continue token has expired, list without paging: another paged attempt would be no faster.
     async Task<KubernetesList<T>> NextPageAsync(ListOptions first, string next, List<T> objects, CancellationToken cancellationToken)
     {
         KubernetesList<T> list;
@@ -150,7 +150,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         return list;
     }
 
-    /// <summary>Watches from where the last watch ended; returns when a new list is needed.</summary>
+    /// <summary>Watches from the last resource version, and returns when a new list is needed.</summary>
     async Task FollowAsync(CancellationToken cancellationToken)
     {
         var interrupted = false;
@@ -189,7 +189,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
                 LogExpired(logger, Name, refusal.Message);
                 if (events == 0 && time.GetElapsedTime(started) < ShortestHealthyWatch)
                 {
-                    await _backoff.WaitAsync(cancellationToken); // the server may expire every version at once
+                    await _backoff.WaitAsync(cancellationToken); // Avoid a hot loop if every version expires.
                 }
 
                 return;
@@ -203,7 +203,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
             {
                 if (events > 0 || (answers && time.GetElapsedTime(started) >= ShortestHealthyWatch))
                 {
-                    _backoff.Reset(); // the server is well: something on the way cuts connections
+                    _backoff.Reset(); // The server is healthy; something in between drops connections.
                 }
 
                 await RecoverAsync(exception, cancellationToken);
@@ -213,8 +213,8 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         }
     }
 
-    // After a restore of etcd the server's state is older than ours. A watch would stay silent until its versions have
-    // caught up, so a server that ended a watch before its time is asked for its version first.
+    // After a restore of etcd, the server's state is older than the cache, and a watch would deliver nothing until the
+    // resource versions catch up. So the server's version is checked whenever a watch closes early.
     async Task<bool> WasSetBackAsync(CancellationToken cancellationToken)
     {
         var newest = await api.ListAsync<T>(options.Namespace, new ListOptions { Limit = 1 }, cancellationToken);
@@ -226,7 +226,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         LabelSelector = options.LabelSelector,
         FieldSelector = options.FieldSelector,
         ResourceVersion = _resourceVersion,
-        Timeout = TimeSpan.FromSeconds(random.Next(300, 601)), // so that watches opened together do not end together
+        Timeout = TimeSpan.FromSeconds(random.Next(300, 601)), // Jitter keeps watches from closing together.
     };
 
     void Take(WatchEvent<T> change)

@@ -5,13 +5,13 @@ namespace Slotwise.Kubernetes.Cache;
 public interface INamedObjects<T>
     where T : class, IKubernetesObject<T>
 {
-    /// <summary>Null for an object that does not exist; false while it has not been read yet.</summary>
+    /// <summary>Returns false until the object has been read. The object is null if it does not exist.</summary>
     bool TryGet(NamespacedName name, out T? obj);
 }
 
 /// <summary>
-/// Follows single objects by their names, each for as long as a resource names it. No request shows any other object of
-/// the kind.
+/// Watches individual objects by name, each for as long as a resource references it. No request returns any other
+/// object of the kind.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "a source without a timer or a wait handle holds nothing to dispose")]
 public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) : INamedObjects<T>, IInformer
@@ -22,12 +22,12 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
     readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     bool _isRunning;
 
-    /// <summary>Gets each resource that names an object when that was read first or changed. Set it first.</summary>
+    /// <summary>Called for each referencing resource when an object is first read or changes. Set it first.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     public string Name { get; } = $"named {KubernetesKind.Of<T>().Plural}";
 
-    /// <summary>Resources that need an object wait for it by themselves.</summary>
+    /// <summary>Always true, because each resource waits for its own objects.</summary>
     public bool HasSynced => true;
 
     public string? Trouble => null;
@@ -44,7 +44,7 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         }
     }
 
-    /// <summary>All that the informer of a name has, where that name stands for a selector; null while it has not been read yet.</summary>
+    /// <summary>Lists the objects for a name that stands for a selector; null until its informer has synced.</summary>
     public IReadOnlyList<T>? List(NamespacedName name)
     {
         lock (_lock)
@@ -53,7 +53,7 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         }
     }
 
-    /// <summary>Says which objects a resource names now; none once it is deleted.</summary>
+    /// <summary>Sets the objects that a resource references. Pass none once the resource is deleted.</summary>
     public void Follow(NamespacedName resource, IEnumerable<NamespacedName> names)
     {
         var wanted = new SortedSet<NamespacedName>(names);
@@ -98,7 +98,7 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         await _end.Task;
     }
 
-    // only under the lock
+    // The caller must hold _lock.
     void Start(NamespacedName name, Followed followed)
     {
         if (_isRunning)
@@ -113,16 +113,16 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         {
             var running = followed.Informer.RunAsync(followed.Stop.Token);
 
-            // If the object does not exist, no change tells that this is known by now.
+            // Notify after the initial sync, because an object that does not exist causes no change event.
             await Task.WhenAny(running, followed.Informer.WaitForSyncAsync(followed.Stop.Token));
             Tell(name);
             await running;
         }
         catch (OperationCanceledException) when (followed.Stop.IsCancellationRequested)
         {
-            // nobody names it any more
+            // No resource references the object any more.
         }
-#pragma warning disable CA1031 // an informer ends only by a defect: whoever runs this one gets to know
+#pragma warning disable CA1031 // An informer fails only because of a bug, which RunAsync rethrows.
         catch (Exception defect)
 #pragma warning restore CA1031
         {

@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Cache;
 
-/// <summary>Written by the watch, read by every worker.</summary>
+/// <summary>An informer's thread-safe store, written by the watch and read by all workers.</summary>
 sealed class ObjectStore<T>(Func<T, NamespacedName?>? ownerOf)
     where T : class, IKubernetesObject<T>
 {
@@ -57,7 +57,7 @@ sealed class ObjectStore<T>(Func<T, NamespacedName?>? ownerOf)
         }
     }
 
-    /// <summary>Takes over a complete list and returns the changes in the order of names.</summary>
+    /// <summary>Replaces the contents with a complete list, and returns the changes sorted by name.</summary>
     public IReadOnlyList<(T? Old, T? New)> Replace(IEnumerable<T> objects)
     {
         lock (_lock)

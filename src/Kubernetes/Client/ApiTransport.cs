@@ -7,8 +7,8 @@ namespace Slotwise.Kubernetes.Client;
 delegate Task<T> AnswerReader<T>(HttpContent content, Action onProgress, CancellationToken ended);
 
 /// <summary>
-/// Calls the <see cref="LibraryClient"/> as the configured user. It bounds each call, renews a refused credential, and
-/// explains why a server could not be reached.
+/// Calls the <see cref="LibraryClient"/> as the configured user. It applies a timeout, renews a rejected credential,
+/// and explains why the server could not be reached.
 /// </summary>
 sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider time) : IDisposable
 {
@@ -18,8 +18,8 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     bool _isDisposed;
 
     /// <summary>
-    /// Logs in, then sends a request and reads the answer within <see cref="KubernetesApi.RequestTimeout"/>.
-    /// <paramref name="create"/> is called for each try, as a message can be sent only once.
+    /// Authenticates, then sends a request and reads the response within <see cref="KubernetesApi.RequestTimeout"/>.
+    /// <paramref name="create"/> is called for each attempt, as a message can be sent only once.
     /// </summary>
     public Task<T> SendAsync<T>(
         Func<HttpRequestMessage> create, AnswerReader<T> read, CancellationToken cancellationToken) =>
@@ -32,7 +32,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
             },
             cancellationToken);
 
-    /// <summary>Opens a watch or a WebSocket. The timeout covers only the start, as a server answers at once.</summary>
+    /// <summary>Opens a watch or a WebSocket. The timeout covers only the opening, which is immediate.</summary>
     public Task<T> OpenAsync<T>(
         Func<LibraryClient, Credential, CancellationToken, Task<T>> open, CancellationToken cancellationToken) =>
         LogInAndAsync((credential, _, ended) => open(ClientFor(credential), credential, ended), cancellationToken);
@@ -56,7 +56,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
         }
     }
 
-    /// <summary>Logs in and sends; when the credential is refused, once more with a newer one.</summary>
+    /// <summary>Authenticates and sends. After a 401, it retries once with a renewed credential.</summary>
     async Task<T> LogInAndAsync<T>(Func<Credential, CancellationTokenSource, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
     {
         for (var attempt = 0; ; attempt++)
@@ -90,7 +90,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
         }
         catch (KubernetesConfigurationException exception)
         {
-            // a plugin or a token file may work again later
+            // Treat this as transient: a plugin or a token file may work again later.
             throw new KubernetesUnreachableException(exception.Message, exception);
         }
     }
@@ -121,7 +121,9 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
             : ($"TLS: {inner.Message}", "check certificate-authority and tls-server-name");
     }
 
-    /// <summary>A connection keeps its client certificate; a renewed one needs new connections.</summary>
+    /// <summary>
+    /// Creates a new client when the client certificate changes, as open connections keep the old one.
+    /// </summary>
     LibraryClient ClientFor(Credential credential)
     {
         lock (_lock)

@@ -5,9 +5,9 @@ using System.Text;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
-/// One connection to a port of a pod. It is open before the pod has accepted it: a closed port shows as an
-/// <see cref="IOException"/> of the first read. The first byte of a message names its channel: 0 for data, 1 for errors.
-/// Each channel begins with the number of the port.
+/// A port-forward connection to a pod. It opens before the pod accepts it, so a closed port causes an <see
+/// cref="IOException"/> on the first read. Each message starts with a channel byte: 0 for data, 1 for errors. Each
+/// channel starts with the port number.
 /// </summary>
 public sealed class ForwardedStream(WebSocket socket) : DuplexStream
 {
@@ -19,7 +19,7 @@ public sealed class ForwardedStream(WebSocket socket) : DuplexStream
     int _dataToSkip = PortLength;
     int _errorToSkip = PortLength;
 
-    // of the message that is being read; null between messages
+    // The channel of the current message; null between messages.
     byte? _channel;
 
     /// <summary>With an empty buffer it waits until there is something to read.</summary>

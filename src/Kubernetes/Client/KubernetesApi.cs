@@ -10,8 +10,8 @@ using Slotwise.Kubernetes.Configuration;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
-/// <see cref="IKubernetesApi"/> over HTTP. At most <see cref="MaxRequestsInFlight"/> requests run at a time beside
-/// watches, and each try takes at most <see cref="RequestTimeout"/>. Creations and lease writes are never repeated.
+/// <see cref="IKubernetesApi"/> over HTTP. At most <see cref="MaxRequestsInFlight"/> requests besides watches run at
+/// once, each attempt within <see cref="RequestTimeout"/>. Creations and lease writes are never retried.
 /// </summary>
 public sealed class KubernetesApi(
     KubernetesConfiguration configuration, TimeProvider time, ILogger<KubernetesApi>? logger = null)
@@ -28,19 +28,19 @@ public sealed class KubernetesApi(
     readonly SemaphoreSlim _largeEvents = new(2);
 
     /// <summary>
-    /// A resource can name hundreds of Secrets of a megabyte. Only few are read at a time, so that they fill neither
-    /// the memory nor the queue of all other requests. Namespaces mostly have turns of their own.
+    /// Limits concurrent Secret lists, striped by namespace. A resource can reference hundreds of 1 MB Secrets, which
+    /// would otherwise fill the memory and the request queue.
     /// </summary>
     readonly SemaphoreSlim[] _secretLists = [.. Enumerable.Range(0, 8).Select(_ => new SemaphoreSlim(2))];
 
-    /// <summary>Whether the server only checks patches and stores nothing. No other write is sent then.</summary>
+    /// <summary>Whether patches are sent as server-side dry runs. Other writes then throw.</summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>The cheapest way to see whether the server can be reached.</summary>
     public Task<KubernetesVersion> GetVersionAsync(CancellationToken cancellationToken) =>
         ReadOneAsync(new Call(HttpMethod.Get, "/version", Repeatable: true), ClientJson.Default.KubernetesVersion, cancellationToken);
 
-    /// <summary>Whether the server has an API group. False also where discovery is closed to this user.</summary>
+    /// <summary>Whether the server has an API group. Also false if this user may not use discovery.</summary>
     public async Task<bool> HasGroupAsync(string group, CancellationToken cancellationToken)
     {
         try
@@ -112,7 +112,7 @@ public sealed class KubernetesApi(
         using var response = await _transport.OpenAsync(
             (client, credential, token) => client.SendAsync(call.ToMessage(), credential, token), cancellationToken);
 
-        // the server closes the watch in time; if it does not, we do
+        // A client-side timeout, in case the server does not close the watch on time.
         using var overdue = new CancellationTokenSource(options.Timeout + RequestTimeout, time);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
         await using var stream = await response.Content.ReadAsStreamAsync(ended.Token);
@@ -151,7 +151,7 @@ public sealed class KubernetesApi(
     public Task<T> MergePatchAsync<T>(string? ns, string name, JsonObject patch, string? subresource, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
-        // with a version, the second try of a patch that got through would be a conflict
+        // With a resourceVersion, retrying a patch that succeeded would cause a conflict.
         var repeatable = patch["metadata"]?["resourceVersion"] is null;
         var body = JsonSerializer.SerializeToUtf8Bytes(patch, ClientJson.Default.JsonObject);
         var type = $"application/{(subresource == V1Pod.Resize ? "strategic-" : "")}merge-patch+json";
@@ -184,7 +184,7 @@ public sealed class KubernetesApi(
         }
         catch (KubernetesApiException refusal) when (refusal.IsNotFound && attempts > 1)
         {
-            // the attempt whose answer was lost had deleted it
+            // An earlier attempt deleted the object, but its response was lost.
         }
     }
 
@@ -192,11 +192,11 @@ public sealed class KubernetesApi(
     {
         var body = DeletionBodies.ForEviction(ns, pod, options);
 
-        // never repeated: a 429 means a spent disruption budget, and the caller decides anew
+        // Never retried: a 429 means that the disruption budget is exhausted, and the caller must decide again.
         await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Repeatable: false, body, "application/json"), cancellationToken);
     }
 
-    /// <summary>The last lines that a container printed, or that its predecessor did before a restart.</summary>
+    /// <summary>Reads the last log lines of a container, or of its previous run.</summary>
     public async Task<string> ReadLogAsync(NamespacedName pod, string container, int lines, bool isPrevious, CancellationToken cancellationToken)
     {
         var body = await SendAsync(new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Repeatable: false), cancellationToken);
@@ -254,7 +254,7 @@ public sealed class KubernetesApi(
     {
         if (IsDryRun && !call.IsDryRun && call.Method != HttpMethod.Get)
         {
-            // A deletion or an eviction reads its options from its body, and would overlook the query.
+            // Deletions and evictions read their options from the body, and would ignore the query parameter.
             call = call.Method == HttpMethod.Patch
                 ? call with { Uri = $"{call.Uri}{(call.Uri.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=All" }
                 : throw new InvalidOperationException($"{call.Method} has no dry run");

@@ -5,8 +5,8 @@ using Slotwise.Kubernetes.Configuration;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
-/// The client of KubernetesClient.Aot, through which all traffic to the API server goes. One instance serves one client
-/// certificate. Each call names its credential, so that a 401 renews exactly the one that was refused.
+/// The KubernetesClient.Aot client that carries all traffic to the API server. Each instance has one client
+/// certificate. Each call passes its credential, so that a 401 renews exactly the one that was rejected.
 /// </summary>
 sealed class LibraryClient : k8s.Kubernetes
 {
@@ -30,7 +30,7 @@ sealed class LibraryClient : k8s.Kubernetes
         CreateWebSocketBuilder = () => new SharedHandlerBuilder(HttpClient);
     }
 
-    /// <summary>Sends a request whose URI is a path below the server's address, and returns at the headers.</summary>
+    /// <summary>Sends a request with a relative URI, and returns once the response headers have arrived.</summary>
     public async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, Credential credential, CancellationToken cancellationToken)
     {
@@ -64,7 +64,7 @@ sealed class LibraryClient : k8s.Kubernetes
             HeadersOf(credential),
             cancellationToken);
 
-    /// <summary>Upgrades the connection itself, because ClientWebSocket refuses the slash in the protocol.</summary>
+    /// <summary>Upgrades the connection manually, as ClientWebSocket rejects the slash in the subprotocol.</summary>
     public async Task<WebSocket> OpenTunnelAsync(
         string ns, string pod, Credential credential, CancellationToken cancellationToken)
     {

@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
-/// Reads a page while it arrives, so that only one item at a time is in memory whole: with <c>resourceVersion=0</c> a
-/// page holds all objects, whatever its limit, and 5,000 Nodes are 100 MB. Read in this way they need 13 MB.
+/// Parses a list response as a stream, so only one untrimmed item is in memory at a time. With <c>resourceVersion=0</c>
+/// a page has all objects despite its limit: 5,000 Nodes are 100 MB, but need only 13 MB this way.
 /// </summary>
 sealed class ListReader<T>(Func<T, T> keep)
     where T : class, IKubernetesObject<T>
@@ -16,7 +16,7 @@ sealed class ListReader<T>(Func<T, T> keep)
     bool _isInItems;
     bool _isComplete;
 
-    /// <exception cref="JsonException">The body is no list.</exception>
+    /// <exception cref="JsonException">The body is not a list.</exception>
     public async Task<KubernetesList<T>> ReadAsync(Stream body, Action onProgress, CancellationToken cancellationToken)
     {
         var pipe = PipeReader.Create(body, Buffers);
@@ -39,7 +39,7 @@ sealed class ListReader<T>(Func<T, T> keep)
         return new KubernetesList<T>(_items, _metadata?.ResourceVersion ?? "", string.IsNullOrEmpty(_metadata?.Continue) ? null : _metadata.Continue);
     }
 
-    /// <returns>The end of what was complete; the rest is read again with what follows.</returns>
+    /// <returns>The end of the consumed input. The rest is parsed again when more has arrived.</returns>
     SequencePosition Take(System.Buffers.ReadOnlySequence<byte> buffer, bool isLast, ref JsonReaderState state)
     {
         var reader = new Utf8JsonReader(buffer, isLast, state);
@@ -76,7 +76,7 @@ sealed class ListReader<T>(Func<T, T> keep)
         return true;
     }
 
-    /// <summary>Reads a field with its value, of the items only their start.</summary>
+    /// <summary>Reads a top-level field and its value. For "items", it reads only the start of the array.</summary>
     bool TryReadField(ref Utf8JsonReader reader)
     {
         var isStart = reader.TokenType == JsonTokenType.None;

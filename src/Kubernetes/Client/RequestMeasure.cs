@@ -5,7 +5,7 @@ using System.Net;
 
 namespace Slotwise.Kubernetes.Client;
 
-/// <summary>One request to the API server until its answer begins: counted, timed, and a span of the trace that it is part of.</summary>
+/// <summary>Records the metrics and the trace span of one API request, until its response begins.</summary>
 sealed class RequestMeasure : IDisposable
 {
     static readonly Meter Meter = new("Slotwise.Kubernetes.Api");
@@ -33,11 +33,12 @@ sealed class RequestMeasure : IDisposable
         _started = time.GetTimestamp();
         _verb = VerbOf(method, uri);
 
-        // An informer may start in a pass and outlives it. The lease would make a trace every two seconds.
+        // Trace only inside a running activity. An informer can outlive the reconcile that started it, and lease
+        // renewals would start a trace every two seconds.
         _span = Activity.Current is { IsStopped: false } ? Traces.StartActivity($"api {_verb}", ActivityKind.Client)?.SetTag("url.path", uri.Split('?')[0]) : null;
     }
 
-    /// <summary>Null while there is no answer.</summary>
+    /// <summary>Null until a response arrives.</summary>
     public HttpStatusCode? Code { get; set; }
 
     public void Dispose()
@@ -50,7 +51,7 @@ sealed class RequestMeasure : IDisposable
             .Dispose();
     }
 
-    /// <summary>As roles name it.</summary>
+    /// <summary>Returns the RBAC verb of a request.</summary>
     static string VerbOf(HttpMethod method, string uri) => method.Method switch
     {
         "GET" when uri.Contains("?watch=1", StringComparison.Ordinal) => "watch",

@@ -5,12 +5,12 @@ using Polly.Retry;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
-/// Repeats a request three times at most, later and later, and never earlier than the server asks. A request that timed
-/// out is not repeated: its caller has waited long enough.
+/// Retries a request up to three times with exponential backoff, and honours Retry-After. A request that timed out is
+/// not retried, because its caller has already waited long enough.
 /// </summary>
 static class RequestRetry
 {
-    /// <summary>A server that asks for more is left to the caller's own back-off.</summary>
+    /// <summary>A longer Retry-After is left to the caller's own backoff.</summary>
     static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(15);
 
     public static ResiliencePipeline Create(TimeProvider time) => new ResiliencePipelineBuilder { TimeProvider = time }

@@ -4,7 +4,7 @@ namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
 /// Measures every request, and turns an error response into a <see cref="KubernetesApiException"/>. The library would
-/// wait without a limit for the body of an error, and loses the status of a refused WebSocket.
+/// wait for an error's body without a timeout, and loses the status of a rejected WebSocket.
 /// </summary>
 sealed class ResponseHandler(Uri server, TimeProvider time) : DelegatingHandler
 {

@@ -19,8 +19,8 @@ public static class ServerConnection
         handler.ConnectTimeout = TimeSpan.FromSeconds(10);
         handler.EnableMultipleHttp2Connections = true;
 
-        // A watch may be idle for minutes, and without pings a dead connection looks alive. Both times together leave
-        // a leader time to renew its lease over another connection.
+        // A watch may be idle for minutes, and only pings detect a dead connection. The sum of both times is short
+        // enough for a leader to renew its lease over another connection.
         handler.KeepAlivePingDelay = TimeSpan.FromSeconds(3);
         handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(4);
         handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>
-/// Trusts each certificate of a CA bundle as Go does, also an intermediate or the server's own, and tries each of
-/// several with one name. .NET alone accepts only a chain that ends at a self-signed root.
+/// Trusts every certificate in a CA bundle as Go does, including an intermediate or the server's own, and tries all
+/// that share a subject. By default, .NET accepts only a chain that ends at a self-signed root.
 /// </summary>
 static class ServerTrust
 {
@@ -24,7 +24,7 @@ static class ServerTrust
         options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Verify(certificate as X509Certificate2, chain, errors, authorities);
     }
 
-    // Throws when the certificate is refused: the message says why, which a plain false would not.
+    // Throws instead of returning false, so that the message can give the reason.
     static bool Verify(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection authorities)
     {
         if (certificate is null || chain is null)
@@ -54,7 +54,7 @@ static class ServerTrust
         return FindFault(chain, [authority]) is null;
     }
 
-    // Checks the chain from the server's certificate up to the first authority; null if it is good.
+    // Validates the chain from the server's certificate up to the first trusted one. Returns null if it is valid.
     static string? FindFault(X509Chain chain, X509Certificate2Collection authorities)
     {
         foreach (var element in chain.ChainElements)

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Slotwise.Kubernetes.Client;
 
-/// <summary>Turns a refusal into an exception, whether the server or a proxy before it refused.</summary>
+/// <summary>Converts an error response from the API server or a proxy into an exception.</summary>
 static class StatusReader
 {
     const int MaxQuotedCharacters = 300;
@@ -15,7 +15,7 @@ static class StatusReader
         return new KubernetesApiException(code, status, RetryAfter(headers.RetryAfter, now) ?? RetryAfter(status));
     }
 
-    /// <summary>The object of an ERROR event.</summary>
+    /// <summary>Converts the status of a watch's ERROR event.</summary>
     public static KubernetesApiException OfEvent(V1Status? status)
     {
         status ??= new V1Status { Code = 500, Message = "the watch ended with an error that has no status" };

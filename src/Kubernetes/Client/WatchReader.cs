@@ -5,17 +5,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Slotwise.Kubernetes.Client;
 
-/// <summary>Reads the events of a watch: one JSON object a line, cut into pieces wherever the network likes.</summary>
+/// <summary>Parses a watch stream, which has one JSON event per line and may be split at any byte.</summary>
 static partial class WatchReader
 {
-    /// <summary>A watch that has this much of an event waits for its turn before it reads on.</summary>
+    /// <summary>After buffering this much of an event, a watch must acquire the semaphore to continue.</summary>
     const int LargeEvent = 32 << 10;
 
-    /// <param name="stream">The body of the answer.</param>
-    /// <param name="keep">Takes the part of an object that is needed.</param>
-    /// <param name="turns">
-    /// Shared by all watches: hundreds get a large event at once when a namespace is deleted.
-    /// </param>
+    /// <param name="stream">The response body.</param>
+    /// <param name="keep">Trims an object to the fields that are needed.</param>
+    /// <param name="turns">Limits the large events being read. A namespace's deletion causes hundreds at once.</param>
     public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(
         Stream stream,
         Func<T, T> keep,
@@ -72,7 +70,7 @@ static partial class WatchReader
         }
     }
 
-    // The last line needs no line feed. If it was cut off, reading it fails, and so does the watch.
+    // The last line needs no line feed. If it is truncated, parsing throws and the watch fails.
     static bool TryTakeLine(ref ReadOnlySequence<byte> buffer, bool atEnd, out ReadOnlySequence<byte> line)
     {
         if (buffer.PositionOf((byte)'\n') is { } end)

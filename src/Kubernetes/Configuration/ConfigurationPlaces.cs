@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>Where a configuration is looked for.</summary>
+/// <summary>The environment and directories from which the configuration is loaded.</summary>
 sealed record ConfigurationPlaces(Func<string, string?> Variable, string HomeDirectory, string ServiceAccountDirectory, LoginTerminal Terminal, TimeProvider Time)
 {
     public static ConfigurationPlaces OfThisProcess(TimeProvider time) => new(
@@ -20,12 +20,12 @@ sealed record ConfigurationPlaces(Func<string, string?> Variable, string HomeDir
 }
 
 /// <summary>
-/// Where a person may log in: a password can be typed if standard input is a terminal, and a link or a code is seen if
-/// standard error is one.
+/// The terminal for an interactive login. A password can be typed if standard input is a terminal, and a link or code
+/// can be shown if standard error is one.
 /// </summary>
 sealed record LoginTerminal(bool HasInput, bool HasOutput, TextWriter Messages)
 {
-    /// <summary>There may be a person, for whom a login waits without a time limit.</summary>
+    /// <summary>Whether a user may be present, in which case a login has no timeout.</summary>
     public bool IsAttended => HasInput || HasOutput;
 
     public static LoginTerminal OfThisProcess { get; } = new(!Console.IsInputRedirected, !Console.IsErrorRedirected, Console.Error);

@@ -3,8 +3,8 @@ using System.Net;
 namespace Slotwise.Kubernetes.Configuration;
 
 /// <summary>
-/// Reads <c>HTTPS_PROXY</c>, <c>HTTP_PROXY</c> and <c>NO_PROXY</c> as Go and so kubectl do. .NET by itself knows
-/// neither ranges nor ports in <c>NO_PROXY</c>, and takes a domain for that one host.
+/// Reads <c>HTTPS_PROXY</c>, <c>HTTP_PROXY</c> and <c>NO_PROXY</c> as Go and kubectl do. .NET supports neither CIDR
+/// ranges nor ports in <c>NO_PROXY</c>, and does not apply a domain to its subdomains.
 /// </summary>
 static class EnvironmentProxy
 {
@@ -22,7 +22,7 @@ static class EnvironmentProxy
         string? Read(string name) => variable(name) is { Length: > 0 } value ? value : variable(name.ToLowerInvariant()) is { Length: > 0 } lower ? lower : null;
     }
 
-    /// <summary>Null if the text is no address of a proxy. Without a scheme it is an HTTP proxy.</summary>
+    /// <summary>Returns null for an invalid proxy address. The default scheme is HTTP.</summary>
     public static IWebProxy? Parse(string address)
     {
         if (!address.Contains("://", StringComparison.Ordinal))
@@ -39,8 +39,8 @@ static class EnvironmentProxy
         return new WebProxy(proxy) { Credentials = user[0].Length == 0 ? null : new NetworkCredential(user[0], user.ElementAtOrDefault(1)) };
     }
 
-    // An entry is *, a range such as 10.0.0.0/8, or an address or domain with or without a port. A domain stands for
-    // its subdomains too, with a leading dot for them alone.
+    // An entry is *, a range such as 10.0.0.0/8, or an address or domain with an optional port. A domain also matches
+    // its subdomains; with a leading dot, it matches only those.
     static bool IsExcepted(Uri server, string entry)
     {
         var address = IPAddress.TryParse(server.IdnHost, out var parsed) ? parsed : null;

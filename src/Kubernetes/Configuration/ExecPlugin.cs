@@ -7,13 +7,13 @@ namespace Slotwise.Kubernetes.Configuration;
 /// <summary>A program that prints an <c>ExecCredential</c>: a client-go credential plugin.</summary>
 sealed record ExecPlugin
 {
-    /// <summary>The time for a login without a person at the terminal.</summary>
+    /// <summary>The login timeout when there is no terminal.</summary>
     static readonly TimeSpan UnattendedTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>After this time a person is told what is waited for.</summary>
+    /// <summary>After this time, the user gets a message that the login is still pending.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Where the plugin stands in the kubeconfig.</summary>
+    /// <summary>The plugin's location in the kubeconfig, for messages.</summary>
     public required string Field { get; init; }
 
     public required string ApiVersion { get; init; }
@@ -21,7 +21,7 @@ sealed record ExecPlugin
     /// <summary>A full path, or a name to look up in <c>PATH</c>.</summary>
     public required string Command { get; init; }
 
-    /// <summary>Reads our own environment, as the <c>PATH</c> of <see cref="Variables"/> does not count.</summary>
+    /// <summary>Reads this process's environment. A <c>PATH</c> in <see cref="Variables"/> is not searched.</summary>
     public required Func<string, string?> OwnVariable { get; init; }
 
     public required IReadOnlyList<string> Arguments { get; init; }
@@ -30,15 +30,15 @@ sealed record ExecPlugin
 
     public string? InstallHint { get; init; }
 
-    /// <summary>What the plugin is told of the cluster; null: nothing.</summary>
+    /// <summary>The cluster information that is passed to the plugin; null for none.</summary>
     public JsonObject? Cluster { get; init; }
 
     public required LoginTerminal Terminal { get; init; }
 
-    /// <summary>The plugin is given our standard input.</summary>
+    /// <summary>Whether the plugin inherits standard input.</summary>
     public required bool IsInteractive { get; init; }
 
-    /// <summary>Without an expiry, the credential is good until the server refuses it.</summary>
+    /// <summary>Runs the plugin. A credential without an expiry is valid until the server rejects it.</summary>
     public async Task<(Credential Credential, DateTimeOffset? Expires)> RunAsync(TimeProvider time)
     {
         using var timeout = new CancellationTokenSource(Terminal.IsAttended ? Timeout.InfiniteTimeSpan : UnattendedTimeout, time);
@@ -115,7 +115,7 @@ sealed record ExecPlugin
     KubernetesConfigurationException NotInstalled(string why) =>
         Failed(InstallHint is null ? why : $"{why}; {FirstLine(InstallHint)}");
 
-    // What the plugin printed is never quoted: it may be a secret.
+    // Errors never quote the plugin's output, because it may contain a secret.
     (Credential Credential, DateTimeOffset? Expires) Parse(string output)
     {
         try

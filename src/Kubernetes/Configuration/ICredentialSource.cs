@@ -7,7 +7,7 @@ public interface ICredentialSource
     /// <exception cref="KubernetesConfigurationException">The file cannot be read, or the plugin failed.</exception>
     ValueTask<Credential> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>After a 401, the next call looks for a newer credential; false if there can be none.</summary>
+    /// <summary>Called after a 401, so the next call gets a newer credential. False if there can be none.</summary>
     bool Renew(Credential refused);
 }
 
@@ -19,11 +19,11 @@ public sealed record Credential(string? Authorization, X509Certificate2? Certifi
     /// <summary>The CA certificates that are sent after <see cref="Certificate"/>.</summary>
     public X509Certificate2Collection? Intermediates { get; init; }
 
-    /// <summary>Without the secrets.</summary>
+    /// <summary>Omits the secrets.</summary>
     public override string ToString() => $"credential with{(Authorization is null ? "out" : "")} header, with{(Certificate is null ? "out" : "")} certificate";
 }
 
-/// <summary>A token, a password or a certificate that stands in the kubeconfig and cannot become newer.</summary>
+/// <summary>A fixed token, password or certificate from the kubeconfig, which cannot be renewed.</summary>
 sealed class StaticCredentials(Credential credential) : ICredentialSource
 {
     public ValueTask<Credential> GetAsync(CancellationToken cancellationToken) => ValueTask.FromResult(credential);

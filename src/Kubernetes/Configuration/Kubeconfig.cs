@@ -2,9 +2,7 @@ using System.Net;
 
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>
-/// The files of kubectl, merged. The first that names a cluster, a user, a context or the current context decides it.
-/// </summary>
+/// <summary>Merged kubeconfig files. The first file to set a cluster, user, context or current-context wins.</summary>
 sealed class Kubeconfig
 {
     readonly SortedDictionary<string, KubeconfigSection> _clusters = new(StringComparer.Ordinal);
@@ -112,7 +110,7 @@ sealed class Kubeconfig
         };
     }
 
-    /// <summary>Like kubectl, this takes a host without a scheme for plain HTTP.</summary>
+    /// <summary>Like kubectl, this assumes plain HTTP for a host without a scheme.</summary>
     static Uri ReadServer(KubeconfigSection cluster, string text)
     {
         var hasScheme = text.Contains("://", StringComparison.Ordinal);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>One cluster, user or context of a kubeconfig, with its place for messages.</summary>
+/// <summary>One cluster, user or context of a kubeconfig, with its location for error messages.</summary>
 sealed record KubeconfigSection(JsonObject Body, string File, string Field)
 {
     /// <summary>The name of the cluster, user or context. A nested section has none.</summary>
@@ -37,11 +37,11 @@ sealed record KubeconfigSection(JsonObject Body, string File, string Field)
         _ => throw Wrong(name, "is not a list"),
     };
 
-    /// <summary>A file's full path: relative ones start at the kubeconfig's own directory.</summary>
+    /// <summary>Returns a file's full path. Relative paths are resolved against the kubeconfig's directory.</summary>
     public string? FilePath(string name) =>
         Text(name) is { } path ? Path.GetFullPath(path, Path.GetDirectoryName(Path.GetFullPath(File))!) : null;
 
-    /// <summary>A PEM text that stands here in base64 or in a file of its own, and its place.</summary>
+    /// <summary>Reads PEM data from an inline base64 field or from a file, and returns it with its origin.</summary>
     public (string Pem, string Origin)? Pem(string dataName, string fileName)
     {
         if (Text(dataName) is { } data)

@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>Renews a token where it stands in a kubeconfig; everything else in the file stays as it is.</summary>
+/// <summary>Replaces a token in a kubeconfig file, and leaves the rest of the file unchanged.</summary>
 static class KubeconfigTokens
 {
     /// <summary>True if the file now has the new token.</summary>
@@ -29,7 +29,7 @@ static class KubeconfigTokens
         }
     }
 
-    /// <summary>kubectl takes the same lock, for a moment: it is waited for a second.</summary>
+    /// <summary>Takes the lock file that kubectl also holds briefly, and waits up to a second for it.</summary>
     static async Task<FileStream> LockAsync(string path, TimeProvider time)
     {
         for (var attempt = 0; ; attempt++)
@@ -49,7 +49,7 @@ static class KubeconfigTokens
         }
     }
 
-    /// <summary>Whether a text means itself in YAML, quoted or not.</summary>
+    /// <summary>Whether the token needs no escaping in YAML, whether quoted or not.</summary>
     static bool IsPlain(string token) =>
         token.Any(char.IsAsciiLetter) && char.IsAsciiLetterOrDigit(token[0]) && token.All(c => char.IsAsciiLetterOrDigit(c) || "-._~+/=|".Contains(c, StringComparison.Ordinal));
 }

@@ -8,13 +8,13 @@ public sealed record KubernetesConfiguration
     /// <summary>Such as <c>https://10.0.0.1:6443</c>; may have a path.</summary>
     public required Uri Server { get; init; }
 
-    /// <summary>The namespace that commands mean when they name none.</summary>
+    /// <summary>The default namespace for commands.</summary>
     public string Namespace { get; init; } = "default";
 
     /// <summary>For messages: a file and its context, or the pod's service account.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>This is a pod of the cluster, under its service account.</summary>
+    /// <summary>Whether this process runs in a pod and uses its service account.</summary>
     public bool IsInCluster { get; init; }
 
     /// <summary>The only authorities trusted for the server's certificate; null: those of the system.</summary>
@@ -81,10 +81,10 @@ public sealed record KubernetesConfiguration
     }
 }
 
-/// <summary>The message is one line: the file, the field, its value and the remedy; never a secret.</summary>
+/// <summary>A configuration error. Its one-line message has the file, field, value and fix, but no secret.</summary>
 public sealed class KubernetesConfigurationException(string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
-    /// <summary>Whether nothing is configured, as opposed to something wrong.</summary>
+    /// <summary>Whether there is no configuration at all, as opposed to an invalid one.</summary>
     public bool IsAbsent { get; init; }
 }

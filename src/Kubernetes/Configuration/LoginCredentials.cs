@@ -1,8 +1,6 @@
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>
-/// The credential of a login, until it expires or is refused. However many requests ask at once, there is one login.
-/// </summary>
+/// <summary>Caches a login's credential until it expires or is rejected. Concurrent requests share one login.</summary>
 sealed class LoginCredentials(Func<Task<(Credential Credential, DateTimeOffset? Expires)>> logInAsync, TimeProvider time) : ICredentialSource
 {
     readonly Lock _lock = new();

@@ -7,8 +7,8 @@ using Slotwise.Kubernetes.Client;
 namespace Slotwise.Kubernetes.Configuration;
 
 /// <summary>
-/// <c>auth-provider: {name: oidc}</c>, as in client-go: the id-token of the kubeconfig, renewed by the refresh-token
-/// once it has expired. New tokens are written back for kubectl: many issuers take a refresh-token only once.
+/// Implements <c>auth-provider: {name: oidc}</c> like client-go: uses the kubeconfig's id-token, and refreshes it when
+/// it expires. New tokens are written back for kubectl, as many issuers accept a refresh-token only once.
 /// </summary>
 sealed class OidcLogin
 {

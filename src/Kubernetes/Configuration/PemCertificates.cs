@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>Certificates and keys as PEM text. Errors name where the text came from and never quote it.</summary>
+/// <summary>Parses PEM certificates and keys. Errors name the origin of the data, and never quote it.</summary>
 static class PemCertificates
 {
     public static X509Certificate2Collection ReadAuthorities(string pem, string origin)

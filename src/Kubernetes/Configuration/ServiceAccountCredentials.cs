@@ -3,15 +3,15 @@ using k8s.Authentication;
 namespace Slotwise.Kubernetes.Configuration;
 
 /// <summary>
-/// The token of the pod's service account, which the library reads again every minute. The library would also keep a
-/// refused token that long, so a 401 replaces its provider.
+/// The pod's service account token, which the library reloads every minute. The library would also cache a rejected
+/// token that long, so a 401 replaces its provider.
 /// </summary>
 sealed class ServiceAccountCredentials(ITokenProvider provider, Func<ITokenProvider> reopen) : ICredentialSource
 {
     volatile ITokenProvider _provider = provider;
     volatile Credential? _last;
 
-    /// <summary>While the file is unreadable or empty, the last token still applies.</summary>
+    /// <summary>Falls back to the last token while the file is unreadable or empty.</summary>
     public async ValueTask<Credential> GetAsync(CancellationToken cancellationToken)
     {
         try

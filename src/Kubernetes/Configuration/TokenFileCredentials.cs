@@ -2,9 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Slotwise.Kubernetes.Configuration;
 
-/// <summary>
-/// A token that the kubelet replaces before it expires: the file is read every minute, and at once after a refusal.
-/// </summary>
+/// <summary>A token file that the kubelet rotates. It is reloaded every minute, and immediately after a 401.</summary>
 sealed class TokenFileCredentials(string path, X509Certificate2? certificate, TimeProvider time) : ICredentialSource
 {
     static readonly TimeSpan ReadAgainAfter = TimeSpan.FromMinutes(1);
@@ -40,7 +38,7 @@ sealed class TokenFileCredentials(string path, X509Certificate2? certificate, Ti
         }
     }
 
-    // While the file is being replaced it may be unreadable; the last token still holds.
+    // The file may be unreadable while it is being replaced. The last token is still valid then.
     Credential Read(Credential? last)
     {
         try

@@ -6,8 +6,8 @@ using Slotwise.Kubernetes.Queues;
 namespace Slotwise.Kubernetes.Controllers;
 
 /// <summary>
-/// Runs <see cref="IEntityController{T}"/> over every resource that changed, failed or asked for another pass, with one
-/// pass over a resource at a time. A resource that fails is tried for ever, later and later.
+/// Runs <see cref="IEntityController{T}"/> for every resource that changed, failed or was requeued, never concurrently
+/// for the same resource. Failures are retried indefinitely with backoff.
 /// </summary>
 public sealed partial class Controller<T>(
     IEntityController<T> reconciler, ControllerOptions options, TimeProvider time, ILogger logger)
@@ -20,12 +20,12 @@ public sealed partial class Controller<T>(
 
     public WorkQueue<NamespacedName> Queue { get; } = new(time);
 
-    /// <summary>The informers that must be in sync before the first pass.</summary>
+    /// <summary>The informers that must sync before the first reconcile.</summary>
     public IReadOnlyList<IInformer> Informers => _informers;
 
     /// <summary>
-    /// Starts a pass for each change of a resource, urgent resources first. A change that <paramref name="isReport"/>
-    /// accepts, such as one of the status, starts none.
+    /// Queues a reconcile for each change of a resource, urgent resources first. Changes that match <paramref
+    /// name="isReport"/>, such as status updates, are ignored.
     /// </summary>
     public void Watch(Informer<T> informer, Func<T, bool>? isUrgent = null, Func<T, T, bool>? isReport = null)
     {
@@ -40,7 +40,9 @@ public sealed partial class Controller<T>(
         });
     }
 
-    /// <summary>Starts a pass when an object that belongs to a resource changes, or changes its owner.</summary>
+    /// <summary>
+    /// Queues a reconcile of the owner when an owned object changes, or of both if its owner changes.
+    /// </summary>
     public void WatchOwned<TOwned>(Informer<TOwned> informer, Func<TOwned, TOwned, bool>? isReport = null)
         where TOwned : class, IKubernetesObject<TOwned>
     {
@@ -62,8 +64,8 @@ public sealed partial class Controller<T>(
     }
 
     /// <summary>
-    /// Starts passes when an object without an owner changes. <paramref name="concerned"/> gets it before and after,
-    /// null before an addition and after a deletion.
+    /// Queues reconciles when an object without an owner changes. <paramref name="concerned"/> maps the old and the new
+    /// object to the affected resources. The old is null for an addition, the new for a deletion.
     /// </summary>
     public void WatchRelated<TRelated>(Informer<TRelated> informer, Func<TRelated?, TRelated?, IEnumerable<NamespacedName>> concerned)
         where TRelated : class, IKubernetesObject<TRelated>
@@ -78,10 +80,10 @@ public sealed partial class Controller<T>(
         });
     }
 
-    /// <summary>Holds the first pass back until these informers are complete too.</summary>
+    /// <summary>Delays the first reconcile until these informers have synced too.</summary>
     public void WaitFor(IEnumerable<IInformer> informers) => _informers.AddRange(informers);
 
-    /// <summary>Waits for the informers, which run elsewhere. Passes that run when it is cancelled end first.</summary>
+    /// <summary>Waits for the informers, which run elsewhere. On cancellation, running reconciles finish.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -111,12 +113,12 @@ public sealed partial class Controller<T>(
             }
         }
 
-        return true; // a resource that is gone has something to clean up
+        return true; // A deleted resource needs cleanup.
     }
 
     async Task WorkAsync(CancellationToken stopping)
     {
-        await Task.Yield(); // or a pass that never waits would keep the other workers from starting
+        await Task.Yield(); // Otherwise a reconcile that never awaits would keep other workers from starting.
         while (await Queue.GetAsync() is { } key)
         {
             try
@@ -147,7 +149,7 @@ public sealed partial class Controller<T>(
         }
         catch (KubernetesApiException refusal) when (refusal.IsConflict || refusal.IsNotFound)
         {
-            LogOutrun(logger, key, refusal.Message); // somebody else was faster: the caches will show it
+            LogOutrun(logger, key, refusal.Message); // Another client was faster; the caches will catch up.
             Queue.AddRateLimited(key, IsUrgent(key));
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
@@ -160,7 +162,7 @@ public sealed partial class Controller<T>(
         {
             LogAbandoned(logger, key); // a process that has lost its lease closes its clients at once
         }
-#pragma warning disable CA1031 // whatever one pass throws must not end the worker: its resource is tried again
+#pragma warning disable CA1031 // A failed reconcile must not stop the worker. Its resource is retried.
         catch (Exception exception)
 #pragma warning restore CA1031
         {

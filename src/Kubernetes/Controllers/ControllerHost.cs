@@ -4,12 +4,12 @@ using Slotwise.Kubernetes.LeaderElection;
 namespace Slotwise.Kubernetes.Controllers;
 
 /// <summary>
-/// Runs informers always, so that a new leader starts with warm caches, and the work while this process leads, or
-/// always without an elector. On shutdown the work ends first, as its last passes still read the caches.
+/// Runs the informers all the time, so that a new leader has warm caches. The work runs only while this process is the
+/// leader, or always without an elector. On shutdown the work stops first, as its last reconciles read the caches.
 /// </summary>
 public sealed class ControllerHost(IReadOnlyList<IInformer> informers, Func<CancellationToken, Task> work, LeaderElector? elector)
 {
-    /// <exception cref="LeadershipLostException">Another process may lead now: end this one.</exception>
+    /// <exception cref="LeadershipLostException">Another process may be the leader, so this one must exit.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var informing = new CancellationTokenSource();
@@ -18,7 +18,7 @@ public sealed class ControllerHost(IReadOnlyList<IInformer> informers, Func<Canc
         var first = await Task.WhenAny([working, .. caches]);
         if (first != working)
         {
-            await first; // an informer ends only by a defect: end rather than work on a stale cache
+            await first; // An informer stops only because of a bug. Exit rather than work on a stale cache.
         }
 
         try

@@ -4,12 +4,12 @@ using Slotwise.Kubernetes.Queues;
 
 namespace Slotwise.Kubernetes.Events;
 
-/// <summary>Tells users, through <c>kubectl describe</c>, what happened to an object.</summary>
+/// <summary>Records Kubernetes events, which users see in <c>kubectl describe</c>.</summary>
 public interface IEventRecorder
 {
     /// <summary>
-    /// Returns at once and never throws. The same event within ten minutes is only counted. Reason and action are
-    /// CamelCase words, the note is for people, cut at 1 kB, without secrets.
+    /// Queues an event without blocking or throwing. A repeat within ten minutes is only counted. Reason and action are
+    /// CamelCase words. The note is the message; it is truncated to 1 kB and must not contain secrets.
     /// </summary>
     void Record(IKubernetesObject regarding, EventType type, string reason, string action, string note);
 }
@@ -21,8 +21,8 @@ public enum EventType
 }
 
 /// <summary>
-/// Writes events from a loop of its own, so that a slow API server never holds up a pass. The same event after the
-/// quiet time extends the first one to a series.
+/// Writes events from a background loop, so that a slow API server never delays a reconcile. A repeat after the quiet
+/// time turns the first event into a series.
 /// </summary>
 public sealed partial class EventRecorder(IKubernetesApi api, string controller, string instance, TimeProvider time, ILogger logger) : IEventRecorder
 {
@@ -70,7 +70,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         }
     }
 
-    /// <summary>Writes until cancelled, then what is left within two seconds.</summary>
+    /// <summary>Writes events until cancelled, then flushes the queue for up to two seconds.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -151,7 +151,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
             }
             catch (KubernetesApiException refusal) when (refusal.IsNotFound)
             {
-                // events live for an hour or so: this one starts anew
+                // Events expire after about an hour, so create a new one.
             }
         }
 
@@ -160,7 +160,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         occurrence.Written = metadata;
     }
 
-    /// <summary>The object's name and the time, as client-go does it.</summary>
+    /// <summary>Builds the event's name from the object's name and the time, as client-go does.</summary>
     string NewName(EventsV1Event first)
     {
         var suffix = $".{time.GetUtcNow().UtcTicks:x}{Interlocked.Increment(ref _written) & 0xfff:x3}";
@@ -238,7 +238,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         /// <summary>When it was last handed to the writing loop.</summary>
         public DateTimeOffset LastWritten { get; set; }
 
-        /// <summary>The event on the server that can become a series; only for the writing loop.</summary>
+        /// <summary>The stored event that repeats are added to as a series. Only the writing loop uses it.</summary>
         public V1ObjectMeta? Written { get; set; }
     }
 }

@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Json;
 
 /// <summary>
-/// How the built-in kinds are written and read: camelCase names, dictionary keys untouched (they are labels),
-/// nulls never written, because a null in an apply patch would remove somebody's field.
+/// The JSON conventions for built-in kinds. Property names are camelCase, and dictionary keys such as labels stay
+/// unchanged. Nulls are omitted, because a null in an apply patch would remove another manager's field.
 /// </summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

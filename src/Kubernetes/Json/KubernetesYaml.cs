@@ -7,12 +7,12 @@ namespace Slotwise.Kubernetes.Json;
 
 public static class KubernetesYaml
 {
-    /// <summary>With aliases expanded: against documents that explode ("billion laughs").</summary>
+    /// <summary>The limit after alias expansion, which stops "billion laughs" documents.</summary>
     const int MaxNodes = 1_000_000;
 
     const int MaxDepth = 200;
 
-    /// <summary>Leaves empty documents out.</summary>
+    /// <summary>Parses all documents, and skips empty ones.</summary>
     public static IReadOnlyList<JsonNode> ReadAll(string yaml)
     {
         var stream = new YamlStream();
@@ -41,7 +41,7 @@ public static class KubernetesYaml
         };
     }
 
-    /// <summary>Block style, two spaces, quotes only where a text would be read as something else.</summary>
+    /// <summary>Writes block style with a two-space indent, and quotes only strings that need it.</summary>
     public static string Write(JsonNode? node)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture) { NewLine = "\n" };
@@ -105,7 +105,7 @@ public static class KubernetesYaml
         return result;
     }
 
-    /// <summary>A merge key gives only what the mapping itself, or an earlier one of the list, does not.</summary>
+    /// <summary>Applies a merge key. The mapping's own fields and earlier merged mappings take precedence.</summary>
     static void Merge(JsonObject target, YamlNode merged, int depth, ref int budget)
     {
         foreach (var source in merged is YamlSequenceNode sequence ? sequence.Children : [merged])

@@ -1,18 +1,18 @@
 namespace Slotwise.Kubernetes.Json;
 
 /// <summary>
-/// Reads a text as the same instance that was read before, mostly. Cached objects repeat their labels and scripts: a copy
-/// for each would take hundreds of megabytes with a thousand clusters.
+/// Interns strings on a best-effort basis. Cached objects repeat their labels and scripts, and separate copies would
+/// take hundreds of megabytes with a thousand clusters.
 /// </summary>
 sealed class SharedTextConverter : JsonConverter<string>
 {
     const int Slots = 4096;
     const int LongestKept = 128;
 
-    /// <summary>By hash. A text replaces another of the same slot, so this needs no lock and does not grow.</summary>
+    /// <summary>Indexed by hash. A collision replaces the entry, so this needs no lock and does not grow.</summary>
     readonly string?[] _recent = new string?[Slots];
 
-    /// <summary>The same for long texts, which are known only for as long as an object has them.</summary>
+    /// <summary>The table for long strings. Weak references keep them only while an object uses them.</summary>
     readonly WeakReference<string>?[] _recentLong = new WeakReference<string>?[Slots];
 
     public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

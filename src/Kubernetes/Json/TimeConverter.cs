@@ -14,7 +14,7 @@ public class TimeConverter : JsonConverter<DateTimeOffset>
         writer.WriteStringValue(value.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture));
 }
 
-/// <summary>As <c>metav1.MicroTime</c>: without six digits after the second the API server refuses it.</summary>
+/// <summary>Writes <c>metav1.MicroTime</c>, for which the API server requires six fractional digits.</summary>
 public sealed class MicroTimeConverter : TimeConverter
 {
     protected override string Format => "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'";

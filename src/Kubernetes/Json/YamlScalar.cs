@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Slotwise.Kubernetes.Json;
 
 /// <summary>
-/// Reads unquoted YAML words like <c>sigs.k8s.io/yaml</c>, which kubectl and the API server use: YAML 1.1 with its
-/// <c>yes</c> and <c>0644</c>.
+/// Parses unquoted scalars like <c>sigs.k8s.io/yaml</c>, which kubectl and the API server use. That is YAML 1.1, where
+/// <c>yes</c> is a boolean and <c>0644</c> is octal.
 /// </summary>
 static partial class YamlScalar
 {
@@ -39,13 +39,13 @@ static partial class YamlScalar
                 : JsonValue.Create((double)integer);
         }
 
-        // What is too large for a number, such as the commit 12e4567, is a text.
+        // A value that overflows a double, such as the commit hash 12e4567, is a string.
         return Float().IsMatch(text) && double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture) is var number && double.IsFinite(number)
             ? JsonValue.Create(number)
             : JsonValue.Create(text);
     }
 
-    /// <summary>Without quotes, the text is read back as the same text.</summary>
+    /// <summary>Whether the string is read back unchanged without quotes.</summary>
     public static bool IsPlainText(string text)
     {
         try

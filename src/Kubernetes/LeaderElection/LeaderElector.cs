@@ -3,16 +3,16 @@ using Microsoft.Extensions.Logging;
 namespace Slotwise.Kubernetes.LeaderElection;
 
 /// <summary>
-/// Lets one process of several lead, like client-go's leaderelection. A lease expires by this process's monotonic
-/// clock, counted from the last change that it saw. It is no fencing: for moments two processes may lead.
-/// As a restarted pod is another process, <paramref name="identity"/> is more than the pod's name.
+/// Elects a leader through a Lease, like client-go's leaderelection. Expiry is measured on this process's monotonic
+/// clock, from the last change that it saw. This is not fencing: two processes may briefly both lead. <paramref
+/// name="identity"/> must be more than the pod name, because a restarted pod is another process.
 /// </summary>
 public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName name, string identity, TimeProvider time, Random random, ILogger logger)
 {
     /// <summary>How long others wait after the last renewal that they saw.</summary>
     static readonly TimeSpan LeaseDuration = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long the leader goes on without a renewal: it has to stop before another one can start.</summary>
+    /// <summary>How long the leader continues without a renewal. It must stop before another can start.</summary>
     static readonly TimeSpan RenewDeadline = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(2);
@@ -22,7 +22,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
 
     static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Without an answer for this long a standby ends: a new process reads changed authorities.</summary>
+    /// <summary>A standby exits after this long without a response, so that a restart loads changed CAs.</summary>
     static readonly TimeSpan GivesUpAfter = TimeSpan.FromMinutes(10);
 
     V1Lease? _observed;
@@ -30,10 +30,10 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
     volatile bool _isLeader;
 
     /// <summary>
-    /// Waits for leadership, then leads. When cancelled it keeps the lease until <paramref name="lead"/> has ended, and
-    /// then gives it back so that the next leader need not wait.
+    /// Acquires the lease and runs <paramref name="lead"/>. On cancellation it holds the lease until that has finished,
+    /// and then releases it so that the next leader need not wait.
     /// </summary>
-    /// <exception cref="LeadershipLostException">The lease is lost; the work may still run.</exception>
+    /// <exception cref="LeadershipLostException">The lease is lost; the work may still be running.</exception>
     public async Task RunAsync(Func<CancellationToken, Task> lead, CancellationToken cancellationToken)
     {
         long renewedAt;
@@ -66,7 +66,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         await work;
     }
 
-    /// <summary>Returns when the lease became ours, at the latest.</summary>
+    /// <summary>Returns the timestamp at which the successful attempt started.</summary>
     async Task<long> AcquireAsync(CancellationToken cancellationToken)
     {
         var reached = time.GetTimestamp();
@@ -94,8 +94,8 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
     }
 
     /// <summary>
-    /// A standby sees the last renewal at most 3 s late, and tries again right when that runs out. So it leads at most
-    /// 18 s after the leader was lost.
+    /// Returns the delay before the next attempt. A standby sees the last renewal at most 3 s late, and retries exactly
+    /// when that expires, so it takes over at most 18 s after the leader was lost.
     /// </summary>
     TimeSpan UntilNextTry()
     {
@@ -104,7 +104,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         return left > TimeSpan.Zero && left < pause ? left + TimerError : pause;
     }
 
-    /// <summary>Returns why the lease is lost.</summary>
+    /// <summary>Renews the lease until it is lost, and returns the reason.</summary>
     async Task<string> RenewAsync(long renewedAt, CancellationToken cancellationToken)
     {
         while (true)
@@ -121,7 +121,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                 left = RenewDeadline - time.GetElapsedTime(renewedAt);
                 using var timeout = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-                var tried = time.GetTimestamp(); // others count from when they see it, which is later
+                var tried = time.GetTimestamp(); // Others count from when they see the renewal, which is later.
                 if (await TryTakeAsync(either.Token))
                 {
                     renewedAt = tried;
@@ -170,7 +170,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         }
         catch (KubernetesApiException refusal) when (refusal.IsConflict || refusal.IsAlreadyExists || refusal.IsNotFound)
         {
-            // another process was faster, or our own write got through though its answer did not
+            // Another process was faster, or our own write succeeded but its response was lost.
             Observe(await ReadAsync(cancellationToken));
             return false;
         }
@@ -262,5 +262,5 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
     static partial void LogTrouble(ILogger logger, string @namespace, string name, string reason);
 }
 
-/// <summary>Another process may lead now: this one must stop acting, best by ending.</summary>
+/// <summary>Another process may be the leader now. This one must stop acting, preferably by exiting.</summary>
 public sealed class LeadershipLostException(string message) : Exception(message);

@@ -15,7 +15,7 @@ public sealed record EventsV1Event : KubernetesObject<EventsV1Event>, IKubernete
 
     public string? Action { get; init; }
 
-    /// <summary>For people; at most 1 kB.</summary>
+    /// <summary>The human-readable message, at most 1 kB.</summary>
     public string? Note { get; init; }
 
     public V1ObjectReference? Regarding { get; init; }

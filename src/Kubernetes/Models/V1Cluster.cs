@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Models;
 
-/// <summary>A host in the words of this project, because a Redis node is something else.</summary>
+/// <summary>A Kubernetes node, which the code also calls a host to distinguish it from a Redis node.</summary>
 [KubernetesEntity(ApiVersion = "v1", Kind = "Node", PluralName = "nodes", Namespaced = false)]
 public sealed record V1Node : KubernetesObject<V1Node>, IKubernetesObject<V1Node>
 {

@@ -10,5 +10,5 @@ public sealed record V1PersistentVolume : KubernetesObject<V1PersistentVolume>, 
 
 public sealed record V1PersistentVolumeSpec(V1VolumeNodeAffinity? NodeAffinity = null);
 
-/// <param name="Required">The hosts that can mount the volume; null for all.</param>
+/// <param name="Required">The nodes that can mount the volume; null for all.</param>
 public sealed record V1VolumeNodeAffinity(V1NodeSelector? Required = null);

@@ -19,7 +19,7 @@ public sealed record V1ScopeRequirement(
     string? Operator = null,
     IReadOnlyList<string>? Values = null);
 
-/// <summary>The limits that the API server enforces, and how much of each is taken.</summary>
+/// <summary>The limits that the API server enforces, and the current usage.</summary>
 public sealed record V1ResourceQuotaStatus(
     IReadOnlyDictionary<string, Quantity>? Hard = null,
     IReadOnlyDictionary<string, Quantity>? Used = null);

@@ -11,7 +11,7 @@ public sealed record V1TokenReview : KubernetesObject<V1TokenReview>, IKubernete
     public V1TokenReviewStatus? Status { get; init; }
 }
 
-/// <summary>No record, whose text would show the token.</summary>
+/// <summary>Not a record, because a record's ToString would print the token.</summary>
 public sealed class V1TokenReviewSpec
 {
     public string? Token { get; init; }

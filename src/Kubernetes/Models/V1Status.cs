@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Models;
 
-/// <summary>The answer to a refused request, and to some that succeeded.</summary>
+/// <summary>The response to a failed request, and to some successful ones.</summary>
 public sealed record V1Status
 {
     public string ApiVersion { get; init => field = value ?? "v1"; } = "v1";
@@ -32,7 +32,7 @@ public sealed record V1StatusCause
     /// <summary>Nothing can be created in a namespace that is being deleted.</summary>
     public const string NamespaceTerminating = "NamespaceTerminating";
 
-    /// <summary>A list cannot be as new as asked: the server itself is older.</summary>
+    /// <summary>The requested resource version is newer than the server's own state.</summary>
     public const string ResourceVersionTooLarge = "ResourceVersionTooLarge";
 
     public string? Reason { get; init; }

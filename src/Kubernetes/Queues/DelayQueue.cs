@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Queues;
 
-/// <summary>Keys that are due later; the earliest time of a key counts.</summary>
+/// <summary>Delivers keys after a delay. If a key is added several times, its earliest time applies.</summary>
 sealed class DelayQueue<TKey> : IDisposable
     where TKey : struct, IComparable<TKey>
 {
@@ -72,7 +72,7 @@ sealed class DelayQueue<TKey> : IDisposable
         }
     }
 
-    // Rounds up to whole milliseconds, the unit of timers: one that fires early would fire again and again.
+    // Rounds up to whole milliseconds, the timer's resolution, because a timer that fires early would spin.
     void SetTimer()
     {
         if (_disposed)

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Slotwise.Kubernetes.Queues;
 
-/// <summary>What happens in work queues. It costs nothing while nobody listens.</summary>
+/// <summary>The work queues' metrics. They cost nothing without a listener.</summary>
 static class QueueMetrics
 {
     static readonly Meter Meter = new("Slotwise.Kubernetes.Queues");

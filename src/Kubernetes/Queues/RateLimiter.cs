@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Queues;
 
 /// <summary>
-/// Delays a key that failed by 200 ms, doubled up to 5 minutes, and longer if many keys fail: after the first 100, 10 a
-/// second have their turn.
+/// Computes retry delays: a per-key backoff from 200 ms, doubling up to 5 minutes, and a shared limit of 10 retries a
+/// second after a burst of 100.
 /// </summary>
 sealed class RateLimiter<TKey>(TimeProvider time)
     where TKey : struct, IComparable<TKey>
@@ -25,13 +25,13 @@ sealed class RateLimiter<TKey>(TimeProvider time)
     {
         var failures = _failures.GetValueOrDefault(key);
         _failures[key] = failures + 1;
-        var own = First * Math.Pow(2, Math.Min(failures, 20)); // 2^20 is far beyond the longest
+        var own = First * Math.Pow(2, Math.Min(failures, 20)); // 2^20 is far beyond the maximum delay.
         own = own < Longest ? own : Longest;
         var shared = TakeToken();
         return own > shared ? own : shared;
     }
 
-    /// <summary>A bucket that may go into debt: the debt is the wait.</summary>
+    /// <summary>Takes a token from the bucket, which may go negative. Returns the time to refill the deficit.</summary>
     TimeSpan TakeToken()
     {
         _tokens = Math.Min(Burst, _tokens + (time.GetElapsedTime(_countedAt).TotalSeconds * PerSecond));

@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Queues;
 
 /// <summary>
-/// Can be waited for. Each waiter has a source of its own: <c>Task.WaitAsync</c>, WhenAny and WhenAll on a shared one
-/// would resume on the thread pool, which a simulation must not use.
+/// An async manual-reset event. Each waiter has its own completion source, because <c>Task.WaitAsync</c>, WhenAny and
+/// WhenAll on a shared one would resume on the thread pool, which a simulation must not use.
 /// </summary>
 sealed class Signal
 {

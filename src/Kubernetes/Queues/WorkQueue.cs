@@ -1,9 +1,9 @@
 namespace Slotwise.Kubernetes.Queues;
 
 /// <summary>
-/// Keys to work on, like client-go's workqueue. A key is in the queue at most once, and no two workers have the same
-/// key: if it is added meanwhile, it comes again when the worker is done. Urgent keys go first, but every eighth turn
-/// is for the key that waits longest, so that they cannot starve the others.
+/// A queue like client-go's workqueue. A key is queued at most once and processed by one worker at a time; if it is
+/// added meanwhile, it is requeued afterwards. Urgent keys go first, but every eighth dequeue takes the oldest normal
+/// key, to prevent starvation.
 /// </summary>
 public sealed class WorkQueue<TKey> : IDisposable
     where TKey : struct, IComparable<TKey>
@@ -40,7 +40,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>For how long a worker has had its key; zero if none has one.</summary>
+    /// <summary>The longest time that a worker has held its current key; zero if all are idle.</summary>
     public TimeSpan LongestRunning
     {
         get
@@ -52,7 +52,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>A key that waits already is not added again, but moves ahead if it is urgent now.</summary>
+    /// <summary>Adds a key. One that is already queued is only moved ahead, if it has become urgent.</summary>
     public void Add(TKey key, bool urgent = false)
     {
         lock (_lock)
@@ -64,7 +64,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>Of several times the earliest counts; <see cref="Add"/> does not cancel it.</summary>
+    /// <summary>Adds a key after a delay. The earliest time applies; <see cref="Add"/> does not cancel it.</summary>
     public void AddAfter(TKey key, TimeSpan delay, bool urgent = false)
     {
         lock (_lock)
@@ -107,7 +107,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>Since the key was last forgotten.</summary>
+    /// <summary>Returns the key's failures since the last call of Forget.</summary>
     public int Failures(TKey key)
     {
         lock (_lock)
@@ -116,7 +116,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>The key is the caller's alone until <see cref="Done"/>; null after a shutdown.</summary>
+    /// <summary>Dequeues a key, which the caller owns until <see cref="Done"/>; null after a shutdown.</summary>
     public Task<TKey?> GetAsync()
     {
         lock (_lock)
@@ -158,7 +158,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         }
     }
 
-    /// <summary>Drops the keys that wait and ends the workers; those with a key are done with it first.</summary>
+    /// <summary>Drops the queued keys and stops the workers. Busy workers finish their key first.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -249,7 +249,7 @@ public sealed class WorkQueue<TKey> : IDisposable
 
     sealed class Entry
     {
-        /// <summary>Waits, or was added again while it is worked on.</summary>
+        /// <summary>Whether the key is queued, or was added again during processing.</summary>
         public bool Dirty { get; set; }
 
         public bool Urgent { get; set; }
@@ -257,7 +257,7 @@ public sealed class WorkQueue<TKey> : IDisposable
         /// <summary>When it last began to wait for a worker.</summary>
         public long Queued { get; set; }
 
-        /// <summary>Since when it is worked on; null while it is not.</summary>
+        /// <summary>When processing started; null if no worker has the key.</summary>
         public long? Started { get; set; }
 
         public LinkedListNode<TKey>? Node { get; set; }

@@ -1,6 +1,6 @@
 namespace Slotwise.Kubernetes.Stored;
 
-/// <summary>Declares an annotation of ours, and is the only way to read or write it.</summary>
+/// <summary>Declares a typed annotation of the operator. All reads and writes of it go through this class.</summary>
 public sealed class Annotation<T>(string name, Carrier carrier, Lasts lifetime, Codec<T> codec)
     : StoredValue(name, carrier, lifetime)
 {
@@ -12,7 +12,7 @@ public sealed class Annotation<T>(string name, Carrier carrier, Lasts lifetime, 
 
     public T? Read(V1ObjectMeta? metadata) => codec.Read(metadata?.Annotations?.GetValueOrDefault(Name));
 
-    /// <summary>Whether the object has it, even with a text that cannot be read.</summary>
+    /// <summary>Whether the object has the annotation, even if its value cannot be parsed.</summary>
     public bool IsOn(IKubernetesObject? obj) => Removal.Changes(obj);
 
     /// <summary>The change that stores this value; null removes the annotation.</summary>

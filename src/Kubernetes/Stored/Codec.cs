@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Stored;
 
-/// <summary>How a value is stored as text. No text stands for the default of its type.</summary>
-/// <param name="Parse">Anybody may have edited the text, so it never throws.</param>
-/// <param name="Format">Null for a value that is stored by leaving it out.</param>
+/// <summary>Converts a value to and from its stored string. A missing string means the type's default.</summary>
+/// <param name="Parse">Must not throw, because anyone may have edited the string.</param>
+/// <param name="Format">Returns null for a value that is stored by omitting it.</param>
 public sealed record Codec<T>(Func<string, T?> Parse, Func<T, string?> Format)
 {
     public T? Read(string? text) => text is null ? default : Parse(text);

@@ -5,14 +5,14 @@ namespace Slotwise.Kubernetes.Stored;
 /// <summary>The codecs that several declarations share.</summary>
 public static class Codecs
 {
-    /// <summary>For what is only compared or passed on: hashes, ids, files, and words for people.</summary>
+    /// <summary>For strings that are only compared or passed on: hashes, IDs, files and messages.</summary>
     public static readonly Codec<string> Text = new(text => text, text => text);
 
     public static readonly Codec<int?> Count = new(
         text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : null,
         count => count?.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>With all digits and the offset.</summary>
+    /// <summary>A time with full precision and its UTC offset.</summary>
     public static readonly Codec<DateTimeOffset?> Time = new(ParseTime, time => $"{time:O}");
 
     /// <summary>In whole seconds of UTC.</summary>
@@ -22,14 +22,14 @@ public static class Codecs
         text => text.Split(' ') is [var first, var second] ? (first, second) : null,
         words => $"{words?.Item1} {words?.Item2}");
 
-    /// <summary>True by its presence, whatever the text.</summary>
+    /// <summary>A flag that is true if the annotation is present, whatever its value.</summary>
     public static Codec<bool> Mark(string text) => new(_ => true, isSet => isSet ? text : null);
 
     /// <summary>For a type whose <c>ToString</c> is its stored form.</summary>
     public static Codec<T> Of<T>(Func<string, T?> parse)
         where T : class => new(parse, value => value.ToString());
 
-    /// <summary>Items that cannot be read are left out.</summary>
+    /// <summary>A separated list. Items that cannot be parsed are skipped.</summary>
     public static Codec<IReadOnlyList<T>> List<T>(string separator, Codec<T> item) => new(
         text => [.. text.Split(separator).Select(item.Parse).OfType<T>()],
         items => string.Join(separator, items.Select(item.Format)));

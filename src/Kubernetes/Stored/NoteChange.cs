@@ -14,14 +14,14 @@ public sealed record NoteChange
     /// <summary>Null removes the annotation.</summary>
     public string? Text { get; }
 
-    /// <summary>Whether the object has something else so far.</summary>
+    /// <summary>Whether applying this change would modify the object.</summary>
     public bool Changes(IKubernetesObject? obj) => obj?.Metadata.Annotations?.GetValueOrDefault(Name) != Text;
 }
 
-/// <summary>Brings changes to objects. Of two changes of one annotation, the later counts.</summary>
+/// <summary>Applies annotation changes. Of two changes to the same annotation, the later one wins.</summary>
 public static class NoteChanges
 {
-    /// <summary>The metadata of a merge patch.</summary>
+    /// <summary>Builds the metadata of a merge patch.</summary>
     /// <param name="resourceVersion">Makes the patch fail on any other version of the object.</param>
     public static JsonObject Patch(IEnumerable<NoteChange> changes, string? resourceVersion = null)
     {
@@ -52,7 +52,7 @@ public static class NoteChanges
         return metadata with { Annotations = notes.Count == 0 ? null : notes };
     }
 
-    /// <summary>All annotations verbatim, so that those of a later release survive too.</summary>
+    /// <summary>Copies all annotations verbatim, so that those of a later release survive too.</summary>
     public static IEnumerable<NoteChange> CopyOf(V1ObjectMeta? metadata) =>
         metadata?.Annotations?.Select(note => new NoteChange(note.Key, note.Value)) ?? [];
 

@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Stored;
 
 /// <summary>
-/// Declares a piece of state on a Kubernetes object. Declarations are static fields, beside the type of their value
-/// where it has one of its own. A test compares them with the tables in docs/architecture.md.
+/// Declares state that is stored on a Kubernetes object. Declarations are static fields, next to their value's type if
+/// it has its own. A test compares them with the tables in docs/architecture.md.
 /// </summary>
 public abstract class StoredValue(string name, Carrier carrier, Lasts lifetime)
 {
@@ -35,18 +35,18 @@ public enum Carrier
     RedisRestore = 1 << 13,
 }
 
-/// <summary>What ends a <see cref="StoredValue"/>.</summary>
+/// <summary>The lifetime of a <see cref="StoredValue"/>.</summary>
 public enum Lasts
 {
-    /// <summary>It may be overwritten, and goes only with its object.</summary>
+    /// <summary>It may be overwritten, but is deleted only with its object.</summary>
     WithObject,
 
     /// <summary>The operator removes it when its work is done, or its feature is off.</summary>
     WhileNeeded,
 
-    /// <summary>It is the user's, and the operator leaves it alone.</summary>
+    /// <summary>The user owns it, and the operator does not change it.</summary>
     UntilUserRemoves,
 
-    /// <summary>It marks a copy in memory, and never reaches the API server.</summary>
+    /// <summary>It exists only in memory during one reconcile, and never reaches the API server.</summary>
     OnePass,
 }
