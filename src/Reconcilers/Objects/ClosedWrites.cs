@@ -68,7 +68,8 @@ public static class ClosedWrites
                 : Close(user, clients.Writes, clients.Modules);
 
     /// <summary>
-    /// Returns the default user's rules after loading, set by start.sh (older scripts: the operator).
+    /// Returns the rules that start.sh gives the default user after loading. With older scripts, the user stays
+    /// disabled until the operator sets them.
     /// </summary>
     public static string AfterLoading(ClientUsers clients)
     {

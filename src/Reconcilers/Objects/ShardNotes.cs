@@ -37,7 +37,9 @@ public static class ShardNotes
     public static readonly Annotation<IReadOnlyList<string>> OutdatedClaims =
         new("slotwise.dev/outdated-claims", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 
-    /// <summary>Marks a pod scheduled under a release that moves replicas, so an upgrade alone moves none.</summary>
+    /// <summary>
+    /// Marks a shard in which a pod was scheduled under a release that moves replicas. So an upgrade alone moves none.
+    /// </summary>
     public static readonly Annotation<bool> Placed =
         new("slotwise.dev/placed", Carrier.StatefulSet, Lasts.WithObject, Codecs.Mark("true"));
 

@@ -41,7 +41,9 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     public IEnumerable<string> Ids => _byName.Keys.Select(CredentialKeys.Certificate.MemberOf).OfType<string>();
 
-    /// <summary>The CAs that signed the stored certificates. During a rotation, a server may present any.</summary>
+    /// <summary>
+    /// The CAs that signed the stored certificates. During a rotation, a server may present any of these certificates.
+    /// </summary>
     public string AllRoots => _allRoots ??= PemCertificate.Join(Ids.SelectMany(OwnRootsOf));
 
     /// <summary>The CAs for verifying clients: those of the servers, plus those that only clients use.</summary>

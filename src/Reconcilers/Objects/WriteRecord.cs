@@ -31,7 +31,7 @@ public sealed record WriteRecord
 
     public bool WasForced { get; init; }
 
-    /// <summary>After the promotion: which source server was last found writable, and for how long.</summary>
+    /// <summary>After the promotion: the follower's last message that the source was, or may be, writable.</summary>
     public string? FoundOpen { get; init; }
 
     /// <summary>The switchover token with which this cluster made its source read-only.</summary>

@@ -25,7 +25,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     public SlotSet Slots { get; set; } = SlotSet.Empty;
 
-    /// <summary>The size of the dataset. Only a master's value is used; its replicas hold the same data.</summary>
+    /// <summary>The size of the dataset. A replica reports its master's values, except for the indexes.</summary>
     public (long Keys, long Bytes, int Functions, long Indexes) Data { get; set; }
 
     /// <summary>The bytes of <c>used_memory</c> that are not part of the dataset.</summary>

@@ -1,6 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The annotation kept while rescheduling a replica would be safer: <c>RISK TRIES SINCE</c>.</summary>
+/// <summary>
+/// The annotation kept while rescheduling a replica would make the cluster safer: <c>RISK TRIES SINCE</c>.
+/// </summary>
 /// <param name="Risk">The lowest placement risk seen so far.</param>
 /// <param name="Tries">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>
 /// <param name="Since">When that risk was first seen, or the time of the last such move.</param>

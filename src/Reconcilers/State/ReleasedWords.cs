@@ -6,16 +6,24 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public static class ReleasedWords
 {
-    /// <summary>gate.sh has data files and has waited for minutes. The message ends with the node ID.</summary>
+    /// <summary>
+    /// Appears in gate.sh's message once it has data files and has waited for minutes. The node ID ends that message.
+    /// </summary>
     public const string OffersVolume = "start from this volume";
 
-    /// <summary>gate.sh has a file that lacks only its last second, unless the master was replaced.</summary>
+    /// <summary>
+    /// Appears in gate.sh's message if its file lacks only the last second, unless the master was replaced.
+    /// </summary>
     public const string FearsTakeover = "a replica may have taken over";
 
-    /// <summary>gate.sh found a damaged file. The message starts with the file and ends with the node ID.</summary>
+    /// <summary>
+    /// Appears in gate.sh's message about a damaged file, which starts with the file and ends with the node ID.
+    /// </summary>
     public const string AwaitsRepair = "or for a repair of node ";
 
-    /// <summary>gate.sh found a damaged file, and the volume has no space for a repaired copy.</summary>
+    /// <summary>
+    /// Appears in gate.sh's message about a damaged file if the volume has no space for a repaired copy.
+    /// </summary>
     public const string LacksRoom = "no room for a repair";
 
     /// <summary>Appears in the result of a promotion that lost no writes.</summary>

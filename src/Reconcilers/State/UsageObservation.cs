@@ -1,6 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Usage that the operator has measured over time. After a restart, it measures again first.</summary>
+/// <summary>
+/// Usage that the operator has measured over time. A restarted operator measures again before it decides.
+/// </summary>
 public sealed record UsageObservation
 {
     /// <summary>The per-slot measurements; null if no rule needs them, or the cluster has hardly any keys.</summary>
