@@ -224,7 +224,8 @@ public static class Rules
 
         plan.Add(NoteLoss.Plan(view, plan.Build().Steps));
 
-        // An invalid spec is never applied partially. Only restores, catch-ups and AOF repairs continue.
+        // An invalid spec is never applied partially. Besides the repairs above, only restores, catch-ups and AOF
+        // repairs continue.
         if (InvalidSpec.Of(view).Count > 0)
         {
             plan.Add(WindDownRestore.Plan(view));

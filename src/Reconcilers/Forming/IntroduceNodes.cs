@@ -20,7 +20,7 @@ public static class IntroduceNodes
 
     /// <summary>
     /// The largest cluster in which servers send MEET in both directions. That saves a gossip tick but opens twice the
-    /// connections, which would cost 50 servers a second.
+    /// connections, which would delay a cluster of 50 servers by one second.
     /// </summary>
     const int SmallCluster = 20;
 

@@ -19,7 +19,10 @@ public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
 
     (int Polls, long Connections) _sinceReplicas = (PollsPerReplicaPoll, 0);
 
-    /// <summary>Returns the idle poll interval: 1 s, or less if a write burst could use half the headroom.</summary>
+    /// <summary>
+    /// Returns the idle poll interval: 1 s, or less if writes at full speed would use up half of a full server's
+    /// headroom sooner.
+    /// </summary>
     public TimeSpan CalmInterval(IEnumerable<ServerTrack> servers)
     {
         var headroom = servers.Select(MemoryOf).Where(memory => memory is { IsTight: true }).Min(one => one?.Room);

@@ -78,7 +78,8 @@ public static class ClaimDeletion
 
     /// <summary>
     /// Whether the PVC may hold keys that its shard has lost. The <c>keys-lost</c> annotation lists only the last
-    /// loss's slots, so any loss since the PVC's creation counts, unless the server is in sync or owns slots.
+    /// loss's slots, so any loss since the PVC's creation counts. A server that is in sync or owns slots is exempt, as
+    /// it has exactly the keys of its shard.
     /// </summary>
     static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod) =>
         LossNote.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp

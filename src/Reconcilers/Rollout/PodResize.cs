@@ -7,7 +7,10 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <param name="Former">The template that the pod was created from, or else that of its StatefulSet.</param>
 sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec Former, V1PodTemplateSpec Template)
 {
-    /// <summary>The lowest CPU limit set in place. Probes may time out below it, so a new replica tests it.</summary>
+    /// <summary>
+    /// The lowest CPU limit that is set in place. Probes may time out below it, so a lower one goes through a rolling
+    /// update, which tests it on one replica.
+    /// </summary>
     const decimal LeastCores = 0.1m;
 
     /// <summary>The headroom that a lowered memory limit must leave for probes and the server's growth.</summary>
@@ -38,7 +41,10 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
         Amount(Wanted.Limits, name) > Amount(ContainerOf(Pod)?.Resources?.Limits, name)
         || Amount(Wanted.Requests, name) > (Amount(ContainerOf(Pod)?.Resources?.Requests, name) ?? 0));
 
-    /// <summary>Whether a canary goes first: CPU is lowered, or memory to below the twice RSS a fork needs.</summary>
+    /// <summary>
+    /// Whether a canary is resized first: the CPU limit is lowered, or the memory limit is lowered to less than twice
+    /// the server's resident memory, which a fork may need.
+    /// </summary>
     public bool NeedsTrial => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
 
     /// <summary>Returns the new limit if it is lower than the current one or none is set yet; otherwise null.</summary>

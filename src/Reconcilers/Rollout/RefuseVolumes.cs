@@ -38,7 +38,10 @@ public static class RefuseVolumes
             $"replacing {master} ({shard.Reason}) would lose its keys, as it has no replica that could keep them. "
             + "Set spec.replicasPerShard to 1, which can be undone afterwards")).FirstOrDefault();
 
-    /// <summary>Refuses a size too small for an AOF rewrite, unless a master has it, so that reverts work.</summary>
+    /// <summary>
+    /// Refuses a size that is too small for an AOF rewrite. Only a size below that of every master's volume is refused,
+    /// so that a revert always works.
+    /// </summary>
     static Refusal? RefuseSize(ClusterView view, List<ShardRoll> due)
     {
         var size = view.Spec.Storage?.MaxSize ?? view.Spec.Storage?.Size;

@@ -266,7 +266,8 @@ public static class ReplaceOutdatedPods
         select member).FirstOrDefault();
 
     /// <summary>
-    /// Whether the full volume is replaced anyway, without deleting a replica's only intact AOF first.
+    /// Whether the full volume is due for replacement, and so need not block the update. False for a master if a
+    /// replica with free space would be replaced first, as that replica may have the shard's only intact AOF.
     /// </summary>
     static bool LeavesItsVolume(ShardRoll shard, Member full) => shard.RenewalOf(full.Pod) is not null
         && !(full.Server.IsMaster

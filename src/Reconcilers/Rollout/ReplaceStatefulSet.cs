@@ -225,8 +225,9 @@ public sealed record ReplaceStatefulSet(
     }
 
     /// <summary>
-    /// Dry-runs the new StatefulSet, and returns it as admitted. An admission policy that is newer than the old one
-    /// could reject it, and orphan the pods forever. An unused name is used, as some policies apply only on creation.
+    /// Dry-runs the new StatefulSet, and returns it as admitted. A policy added since the old StatefulSet was created
+    /// could reject it, and orphan the pods forever. The dry run has an unused name, as some policies apply only on
+    /// creation.
     /// </summary>
     async Task<V1StatefulSet> TrySuccessorAsync(IKubernetesApi kubernetes, CancellationToken cancellationToken)
     {

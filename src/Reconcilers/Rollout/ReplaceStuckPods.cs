@@ -10,7 +10,9 @@ namespace Slotwise.Reconcilers.Rollout;
 /// Replaces pods that are not running with pods of the desired template, even in an unhealthy cluster, as that disrupts
 /// no client. This is how a bad image gets corrected, or an unschedulable pod gets a smaller request.
 /// </summary>
-/// <remarks>A template that has not started anywhere is tried on one pod, and no other gets it until then.</remarks>
+/// <remarks>
+/// A template that has not started anywhere is tried on one pod. No other pod gets it until that one starts.
+/// </remarks>
 public static class ReplaceStuckPods
 {
     /// <summary>How long a pod may wait for a new volume before that is reported to the user.</summary>

@@ -36,7 +36,8 @@ public static class ResizePods
         select $"{resize.Pod.Name} cannot be resized in place: {why}").FirstOrDefault();
 
     /// <summary>
-    /// Returns the feasible resizes. If any is not, no further pod shrinks: the rolling update tests that.
+    /// Returns the feasible resizes. Once any pod cannot be resized in place, no other begins to shrink: the rolling
+    /// update then tests the lower limits instead.
     /// </summary>
     static List<PodResize> FindPossible(ClusterView view) => view.GetOrDerive(nameof(FindPossible), view =>
     {

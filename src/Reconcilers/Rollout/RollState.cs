@@ -213,7 +213,8 @@ public sealed class RollState
         };
 
     /// <summary>
-    /// Whether to omit runAsUser for OpenShift. A cluster that runs with it keeps it, to avoid restarts.
+    /// Whether to omit runAsUser for OpenShift. A cluster that already runs as the operator's usual user keeps that
+    /// user, so that no pod restarts.
     /// </summary>
     static bool LeavesUserOpen(ClusterView view)
     {

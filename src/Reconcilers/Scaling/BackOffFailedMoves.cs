@@ -57,7 +57,8 @@ public static class BackOffFailedMoves
         ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
 
     /// <summary>
-    /// Whether the job is an unrecorded failure of this operation. Servers also list earlier operations'.
+    /// Whether the job is an unrecorded failure of this operation. Servers also list the failed jobs of earlier
+    /// operations, which MIGRATE has finished.
     /// </summary>
     static bool IsNewFailure(ClusterView view, SlotMoveJob? job, MoveRetry? recorded) =>
         job is { State: SlotMoveJobState.Failed }

@@ -12,7 +12,8 @@ namespace Slotwise.Reconcilers.Slots;
 public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, SlotSet Slots) : IRepair
 {
     /// <summary>
-    /// How long the rivals' answers are valid: the least delay from a master's failure to an election.
+    /// How long the rivals' answers are valid. On Redis, a replica waits at least this long between its master's
+    /// failure and its election.
     /// </summary>
     static readonly TimeSpan AnswersLast = TimeSpan.FromMilliseconds(500);
 

@@ -16,7 +16,10 @@ public static class GrowVolumes
     /// <summary>The requeue delay in case a watch event about the progress of an expansion is lost.</summary>
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a volume must be full to grow. Servers poll every 10 s, so a report may be stale.</summary>
+    /// <summary>
+    /// How long a volume must be reported as full before it grows. Servers check their volumes every 10 s, so a newer
+    /// report may still refer to the previous size.
+    /// </summary>
     static readonly TimeSpan FullFor = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view)
