@@ -11,7 +11,10 @@ namespace Slotwise.Reconcilers.Configuration;
 /// </remarks>
 public static class ConfigFile
 {
-    /// <summary>Directives never reset on suspicion, as a server could then ignore the keys on its volume.</summary>
+    /// <summary>
+    /// Directives that are not reset when servers fail to start for an unknown reason. With another value, a starting
+    /// server could leave the keys on its volume unread.
+    /// </summary>
     static readonly string[] AboutKeys = ["appendonly", "save", MemoryLimit.Directive];
 
     public static SortedDictionary<string, string> Next(ClusterView view)

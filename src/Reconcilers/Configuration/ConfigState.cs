@@ -21,7 +21,9 @@ public sealed class ConfigState
     /// <summary>Directives that servers accept only at startup.</summary>
     readonly SortedSet<string> _fixed;
 
-    /// <summary>Directives removed from the spec. They return to their defaults at the next restart.</summary>
+    /// <summary>
+    /// Directives that the user removed and whose defaults are unknown, so only a restart resets them.
+    /// </summary>
     readonly SortedSet<string> _removed;
 
     ConfigState(ClusterView view)

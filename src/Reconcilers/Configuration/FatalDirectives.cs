@@ -12,7 +12,8 @@ public static class FatalDirectives
     public const int OwnConnections = 8;
 
     /// <summary>
-    /// The highest <c>maxclients</c>. A server allocates per client and lowers its file limit by 16s.
+    /// The highest allowed <c>maxclients</c>. A server allocates memory for every possible client, and lowers its open
+    /// file limit in steps of 16.
     /// </summary>
     const long MostClients = 10_000_000;
 

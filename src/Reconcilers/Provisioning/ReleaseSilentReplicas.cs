@@ -11,7 +11,10 @@ namespace Slotwise.Reconcilers.Provisioning;
 /// </summary>
 public static class ReleaseSilentReplicas
 {
-    /// <summary>When a replica counts as unresponsive. A healthy one acks every second, and exits in seconds.</summary>
+    /// <summary>
+    /// The time after which a replica counts as unresponsive. A healthy one acknowledges its offset every second, and
+    /// exits within seconds once its pod is deleted.
+    /// </summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
     public static RuleResult Plan(ClusterView view) => !view.MastersAgree

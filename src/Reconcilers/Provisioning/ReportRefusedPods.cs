@@ -50,7 +50,7 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
         var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Pod.Set.Namespace, Pod.Set.Name, cancellationToken);
         if (await Pod.RefuseMissingAsync(set, HasClaim, context, cancellationToken) is not { } refusal)
         {
-            // After rejections, the StatefulSet controller backs off up to 17 minutes. Any write to it ends that.
+            // After rejections, Kubernetes backs off for up to 17 minutes. Any write to the StatefulSet ends that.
             return RefusedSince is null
                 ? StepOutcome.Skipped($"nothing refuses {Pod.Name}")
                 : await Note(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);

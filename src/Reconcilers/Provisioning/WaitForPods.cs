@@ -100,7 +100,10 @@ public static class WaitForPods
             ? ClusterView.Backoff(view.Observation.At - started)
             : Slow;
 
-    /// <summary>Returns advice for a pod on a lost node. Kubernetes replaces it only once the node confirms.</summary>
+    /// <summary>
+    /// Returns advice for a pod on a lost node. Kubernetes does not replace a pod until its node confirms that it has
+    /// terminated.
+    /// </summary>
     static string HintOnLostHost(ClusterView view, PodObservation pod) =>
         view.Observation.Host(pod.Host) is { IsReady: false, IsOutOfService: false } host
             ? $", but its node {host.Name} does not report: if it is off for good, delete its Node or taint it with "

@@ -103,7 +103,8 @@ public static class BackupConditions
     }
 
     /// <summary>
-    /// Builds BackupOverdue. The grace is an hour or two periods if less, plus twice the last duration.
+    /// Builds the BackupOverdue condition. A backup may be late by an hour or two schedule periods, whichever is less,
+    /// plus twice the time that the last backup took.
     /// </summary>
     static Condition JudgeAge(ClusterView view, RedisClusterBackup backup)
     {

@@ -36,7 +36,8 @@ public sealed record Progress(string Reason, string Message)
     }
 
     /// <summary>
-    /// Whether a StatefulSet is being recreated. Meanwhile, its shard shows no outdated pod or volume.
+    /// Whether a StatefulSet is being recreated. Its shard shows no outdated pod or volume until the new StatefulSet
+    /// has its annotations.
     /// </summary>
     static bool IsRecreatingSet(ClusterView view) =>
         SavedStatefulSet.All(view.Observation).Any()

@@ -17,7 +17,7 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
 
     public Advice? Find() => result switch
     {
-        // With startEmptyIfNoBackup, an unused restoreFrom is normal.
+        // With startEmptyIfNoBackup, the manifest is meant for the next disaster, so an unused restoreFrom is normal.
         null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
         not { Reason: JobReport.Restored } => AdviseOnSkip(),
         { SuccessorWrites: { } writes } when !WantsLatest => new(

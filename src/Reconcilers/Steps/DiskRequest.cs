@@ -87,7 +87,10 @@ public sealed record DiskRequest(string Container, long Bytes)
         return workload;
     }
 
-    /// <summary>Whether a dry run admits the pod. Any storage quota fails this, as it may fit only one pod.</summary>
+    /// <summary>
+    /// Whether a dry run admits the pod, and the namespace has no quota on ephemeral storage. Such a quota may have
+    /// headroom for the first pod, but for no other.
+    /// </summary>
     static async Task<bool> IsAdmittedAsync(
         JsonNode template, V1ObjectMeta workload, IKubernetesApi api, CancellationToken token)
     {

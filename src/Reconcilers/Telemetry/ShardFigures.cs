@@ -22,7 +22,7 @@ public sealed record ShardFigures(int Index)
     /// <summary>The most bytes that any server of the shard loses to fragmentation.</summary>
     public long? Fragmentation { get; init; }
 
-    /// <summary>The replication lag of the slowest replica, in bytes. Replicas in a full sync do not count.</summary>
+    /// <summary>The slowest replica's lag in bytes. Replicas without a complete copy do not count.</summary>
     public long? Lag { get; init; }
 
     /// <summary>Returns the slots that have moved from this shard to other shards since these metrics.</summary>

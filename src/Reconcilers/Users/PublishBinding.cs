@@ -98,7 +98,10 @@ public static class PublishBinding
         return candidates.OfType<byte[]>().FirstOrDefault(password => IsAccepted(view, password));
     }
 
-    /// <summary>Whether all servers accept the password. Users are unlisted only if there never was one.</summary>
+    /// <summary>
+    /// Whether all servers accept the password. A server whose ACL users were not queried counts as accepting it: they
+    /// are queried unless the cluster never had a password.
+    /// </summary>
     static bool IsAccepted(ClusterView view, byte[] password) => view.Members.All(member =>
         member.Server.Users?.FirstOrDefault(user => user.Name == AclUser.Default) is not { } user
         || user.Login == AclUser.NoPassword

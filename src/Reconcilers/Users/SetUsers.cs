@@ -170,7 +170,10 @@ public sealed record SetUsers(
             return null;
         }
 
-        /// <summary>Checks for loading, which skips commands denied to <c>default</c> (redis #14545).</summary>
+        /// <summary>
+        /// Whether the server is loading its data. While it loads, it skips the commands that the user <c>default</c>
+        /// may not call (redis #14545).
+        /// </summary>
         async Task<bool> IsLoadingAsync(IRedisSession server)
         {
             var info = ServerCommands.Info("persistence");

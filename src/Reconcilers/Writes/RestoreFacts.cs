@@ -22,7 +22,7 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
     /// <summary>Whether the cluster is ready for a Job to start the stage Checking.</summary>
     public bool CanCheck { get; init; }
 
-    /// <summary>The run to start for the next RedisRestore in the queue; null if none is waiting.</summary>
+    /// <summary>The run to start for the next RedisRestore; null if there is none.</summary>
     public RestoreRun? NextRun { get; init; }
 
     /// <summary>The spec of the recorded run's RedisRestore; null if it finished, changed or was deleted.</summary>

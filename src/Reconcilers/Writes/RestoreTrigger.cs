@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.Writes;
 /// <summary>An event that ends a stage of a RedisRestore.</summary>
 public enum RestoreTrigger
 {
-    /// <summary>The next RedisRestore in the queue can start.</summary>
+    /// <summary>Another RedisRestore can start.</summary>
     Ordered,
 
     /// <summary>The servers and the Job have completed the stage.</summary>

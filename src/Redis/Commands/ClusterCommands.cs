@@ -43,7 +43,10 @@ public static class ClusterCommands
     /// <summary>Fails once the server knows another server or its epoch is not 0.</summary>
     public static RedisCommand<string> SetConfigEpoch(long epoch) => new(Replies.Done, "CLUSTER", "SET-CONFIG-EPOCH", epoch);
 
-    /// <summary>Makes the server a replica of a master that it knows. A master must have no slots or keys.</summary>
+    /// <summary>
+    /// Makes the server a replica of a master that it knows. If the server is a master itself, it must have no slots or
+    /// keys.
+    /// </summary>
     public static RedisCommand<string> Replicate(NodeId master) => new(Replies.Done, "CLUSTER", "REPLICATE", master);
 
     /// <summary>

@@ -32,7 +32,10 @@ public static class ModuleCommands
     public static RedisCommand<IReadOnlyList<CommandInfo>> Describe(IEnumerable<string> commands) =>
         new(reply => [.. reply.Items.ToArray().Select(ReadCommand)], ["COMMAND", "INFO", .. commands]);
 
-    /// <summary>Whether an upper-case command changes only a search index. Dropping one may delete keys.</summary>
+    /// <summary>
+    /// Whether an upper-case command changes a search index and no key. Commands that drop an index do not count, as
+    /// they may delete keys.
+    /// </summary>
     public static bool DefinesIndex(string command) =>
         command.AsSpan().TrimStart('_') is ['F', 'T', '.', .. var verb]
         && verb.TrimStart('_') is "CREATE" or "CREATEIFNX" or "RESTOREIFNX" or "ALTER" or "ALTERIFNX" or "ALIASADD"

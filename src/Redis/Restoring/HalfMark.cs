@@ -11,7 +11,10 @@ public static class HalfMark
     /// <summary>A second library that outlives the mark, so a standby can detect a restore that it missed.</summary>
     public const string Trace = "slotwise_exact";
 
-    /// <summary>What clients are denied during the restore, including PSYNC for standbys and CLI backups.</summary>
+    /// <summary>
+    /// The ACL rules that restrict clients during the restore. PSYNC is denied too, because standbys and CLI backups
+    /// use it to read as ordinary clients.
+    /// </summary>
     public const string Denial = "resetkeys -@write -@read -psync -sync";
 
     static readonly byte[] StartOfCode = Encoding.ASCII.GetBytes($"#!lua name={Library}\n");

@@ -9,7 +9,9 @@ public static partial class SourceOwner
     public static string LineageOf(string identity) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)), 0, 5);
 
-    /// <summary>Whether this cluster created the ID; false for plain files and a predecessor of its name.</summary>
+    /// <summary>
+    /// Whether this cluster created the ID. False for plain files, and for an earlier cluster of the same name.
+    /// </summary>
     public static bool HasMade(string id, string identity, DateTimeOffset createdAt) =>
         id.Split('-').Contains($"{LineageOf(identity)}{createdAt.ToUnixTimeSeconds():x8}");
 
