@@ -48,7 +48,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     public async Task<Manifest> RunAsync(CancellationToken token)
     {
-        // Before loading any server, check that the store responds, and free the space of incomplete backups.
+        // Before disturbing any server, check that the store responds, and free the space of incomplete backups.
         var abandoned = DateTimeOffset.UtcNow.AddDays(IsPinned ? -1 : 0);
         await Workers.RetryAsync(() => Task.FromResult(store.List(Start, token).Any()), Progress, token);
         CleanUp(id => id.StartedAt < abandoned);

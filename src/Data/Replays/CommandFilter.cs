@@ -191,7 +191,10 @@ sealed class CommandFilter(Stream to)
             && (word is [(byte)'=' or (byte)'~'] || Is(word, "MAXLEN") || Is(word, "MINID") || Is(word, "LIMIT"));
     }
 
-    /// <summary>Reports a sample without a timestamp, which RedisTimeSeries 8.0 to 8.8 does not replicate.</summary>
+    /// <summary>
+    /// Forwards a sample, and reports it if it has no timestamp. RedisTimeSeries 8.0 to 8.8 replicates these commands
+    /// without the time that it assigned to them.
+    /// </summary>
     void AddSample(string name, List<byte[]> arguments)
     {
         if (!arguments.Skip(2).Zip(arguments.Skip(3)).Any(pair => IsTime(pair.First, pair.Second)))

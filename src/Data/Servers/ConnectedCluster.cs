@@ -104,7 +104,7 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
             _opened.Add(server);
             var node = (await server.AskAsync(ClusterCommands.Nodes, token)).Myself!;
 
-            // Ignore a master whose cluster state is not ok: if partitioned or just restarted, it may be replaced.
+            // Ignore a master whose cluster state is not ok: a partitioned or restarted one may have been replaced.
             return node.IsMaster && !(await server.AskAsync(ClusterCommands.Info, token)).IsOk ? null : (server, node);
         }
         catch (TransferException error)

@@ -38,7 +38,10 @@ sealed class SourceGate : IDisposable
     /// <summary>See <see cref="FollowReport.FoundOpen"/>; null if <see cref="CloseForGood"/> has found none.</summary>
     public string? FoundOpen { get; private set; }
 
-    /// <summary>The source's UID if it is a RedisCluster, whose operator keeps it closed after the token.</summary>
+    /// <summary>
+    /// The source's UID if it is a RedisCluster, or else null. Its operator keeps such a source closed once the
+    /// switchover token is set.
+    /// </summary>
     public string? Uid => _servers is [var first, ..] ? UidOf(first.Server.Info) : null;
 
     public IEnumerable<string> RunIds => _servers.Select(one => one.Server.Info.RunId);
@@ -301,8 +304,8 @@ sealed class SourceGate : IDisposable
         _servers.Exists(one => $"{one.Server.Run(list, _token)}".Contains(text, StringComparison.Ordinal));
 
     /// <summary>
-    /// Runs commands on each server. They close it first and reopen it last, because a server at maxmemory would reject
-    /// a transaction.
+    /// Runs commands on each server, without a transaction, which a server at maxmemory would reject. So the commands
+    /// must raise min-replicas-to-write first, and lower it last.
     /// </summary>
     /// <returns>Each server's previous min-replicas-to-write, or null if it got no commands.</returns>
     int?[] Change(Func<Server, int, string, RedisCommand[]> commandsOf) =>

@@ -54,7 +54,10 @@ static class SourceSurvey
 
     public static bool HasVectorSets(SourceMaster master) => master.Info.Modules.Contains("vectorset");
 
-    /// <summary>Whether VADD is in use. One that updates an element is neither replicated nor counted apart.</summary>
+    /// <summary>
+    /// Whether VADD is in use. A VADD that updates an element is not replicated, and no counter distinguishes it from
+    /// other VADDs.
+    /// </summary>
     public static bool MayHideVectorChanges(SourceMaster master, CancellationToken token) =>
         HasVectorSets(master)
         && RedisInfo.Parse($"{master.Server.Send([ServerCommands.Info("commandstats")], token)[0]}")["cmdstat_VADD"]

@@ -14,7 +14,9 @@ sealed class PartBuffers(long budget)
     int _uploads;
     long _taken;
 
-    /// <summary>The shared pool. It uses up to half of the heap, which is 75% of a container's memory limit.</summary>
+    /// <summary>
+    /// The shared pool. It uses up to half of the heap limit. That limit is 75% of a container's memory limit.
+    /// </summary>
     public static PartBuffers Shared { get; } =
         new(Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, LargestBudget));
 

@@ -44,7 +44,8 @@ sealed class PartUpload : OneWayStream
     }
 
     /// <summary>
-    /// Chooses a part size. S3 allows 10,000 parts of at least 5 MiB. Rounding lets shards share buffers.
+    /// Chooses a part size. S3 allows at most 10,000 parts, of at least 5 MiB. Rounding up to full MiB lets shards of
+    /// similar size share buffers.
     /// </summary>
     public static int PartSize(long largestSize) =>
         (int)Math.Clamp(Math.Ceiling(largestSize / 10_000.0 / (1 << 20)), 5, 1024) << 20;

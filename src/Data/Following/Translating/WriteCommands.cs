@@ -99,7 +99,10 @@ static class WriteCommands
         return named.Build();
     }
 
-    /// <summary>Finds LIMIT in XADD or XTRIM. Masters replicate exact trims, where clients may not send it.</summary>
+    /// <summary>
+    /// Finds LIMIT in XADD or XTRIM. A master replicates a trim as an exact one, and only a replica accepts LIMIT with
+    /// an exact trim.
+    /// </summary>
     static int? FindLimit(StreamCommand command)
     {
         for (var at = 2; command.Word(at) is [>= 'A', ..] option;)

@@ -15,7 +15,10 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
     const int Backlog = 50_000;
     const int MostInOneSweep = 5000;
 
-    /// <summary>Deletions use most of the request budget, so bases are checked once per this many: a minute.</summary>
+    /// <summary>
+    /// The number of deletions between two checks of a base. Deletions use most of the request budget, so this leaves
+    /// one check a minute.
+    /// </summary>
     const int DeletionsPerLook = 14;
 
     /// <summary>The initial delay, in which a previous archiver that still runs uploads its last seconds.</summary>

@@ -10,7 +10,10 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
 {
     const int LargestAtOnce = 8 << 20;
 
-    /// <summary>A run idle for this many seconds counts as exited. If it has not, it writes a new index.</summary>
+    /// <summary>
+    /// A run that has stored nothing for this many seconds counts as exited. If it is still alive, it writes a new
+    /// index.
+    /// </summary>
     const int EndedAfter = 600;
 
     /// <summary>Two are kept, because a listing may miss both a new index and one that is being deleted.</summary>

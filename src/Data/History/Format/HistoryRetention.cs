@@ -77,7 +77,7 @@ static class HistoryRetention
 
     /// <summary>
     /// Returns the start of the oldest hour to keep. Only restorable seconds count, so neither an outage nor a wrong
-    /// clock uses up the retention period. Rounding to hours keeps an idle cluster's status from changing often.
+    /// clock uses up the retention period. Rounding to hours keeps a stable cluster's status from changing often.
     /// </summary>
     static long FindOldestHour(HistoryIndex index, long seconds)
     {

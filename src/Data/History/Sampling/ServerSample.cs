@@ -54,7 +54,9 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>Whether it is Redis 7.0, which does not replicate deleting a slot lost to a higher epoch.</summary>
     public bool DropsSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
 
-    /// <summary>Its slots and slot commands. Null unless it is Redis 7.0, or if they changed mid-sample.</summary>
+    /// <summary>
+    /// Its slots and slot commands. Only set for Redis 7.0, and only if its role and slots did not change mid-sample.
+    /// </summary>
     public SlotAccount? Account => !DropsSilently || IsChanging
         ? null
         : new SlotAccount(Commands, Second, Node.ConfigEpoch, Node.Slots, [.. Open]);

@@ -24,7 +24,7 @@ public sealed record ChosenSource
     internal ChosenSource With(RestoreChoice choice) =>
         this with { Point = choice.Point, PassedOver = choice.PassedOver };
 
-    /// <summary>Returns the time of its last write, or null if it is not from a cluster with this name.</summary>
+    /// <summary>Returns the time of its last write, or null unless its cluster has this name and namespace.</summary>
     internal DateTimeOffset? FindWrittenAt(string ns, string name) =>
         Point is { } point && point.Namespace == ns && point.Owner.Name == name ? point.WrittenAt : null;
 }

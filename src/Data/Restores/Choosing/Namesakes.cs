@@ -19,7 +19,9 @@ static class Namesakes
             }
             : store;
 
-    /// <summary>Whether both are the same cluster. It ignores the lineage, which the CLI does not know.</summary>
+    /// <summary>
+    /// Whether both are the same cluster. It ignores the lineage, which the CLI does not know for a restored cluster.
+    /// </summary>
     public static bool AreOne(BackupOwner one, BackupOwner other) =>
         one.Name == other.Name && one.CreatedAt == other.CreatedAt;
 

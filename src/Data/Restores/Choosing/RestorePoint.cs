@@ -51,7 +51,10 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     public static RestorePoint Of(HistoryMoment moment) =>
         Of(moment.History, moment.At) with { Id = moment.Id, Keys = moment.Keys, Writes = moment.Second.Writes };
 
-    /// <summary>Creates the point for a second. If the history ends unmodified, so are all its seconds.</summary>
+    /// <summary>
+    /// Creates the point for a second. If no client had written by the end of the history, none had in any of its
+    /// seconds.
+    /// </summary>
     public static RestorePoint Of(ClusterHistory history, DateTimeOffset second) =>
         new(history.Owner, history.Namespace, second)
         {

@@ -5,8 +5,8 @@ namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
 /// Tracks which restore points of a cluster and its predecessors users have undone. An exact restore undoes everything
-/// since its source, and so does a new cluster with an explicitly named source. An undo can itself be undone. A partial
-/// restore only counts for a later restore of the same keys.
+/// since its source, and so does a new cluster with an explicitly named source. An undo can itself be undone. A restore
+/// of selected keys only counts for a later restore of the same keys.
 /// </summary>
 sealed class Timeline
 {

@@ -11,7 +11,7 @@ namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
 /// Restores into a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until
-/// after the last. So a cluster with keys but no marker is left alone, and a partial restore keeps its source.
+/// after the last. So a cluster with keys but no marker is left alone, and an interrupted restore keeps its source.
 /// </summary>
 public sealed class Restore(Import import, RestoreSource origin)
 {
@@ -110,7 +110,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
 
-    /// <summary>Hashes the database and patterns, so that a partial restore cannot resume with others.</summary>
+    /// <summary>Hashes the database and patterns, so that an interrupted restore cannot resume with others.</summary>
     string DescribeChoice()
     {
         var choice = import.Choice;
@@ -118,7 +118,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
 
-    /// <summary>Chooses the source. A partial restore ignores newer backups, unless the user names one.</summary>
+    /// <summary>Chooses the source. An interrupted restore keeps its own, unless the user asks for another.</summary>
     /// <returns>Null if the cluster starts empty.</returns>
     ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
     {
