@@ -157,7 +157,7 @@ public sealed record FollowReport(string Run)
     /// <summary>On Redis 6, each user's ACL command rules from before the source was made read-only.</summary>
     public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
 
-    /// <summary>After the promotion: which source server was last found writable, and for how long.</summary>
+    /// <summary>After the promotion: the last message that the source was, or may be, writable.</summary>
     public string? FoundOpen { get; init; }
 
     /// <param name="closesSource">Whether the switchover is to make the whole source read-only.</param>
