@@ -144,7 +144,11 @@ sealed class SpecChanges(Random random, string operatorImage)
 
     IEnumerable<SpecChange> OfLogins() =>
     [
-        new(Low, Valid($"'auth':{{'enabled':true,'passwordSecret':{Password},'gracePeriod':'{Pick("0s", "1h")}'}}")),
+        // The second edit ends the grace period, during which the operator would not expose the cluster.
+        new(
+            Low,
+            Valid($"'auth':{{'enabled':true,'passwordSecret':{Password},'gracePeriod':'{Pick("0s", "1h")}'}}"),
+            Valid("'auth':{'gracePeriod':'0s'}")),
         new(Low, Invalid(Pick(
             "'auth':{'enabled':true,'passwordSecret':{'name':'absent'}}",
             "'auth':{'enabled':true,'passwordSecret':{'name':'logins','key':'absent'}}",
