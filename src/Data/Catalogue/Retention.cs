@@ -14,7 +14,7 @@ public sealed record Retention(int? Last, int? Days)
 
     /// <summary>
     /// Deletes a cluster's old backups. It keeps the newest, the newest consistent, the newest non-empty, and those
-    /// that are <see cref="Spared"/>.
+    /// that <see cref="Spared"/> exempts.
     /// </summary>
     /// <returns>Null if there is no limit or no backup.</returns>
     public Retained? Apply(IStore store, BackupOwner owner, DateTimeOffset now, CancellationToken token)

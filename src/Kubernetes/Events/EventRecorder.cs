@@ -9,7 +9,7 @@ public interface IEventRecorder
 {
     /// <summary>
     /// Queues an event without blocking or throwing. A repeat within ten minutes is only counted. Reason and action are
-    /// CamelCase words. The note is the message; it is truncated to 1 kB and must not contain secrets.
+    /// CamelCase words. The message, which the Event API calls note, is truncated to 1 kB and must hold no secrets.
     /// </summary>
     void Record(IKubernetesObject regarding, EventType type, string reason, string action, string note);
 }

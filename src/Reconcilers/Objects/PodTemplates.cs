@@ -12,7 +12,7 @@ public static class PodTemplates
     /// <summary>The variable with start-only directives, which start.sh adds to the configuration.</summary>
     public const string FixedConfigVariable = "FIXED_CONFIG";
 
-    /// <summary>The variable that tells start.sh to open no plaintext port.</summary>
+    /// <summary>The environment variable that makes start.sh disable the plaintext port.</summary>
     public const string OnlyTlsVariable = "ONLY_TLS";
 
     /// <summary>The annotation that lists local volumes which the cluster autoscaler may discard.</summary>
