@@ -31,7 +31,8 @@ public sealed class ConfigState
         _view = view;
         Map = view.ConfigMap;
         Notes = DirectiveNotes.Of(Map);
-        var directives = RedisConfig.Directives(WithoutRefusedTls(view.Observation), SmallestLimit(view));
+        var cluster = WithMemoryShareInEffect(WithoutRefusedTls(view.Observation));
+        var directives = RedisConfig.Directives(cluster, SmallestLimit(view));
         if (directives.ContainsKey(EvictionPolicy) && WriteState.Of(view).Next?.Stage == FollowStage.Following)
         {
             // A standby must not evict, like a replica: a replicated INCR of a key evicted here would start at 0.
@@ -104,6 +105,11 @@ public sealed class ConfigState
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> LiveValues { get; }
 
+    /// <summary>Whether any StatefulSet has a PVC template, including one that is being recreated.</summary>
+    bool CreatesVolumes => _view.Observation.Objects.StatefulSets
+        .Concat(SavedStatefulSet.All(_view.Observation).Select(saved => saved.Set))
+        .Any(set => VolumeClaims.TemplateOf(set) is not null);
+
     public static ConfigState Of(ClusterView view) =>
         view.GetOrDerive(nameof(ConfigState), view => new ConfigState(view));
 
@@ -145,10 +151,7 @@ public sealed class ConfigState
     /// Whether the directive stays out of the file until a StatefulSet creates volumes. If adding them is refused, a
     /// restarted pod must not write an append-only file to its node's disk.
     /// </summary>
-    public bool AwaitsVolumes(string name) => ComesWithVolumes(name)
-        && _view.Observation.Objects.StatefulSets
-            .Concat(SavedStatefulSet.All(_view.Observation).Select(saved => saved.Set))
-            .All(set => VolumeClaims.TemplateOf(set) is null);
+    public bool AwaitsVolumes(string name) => ComesWithVolumes(name) && !CreatesVolumes;
 
     /// <summary>Whether servers accept the directive only at startup.</summary>
     public bool IsFixed(string name) => _fixed.Contains(name);
@@ -282,6 +285,22 @@ public sealed class ConfigState
         seen is { Cluster.Spec.Tls: not null, WasFormed: true } && TlsFiles.Of(seen.CredentialsSecret).Newest is null
             ? seen.Cluster with { Spec = seen.Cluster.Spec with { Tls = null } }
             : seen.Cluster;
+
+    /// <summary>
+    /// Keeps the default <c>maxMemoryPercent</c> of a cluster without volumes until the first volume is created. The
+    /// default with volumes is lower, and a refused change must not reduce the capacity.
+    /// </summary>
+    RedisCluster WithMemoryShareInEffect(RedisCluster cluster)
+    {
+        var pods = _view.Observation.Pods;
+        if (cluster.Spec.Storage is null || CreatesVolumes || pods.Count == 0 || pods.Any(pod => !pod.LacksVolume))
+        {
+            return cluster;
+        }
+
+        var percent = (cluster.Spec with { Storage = null }).EffectiveMaxMemoryPercent;
+        return cluster with { Spec = cluster.Spec with { MaxMemoryPercent = percent } };
+    }
 
     /// <summary>Returns the smallest memory limit of the spec and all pods, so that settings suit every pod.</summary>
     static decimal? SmallestLimit(ClusterView view)

@@ -55,6 +55,27 @@ public sealed class StorageChangeTests
         List<string?> ReadSets() => [.. volumes.World.Caches.StatefulSets.List().Select(set => set.Metadata.Uid)];
     }
 
+    [Fact]
+    public void Servers_keep_their_maxmemory_while_adding_volumes_is_refused()
+    {
+        var volumes = new VolumeCase(storage: null);
+        var world = volumes.World;
+        world.Change(spec => spec with { Resources = Capacity.Tenants.Limit("1000Mi") });
+        world.Settle();
+
+        volumes.Change("4Gi zonl");
+        volumes.AwaitStall("StorageClassMissing");
+        world.Run(90);
+        AssertMaxMemory(750);
+
+        world.Add(new V1StorageClass { Metadata = new() { Name = "zonl" } });
+        volumes.AssertSettles();
+        AssertMaxMemory(600);
+
+        void AssertMaxMemory(long mebibytes) =>
+            Assert.All(world.Servers, server => Assert.Equal($"{mebibytes << 20}", server.Config.Find("maxmemory")));
+    }
+
     [Theory]
     [InlineData(null, "1Gi zonal")]
     [InlineData("1Gi", "1Gi zonal")]
