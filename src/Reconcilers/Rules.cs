@@ -159,6 +159,7 @@ public static class Rules
 
         // Last, because these rules only record and report, and nothing waits for that.
         ReportFailedHandovers.Plan,
+        TimeUnreadyCanaries.Plan,
         RecordState.Plan,
         RecordOperation.Plan,
         NoteFence.Plan,

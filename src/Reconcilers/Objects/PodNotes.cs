@@ -25,6 +25,10 @@ public static class PodNotes
     public static readonly Annotation<int?> ExporterPasswords =
         new("slotwise.dev/exporter-passwords", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
 
+    /// <summary>Since when a sidecar or readiness gate keeps a canary unready, although its server is ready.</summary>
+    public static readonly Annotation<DateTimeOffset?> UnreadySince =
+        new("slotwise.dev/unready-since", Carrier.Pod, Lasts.WhileNeeded, Codecs.RoundedTime);
+
     /// <summary>The user's request to delete the pod and its volume. The request disappears with the pod.</summary>
     public static readonly Annotation<bool> Replace = new(
         "slotwise.dev/replace",

@@ -20,6 +20,12 @@ static class CanaryFailure
     /// <summary>The timeout for an unscheduled pod while a terminating master waits for a replica.</summary>
     static readonly TimeSpan UrgentPatienceWithNode = TimeSpan.FromSeconds(20);
 
+    /// <summary>
+    /// The timeout for a sidecar or readiness gate, as for a Deployment's progress. It is never shortened, because the
+    /// canary's server is a working replica meanwhile.
+    /// </summary>
+    static readonly TimeSpan PatienceWithReadiness = TimeSpan.FromMinutes(10);
+
     /// <summary>The restarts after which a canary has failed. Fewer crashes may have a transient cause.</summary>
     const int ManyRestarts = 3;
 
@@ -37,6 +43,8 @@ static class CanaryFailure
         return pod switch
         {
             { IsTerminating: true } => false,
+            { StartProblem: null, ReadinessBlocker: not null } =>
+                TimeUnreadyCanaries.DurationOf(view, shard, pod) > PatienceWithReadiness,
             { StartProblem: null } => pod.NeverStarted && !isInitializing
                 && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
             { Host.Length: 0 } when isUrgent => age > UrgentPatienceWithNode,
@@ -50,10 +58,16 @@ static class CanaryFailure
         container is { State.Waiting: not null, RestartCount: >= ManyRestarts }
             or { State.Waiting: not null, LastState: null or { Terminated: null } });
 
-    public static string ReasonOf(PodObservation canary) => canary.StartProblem?.Reason ?? "ContainerCreating";
+    public static string ReasonOf(PodObservation canary) =>
+        canary.StartProblem?.Reason ?? (canary.ReadinessBlocker is null ? "ContainerCreating" : "ContainersNotReady");
 
     public static string Describe(ShardRoll shard, PodObservation canary) =>
-        $"{canary.Name} was replaced ({shard.Reason}) and " + (canary.RanOutOfMemory
-            ? $"{MemoryKill.Words}: {MemoryKill.Remedy}"
-            : $"did not start: {canary.StartProblem?.Message ?? "its containers were never created"}");
+        $"{canary.Name} was replaced ({shard.Reason}) and " + canary switch
+        {
+            { RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
+            { StartProblem: { } problem } => $"did not start: {problem.Message}",
+            { ReadinessBlocker: { } blocker } =>
+                $"its server was ready, but {blocker} kept the pod unready for {PatienceWithReadiness.Minutes} minutes",
+            _ => "did not start: its containers were never created",
+        };
 }

@@ -73,6 +73,16 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// <summary>When the pod became Ready, by its node's clock; null while it is not Ready.</summary>
     public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;
 
+    /// <summary>
+    /// Names the sidecar or readiness gate that keeps the pod unready although its server passes the readiness probe;
+    /// null if there is none.
+    /// </summary>
+    public string? ReadinessBlocker =>
+        IsServerReady || Container is not { Ready: true } ? null
+        : Essential.FirstOrDefault(container => !container.Ready) is { } sidecar ? $"container {sidecar.Name}"
+        : Condition("Ready") is { Reason: "ReadinessGatesNotReady" } ? "a readiness gate"
+        : null;
+
     // ---- its containers, as the kubelet reports them
 
     /// <summary>The status of the <c>spec.metrics</c> sidecar; null without one, or until it is reported.</summary>

@@ -8,7 +8,8 @@ public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string De
     : IObjectStep
 {
     /// <summary>The annotations whose changes are too routine for <c>slotwise plan</c> to list.</summary>
-    static readonly StoredValue[] Routine = [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation];
+    static readonly StoredValue[] Routine =
+        [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation, PodNotes.UnreadySince];
 
     public StepLabel Label => new("annotate-pod", Pod.Name);
 

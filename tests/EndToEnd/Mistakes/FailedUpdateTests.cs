@@ -5,6 +5,13 @@ namespace Slotwise.EndToEnd.Mistakes;
 public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTest(kubernetes)
 {
     const int Keys = 100;
+    const string UnreadySince = "slotwise.dev/unready-since";
+    const string UnreadySidecar = """
+        "containers": [{
+          "name": "side", "image": "redis:7.0", "command": ["sh", "-c", "trap exit TERM; sleep 3600 & wait"],
+          "readinessProbe": {"tcpSocket": {"port": 9}}
+        }]
+        """;
 
     [Fact]
     [Trait("Suite", "Cluster")]
@@ -36,6 +43,30 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
         Task<string> ListPodsAsync() => ns.KubectlAsync(
             "get", "pods", "-l", cluster.Selector, "-o", "jsonpath={range .items[*]}{.spec.containers[0].image} "
             + "{.metadata.deletionTimestamp}{.status.containerStatuses[0].ready} {end}");
+    }
+
+    [Theory]
+    [InlineData(UnreadySidecar, "container side kept the pod unready")]
+    [InlineData(""" "readinessGates": [{"conditionType": "example.com/open"}] """, "a readiness gate kept the pod")]
+    public async Task A_canary_that_stays_unready_beside_a_ready_server_is_rolled_back(string pod, string words)
+    {
+        var ns = await CreateNamespaceAsync("unready");
+        var cluster = ns.Cluster("orders");
+        await cluster.ApplyAsync(1, 1);
+        await cluster.WaitUntilReadyAsync();
+        await cluster.WriteKeysAsync(Keys);
+        await cluster.ChangeAsync($$"""  "podTemplate": {"spec": { {{pod}} } }  """);
+        await EventuallyAsync("the canary's time runs", async () =>
+            await ns.KubectlAsync("get", "pod", "orders-0-1", "--ignore-not-found", "-o", "json") is var canary
+            && canary.Contains(UnreadySince) ? null : "it does not");
+
+        // This saves the wait of 10 minutes.
+        await ns.KubectlAsync("annotate", "pod", "orders-0-1", "--overwrite", $"{UnreadySince}=2020-01-01T00:00:00Z");
+
+        await cluster.WaitForConditionAsync("Stalled", "ContainersNotReady", words);
+        await cluster.WaitUntilReadyAsync();
+        Assert.DoesNotContain(UnreadySince, await ns.KubectlAsync("get", "pods", "-o", "json"));
+        Assert.Equal(Keys, await cluster.CountKeysAsync());
     }
 
     [Fact]

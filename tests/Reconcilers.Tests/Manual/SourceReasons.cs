@@ -65,6 +65,7 @@ static partial class SourceReasons
         // Only the message of this wait is reported, by ScalingGates, under the reason of the operation that it holds.
         ("PlanBuilder.cs", ["Healing"]),
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
+        ("PodObservation.cs", ["ReadinessGatesNotReady"]),
         ("PodUsage.cs", ["Always", "Exists", "DoesNotExist", "In", "Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "PriorityClass"]),
         ("Policies.cs", ["Ingress"]),
         ("ProjectedCluster.cs", ["Bound"]),
@@ -77,7 +78,7 @@ static partial class SourceReasons
         ("ReplacePasswords.cs", ["Running"]),
         ("ReplaceStatefulSet.cs", ["Orphan", "Bound"]),
         ("Progress.cs", ["True"]),
-        ("CanaryFailure.cs", ["ContainerCreating"]),
+        ("CanaryFailure.cs", ["ContainerCreating", "ContainersNotReady"]),
         ("RollBackStorage.cs", ["Bound"]),
         ("ReportExporters.cs", ["Pending", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("RequestCertificate.cs", ["Ready", "False"]),

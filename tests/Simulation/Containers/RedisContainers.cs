@@ -43,5 +43,8 @@ public sealed class RedisContainers : IContainerRuntime
     public IContainer Start(ContainerStart start) =>
         start.Container.Name == ClusterNames.RedisContainer
             ? _newest[start.Pod.Metadata.Name!] = new RedisContainer(this, _redis, start)
-            : StartWorker(start) ?? new Companion(() => !Unready.Contains(start.Pod.Metadata.Name!));
+            : StartWorker(start) ?? new Companion(() => IsCompanionReady(start));
+
+    bool IsCompanionReady(ContainerStart start) =>
+        !Unready.Contains(start.Pod.Metadata.Name!) && start.Container.ReadinessProbe?.Exec?.Command is not ["false"];
 }

@@ -95,7 +95,11 @@ public sealed class BadChangeProperties
         var replicas = random.Next(change.NeedsReplicas ? 1 : 0, 3);
         var hasVolumes = change.NeedsVolumes || replicas == 0 || random.Next(2) == 0;
         var shards = replicas == 1 && random.Next(2) == 0 ? 3 : 1;
-        var roll = new Roll(shards, replicas, hasVolumes, spec => spec with { Image = BadChanges.WorkingImage });
+        var roll = new Roll(shards, replicas, hasVolumes, spec => spec with
+        {
+            Image = BadChanges.WorkingImage,
+            Resources = Capacity.Tenants.Limit("1Gi"),
+        });
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"SLOTWISE_SEED={Seed}: {shards} shards, {replicas} replicas, volumes: {hasVolumes}");
         roll.World.LongestPause = 3;
@@ -139,6 +143,7 @@ public sealed class BadChangeProperties
             : world.Caches.Claims.Get(ClusterCase.Key with { Name = $"data-{server.Name}" })
         let volume = $"{VolumeClaims.CapacityOf(claim)} {claim?.Spec?.StorageClassName}"
         let settings = $"{server.Config.Find(FatalValues.Directive)} {server.Config.Find("appendonly")} "
+            + $"{server.Config.Find("maxmemory")} "
             + $"{server.Setup.Modules.Count} {server.Tls.Own is null} {FatalValues.HeldBy(server).Count()}"
         select (server.Name, $"{PodTemplates.StampOf(pod.Metadata)} {Roll.ImageOf(pod)} {volume} {settings}"))
         .ToDictionary(),

@@ -64,6 +64,10 @@ static class BadChanges
         {
             NeedsReplicas = true,
         },
+        new("podTemplate", $"{Roll.Sidecar}".Replace("true", "false"), "container exporter kept the pod unready")
+        {
+            NeedsReplicas = true,
+        },
         new("podTemplate", """{"spec":{"containers":7}}""", "spec.podTemplate"),
         new("commonLabels", """{"not a key":"x"}""", "spec.commonLabels"),
         new("commonAnnotations", """{"not a key":"x"}""", "spec.commonAnnotations"),

@@ -111,6 +111,65 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_canary_whose_sidecar_never_becomes_ready_is_rolled_back()
+    {
+        var roll = Start(shards: 3, hasVolumes: true);
+        var (world, before) = (roll.World, roll.Uids);
+        world.LongestPause = 10;
+        world.Containers.Unready.UnionWith(before.Keys);
+        world.Change(spec => spec with { PodTemplate = Roll.Sidecar });
+
+        world.Run(9 * 60);
+        Assert.Equal(0, CountRollbacks(world));
+        AwaitRollback(roll, before);
+
+        Assert.Single(roll.Replaced(before));
+        Assert.Equal("ContainersNotReady", world.Condition("Stalled").Reason);
+        Assert.Contains("container exporter kept the pod unready", world.Condition("Stalled").Message);
+        world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void A_sidecar_that_waits_for_a_long_sync_gets_its_time_afterwards()
+    {
+        var roll = new Roll(1, 1);
+        var world = roll.World;
+        world.LongestPause = 10;
+        world.Containers.Unready.UnionWith(roll.Uids.Keys);
+        world.Redis.SyncMinimum = TimeSpan.FromMinutes(16);
+        world.Change(spec => spec with { Image = Roll.New, PodTemplate = Roll.Sidecar });
+        world.Run(15 * 60);
+        Assert.Contains(world.Servers, server => server.View is { IsInSync: false, Slots.IsEmpty: true });
+        world.Redis.SyncMinimum = TimeSpan.Zero;
+
+        world.Run(5 * 60);
+        world.Containers.Unready.Clear();
+        world.Settle();
+
+        Assert.Equal(0, CountRollbacks(world));
+        roll.AssertRolled(1, 1, Roll.New);
+    }
+
+    [Fact]
+    public void A_canary_is_not_rolled_back_for_a_sidecar_that_is_unready_on_its_master_too()
+    {
+        var roll = new Roll(1, 1, change: spec => spec with { PodTemplate = Roll.Sidecar });
+        var world = roll.World;
+        world.LongestPause = 10;
+        world.Containers.Unready.UnionWith(roll.Uids.Keys);
+        world.Wait(5);
+        roll.SetImage(Roll.New);
+
+        world.Run(15 * 60);
+        Assert.Single(roll.Ended);
+        world.Containers.Unready.Clear();
+        world.Settle();
+
+        Assert.Equal(0, CountRollbacks(world));
+        roll.AssertRolled(1, 1, Roll.New);
+    }
+
+    [Fact]
     public void A_shard_without_replicas_waits_for_a_node_that_an_autoscaler_may_add()
     {
         var roll = new Roll(1, 0, hasVolumes: true);
