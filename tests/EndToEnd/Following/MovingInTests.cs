@@ -225,8 +225,37 @@ public sealed class MovingInTests(KubernetesFixture kubernetes) : FollowTest(kub
                       readinessProbe: {tcpSocket: {port: {{port}} }, periodSeconds: 1}
             """);
         await ns.KubectlAsync("rollout", "status", $"statefulset/{name}");
+        await AwaitRoutesAsync(ns, name, port);
         var addresses =
             await ns.KubectlAsync("get", "pods", "-l", $"app={name}", "-o=jsonpath={.items[*].status.podIP}");
         return addresses.Split(' ');
+    }
+
+    /// <summary>Waits until every node reaches a Service. On a busy machine, kube-proxy lags by seconds.</summary>
+    async Task AwaitRoutesAsync(TestNamespace ns, string service, int port)
+    {
+        var name = $"reach-{service}";
+        await Kubernetes.ApplyAsync($$"""
+            apiVersion: apps/v1
+            kind: DaemonSet
+            metadata: {name: {{name}}, namespace: {{ns.Name}} }
+            spec:
+              selector: {matchLabels: {app: {{name}} } }
+              template:
+                metadata: {labels: {app: {{name}} } }
+                spec:
+                  securityContext: {runAsUser: 1001}
+                  terminationGracePeriodSeconds: 0
+                  containers:
+                  - name: client
+                    image: redis:7.0
+                    command: [sleep, "3600"]
+                    readinessProbe:
+                      exec: {command: [redis-cli, -h, {{service}}, -p, "{{port}}", PING]}
+                      periodSeconds: 1
+                      timeoutSeconds: 5
+            """);
+        await ns.KubectlAsync("rollout", "status", $"daemonset/{name}");
+        await ns.KubectlAsync("delete", "daemonset", name, "--wait=false");
     }
 }
