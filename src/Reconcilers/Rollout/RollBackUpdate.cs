@@ -51,7 +51,8 @@ public static class RollBackUpdate
 
     /// <summary>Whether a server of the template responds, and nothing else in its pod fails or is unready.</summary>
     static bool Works(ClusterView view, string? stamp) => RollState.Of(view).HasStarted(stamp)
-        && RollState.Of(view).MadeFrom(stamp).Any(member => member.Pod is { StartProblem: null, ReadinessBlocker: null });
+        && RollState.Of(view).MadeFrom(stamp).Any(member =>
+            member.Pod is { StartProblem: null, ReadinessBlocker: null });
 
     static bool IsObsolete(ClusterView view, ShardRoll shard) =>
         FailedUpdate.Annotation.Read(shard.Set) is not { } failure
