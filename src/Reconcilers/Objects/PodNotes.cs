@@ -25,7 +25,7 @@ public static class PodNotes
     public static readonly Annotation<int?> ExporterPasswords =
         new("slotwise.dev/exporter-passwords", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
 
-    /// <summary>Since when a sidecar or readiness gate keeps a canary unready, although its server is ready.</summary>
+    /// <summary>Since when a canary has been running, but unready without making progress.</summary>
     public static readonly Annotation<DateTimeOffset?> UnreadySince =
         new("slotwise.dev/unready-since", Carrier.Pod, Lasts.WhileNeeded, Codecs.RoundedTime);
 

@@ -20,10 +20,7 @@ static class CanaryFailure
     /// <summary>The timeout for an unscheduled pod while a terminating master waits for a replica.</summary>
     static readonly TimeSpan UrgentPatienceWithNode = TimeSpan.FromSeconds(20);
 
-    /// <summary>
-    /// The timeout for a sidecar or readiness gate, as for a Deployment's progress. It is never shortened, because the
-    /// canary's server is a working replica meanwhile.
-    /// </summary>
+    /// <summary>The timeout for a running pod that stays unready. It equals a Deployment's progress deadline.</summary>
     static readonly TimeSpan PatienceWithReadiness = TimeSpan.FromMinutes(10);
 
     /// <summary>The restarts after which a canary has failed. Fewer crashes may have a transient cause.</summary>
@@ -43,9 +40,9 @@ static class CanaryFailure
         return pod switch
         {
             { IsTerminating: true } => false,
-            { StartProblem: null, ReadinessBlocker: not null } =>
+            { StartProblem: null, NeverStarted: false } =>
                 TimeUnreadyCanaries.DurationOf(view, shard, pod) > PatienceWithReadiness,
-            { StartProblem: null } => pod.NeverStarted && !isInitializing
+            { StartProblem: null } => !isInitializing
                 && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
             { Host.Length: 0 } when isUrgent => age > UrgentPatienceWithNode,
             { Host.Length: 0 } => age > patience && !NodeWait.Covers(pod.Pod, view.Observation.At),
@@ -59,15 +56,22 @@ static class CanaryFailure
             or { State.Waiting: not null, LastState: null or { Terminated: null } });
 
     public static string ReasonOf(PodObservation canary) =>
-        canary.StartProblem?.Reason ?? (canary.ReadinessBlocker is null ? "ContainerCreating" : "ContainersNotReady");
+        canary.StartProblem?.Reason ?? (canary.NeverStarted ? "ContainerCreating" : "ContainersNotReady");
 
     public static string Describe(ShardRoll shard, PodObservation canary) =>
         $"{canary.Name} was replaced ({shard.Reason}) and " + canary switch
         {
             { RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
             { StartProblem: { } problem } => $"did not start: {problem.Message}",
-            { ReadinessBlocker: { } blocker } =>
-                $"its server was ready, but {blocker} kept the pod unready for {PatienceWithReadiness.Minutes} minutes",
-            _ => "did not start: its containers were never created",
+            { NeverStarted: true } => "did not start: its containers were never created",
+            _ => $"stayed unready for {PatienceWithReadiness.Minutes} minutes: {ExplainUnready(canary)}",
         };
+
+    static string ExplainUnready(PodObservation canary) => canary switch
+    {
+        { ReadinessBlocker: { } blocker } => $"its server is ready, but {blocker} is not",
+        { Server: null } => $"its server does not answer ({canary.WhyNoAnswer})",
+        { Server.IsInSync: false } => "its server does not sync with its master",
+        _ => "its server is in sync, but fails the readiness probe",
+    };
 }

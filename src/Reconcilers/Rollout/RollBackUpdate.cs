@@ -49,10 +49,10 @@ public static class RollBackUpdate
                 : [];
     }
 
-    /// <summary>Whether a server of the template responds, and nothing else in its pod fails or is unready.</summary>
+    /// <summary>Whether a server of the template responds, in a pod that neither fails nor is stuck unready.</summary>
     static bool Works(ClusterView view, string? stamp) => RollState.Of(view).HasStarted(stamp)
         && RollState.Of(view).MadeFrom(stamp).Any(member =>
-            member.Pod is { StartProblem: null, ReadinessBlocker: null });
+            member.Pod.StartProblem is null && !TimeUnreadyCanaries.IsStuck(view, member.Pod));
 
     static bool IsObsolete(ClusterView view, ShardRoll shard) =>
         FailedUpdate.Annotation.Read(shard.Set) is not { } failure

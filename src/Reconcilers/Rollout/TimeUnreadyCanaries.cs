@@ -5,32 +5,51 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Records since when a sidecar or readiness gate has kept a canary unready, for <see cref="CanaryFailure"/>.
-/// Kubernetes does not record when the server's container became ready. The pod's age is no substitute, as a sidecar
-/// may wait for a long sync of its server.
+/// Records since when a running canary has been unready without making progress, for <see cref="CanaryFailure"/>. The
+/// pod's age is no substitute for that time, as a healthy replica stays unready throughout a long sync.
 /// </summary>
 public static class TimeUnreadyCanaries
 {
+    /// <summary>How long a new pod may take to join its shard. It spares ordinary updates the annotation.</summary>
+    static readonly TimeSpan Joining = TimeSpan.FromMinutes(1);
+
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
     [
         .. from shard in RollState.Of(view).Shards
            from pod in shard.Pods
            where !pod.IsTerminating
-           let isBlocked = IsBlockedByTemplate(view, shard, pod)
-           where isBlocked != PodNotes.UnreadySince.Read(pod.Pod).HasValue
-           select Annotate(pod, isBlocked ? view.Observation.At : null),
+           let isStuck = IsStuckWithNewTemplate(view, shard, pod)
+           where isStuck != PodNotes.UnreadySince.Read(pod.Pod).HasValue
+           select Annotate(pod, isStuck ? view.Observation.At : null),
     ]);
 
     /// <summary>Returns how long its new template has kept a pod unready; null if it does not.</summary>
     public static TimeSpan? DurationOf(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        IsBlockedByTemplate(view, shard, pod) ? view.Observation.At - PodNotes.UnreadySince.Read(pod.Pod) : null;
+        IsStuckWithNewTemplate(view, shard, pod) ? view.Observation.At - PodNotes.UnreadySince.Read(pod.Pod) : null;
 
-    /// <summary>A cause outside the template, such as a sidecar's backend, keeps the master unready too.</summary>
-    static bool IsBlockedByTemplate(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        pod.ReadinessBlocker is not null
+    /// <summary>Whether a pod is unready, and neither its start, a sync nor a lost node explains that.</summary>
+    public static bool IsStuck(ClusterView view, PodObservation pod) =>
+        pod is { IsServerReady: false, IsRunning: true, IsStarting: false, IsAtGate: false }
+        && view.Observation.At - pod.Container?.State?.Running?.StartedAt > Joining
+        && view.Observation.Host(pod.Host) is not { IsReady: false }
+        && (pod.ReadinessBlocker is not null || !MayBeSyncing(view, pod));
+
+    /// <summary>Whether a replica loads keys or catches up, or its master prepares or sends a copy.</summary>
+    static bool MayBeSyncing(ClusterView view, PodObservation pod)
+    {
+        var (master, own) = (view.MasterOf(pod.Shard)?.Server.Info, pod.Server);
+        var isBehind = master?.MasterOffset - own?.Info.ReplicaOffset > HandoverLimits.PlannedLag;
+        return own is { Info.IsLoading: true } or { Info.IsMasterSyncInProgress: true }
+            || (own is { IsInSync: true } && isBehind)
+            || master?.Replicas.Any(replica => replica is { Port: not 0, State: not "online" }) == true;
+    }
+
+    /// <summary>A cause outside the template, such as a sidecar's backend, affects the master too.</summary>
+    static bool IsStuckWithNewTemplate(ClusterView view, ShardRoll shard, PodObservation pod) =>
+        IsStuck(view, pod)
         && shard.IsCurrent(pod)
-        && view.MasterOf(shard.Shard)?.Pod is { IsServerReady: true } master
-        && !shard.IsCurrent(master);
+        && view.MasterOf(shard.Shard) is { Pod.IsServerReady: true, Server.Cluster.IsOk: true } master
+        && !shard.IsCurrent(master.Pod);
 
     static AnnotatePod Annotate(PodObservation pod, DateTimeOffset? since)
     {

@@ -46,8 +46,8 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
     }
 
     [Theory]
-    [InlineData(UnreadySidecar, "container side kept the pod unready")]
-    [InlineData(""" "readinessGates": [{"conditionType": "example.com/open"}] """, "a readiness gate kept the pod")]
+    [InlineData(UnreadySidecar, "but container side is not")]
+    [InlineData(""" "readinessGates": [{"conditionType": "example.com/open"}] """, "but a readiness gate is not")]
     public async Task A_canary_that_stays_unready_beside_a_ready_server_is_rolled_back(string pod, string words)
     {
         var ns = await CreateNamespaceAsync("unready");

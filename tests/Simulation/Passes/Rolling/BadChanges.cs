@@ -64,7 +64,7 @@ static class BadChanges
         {
             NeedsReplicas = true,
         },
-        new("podTemplate", $"{Roll.Sidecar}".Replace("true", "false"), "container exporter kept the pod unready")
+        new("podTemplate", $"{Roll.Sidecar}".Replace("true", "false"), "but container exporter is not")
         {
             NeedsReplicas = true,
         },

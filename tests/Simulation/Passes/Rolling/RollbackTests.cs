@@ -125,7 +125,32 @@ public sealed class RollbackTests
 
         Assert.Single(roll.Replaced(before));
         Assert.Equal("ContainersNotReady", world.Condition("Stalled").Reason);
-        Assert.Contains("container exporter kept the pod unready", world.Condition("Stalled").Message);
+        Assert.Contains("but container exporter is not", world.Condition("Stalled").Message);
+        world.AssertNoKeyLost();
+    }
+
+    [Theory]
+    [InlineData(true, "its server does not answer")]
+    [InlineData(false, "its server does not sync")]
+    public void A_canary_that_runs_but_is_cut_off_is_rolled_back(bool isFromOperator, string words)
+    {
+        var roll = Start(shards: 1, hasVolumes: false);
+        var (world, before) = (roll.World, roll.Uids);
+        world.LongestPause = 10;
+        world.Change(spec => spec with { PodTemplate = Roll.Sidecar });
+        world.RunUntil(() => roll.Replaced(before).Any() && world.Servers.Count == 2);
+        var canary = world.Servers.Single(server => server.Name == roll.Ended[0]);
+        world.Isolate(canary);
+        if (isFromOperator)
+        {
+            world.Hide(canary);
+        }
+
+        world.RunUntil(() => CountRollbacks(world) == 1, within: 800);
+        world.Network.MendAll();
+        AwaitRollback(roll, before);
+
+        Assert.Contains(words, world.Condition("Stalled").Message);
         world.AssertNoKeyLost();
     }
 

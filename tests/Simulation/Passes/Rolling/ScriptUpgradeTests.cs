@@ -3,6 +3,7 @@ using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Simulation.Containers;
+using Slotwise.Simulation.Kubernetes.Control;
 using Slotwise.Simulation.Takeover;
 using Slotwise.Simulation.World;
 
@@ -103,6 +104,24 @@ public sealed class ScriptUpgradeTests
         roll.AssertRolled(2, 1, Roll.New);
         AssertAllRun(world, Mended);
         Assert.Equal([0, 2], ScriptSet.ReadAll(world.Caches.ConfigMaps.List().Single(), Mended).Select(s => s.Number));
+    }
+
+    [Theory]
+    [MemberData(nameof(Scripts))]
+    public void A_canary_returns_to_the_scripts_that_worked_by_itself(string script)
+    {
+        var roll = new Roll(2, 1);
+        var (world, before) = (roll.World, roll.Uids);
+        world.LongestPause = 10;
+        world.Scripts = Broken(script);
+        roll.SetImage(Roll.New);
+
+        world.RunUntil(() => roll.Ended.Count == 2 && world.Condition("ReplicasInSync").Status == "True", within: 900);
+        world.RunUntil(() => Pods(world).Count(Conditions.IsReady) == before.Count);
+
+        Assert.Single(roll.Replaced(before));
+        AssertAllRun(world, ConfigMaps.Scripts);
+        Assert.Contains("The update is rolled back", world.Condition("Stalled").Message);
     }
 
     [Theory]
