@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Tests.Observed;
