@@ -64,7 +64,7 @@ public sealed class FailedUpdateTests(KubernetesFixture kubernetes) : EndToEndTe
         await ns.KubectlAsync("annotate", "pod", "orders-0-1", "--overwrite", $"{UnreadySince}=2020-01-01T00:00:00Z");
 
         await cluster.WaitForConditionAsync("Stalled", "ContainersNotReady", words);
-        await cluster.WaitUntilReadyAsync();
+        await cluster.WaitForConditionAsync("Ready", "ContainersNotReady", "2 of 2 servers are ready");
         Assert.DoesNotContain(UnreadySince, await ns.KubectlAsync("get", "pods", "-o", "json"));
         Assert.Equal(Keys, await cluster.CountKeysAsync());
     }
