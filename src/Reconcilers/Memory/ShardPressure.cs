@@ -60,7 +60,7 @@ public sealed class ShardPressure
                select server.Pod,
         ];
         var pressure = _maxMemory.IsLowered && servers is not []
-            ? new PressureCause(LargestConsumer(servers.MaxBy(server => server.Use.Lasting)!.Use), IsLimiting: true)
+            ? new PressureCause(LargestConsumer(servers.MaxBy(server => server.Use.Lasting)!), IsLimiting: true)
             : fragmented is not [] ? new PressureCause(MemoryConsumer.Fragmentation, IsLimiting: false)
             : null;
         Report(pressure, now);
@@ -133,14 +133,20 @@ public sealed class ShardPressure
             : policy.MaxMemory;
     }
 
-    static MemoryConsumer LargestConsumer(MemoryUse use) => new (long Bytes, MemoryConsumer Consumer)[]
+    static MemoryConsumer LargestConsumer(ServerTrack server)
     {
-        (use.Fragmentation, MemoryConsumer.Fragmentation),
-        (use.Sockets, MemoryConsumer.Sockets),
-        (use.Scripts, MemoryConsumer.Scripts),
-        (use.FixedClientBuffers, MemoryConsumer.Connections),
-        (use.Overhead - use.Fragmentation - use.Sockets - use.Scripts, MemoryConsumer.Other),
-    }.MaxBy(one => one.Bytes).Consumer;
+        // The levels allow for the overhead that every full server has, so it takes none of the headroom.
+        var (use, levels) = (server.Use, server.Levels!.Value);
+        var usualOverhead = levels.Full - levels.MaxMemory;
+        return new (long Bytes, MemoryConsumer Consumer)[]
+        {
+            (use.Fragmentation, MemoryConsumer.Fragmentation),
+            (use.Sockets, MemoryConsumer.Sockets),
+            (use.Scripts, MemoryConsumer.Scripts),
+            (use.FixedClientBuffers, MemoryConsumer.Connections),
+            (use.Overhead - use.Fragmentation - use.Sockets - use.Scripts - usualOverhead, MemoryConsumer.Other),
+        }.MaxBy(one => one.Bytes).Consumer;
+    }
 
     /// <summary>
     /// Updates the reported pressure if the new one is worse, or the old one has been over for a while.

@@ -189,6 +189,17 @@ public sealed class ShardPressureTests
     }
 
     [Fact]
+    public void The_overhead_that_every_full_server_has_is_not_named_as_the_cause()
+    {
+        Run(1);
+
+        (_master.Fragmentation, _master.Sockets) = (22, 20);
+        Run(1);
+
+        Assert.Equal(new(MemoryConsumer.Fragmentation, IsLimiting: true), _pressure.Pressure);
+    }
+
+    [Fact]
     public void Socket_buffers_count_like_any_other_memory()
     {
         Run(1);
