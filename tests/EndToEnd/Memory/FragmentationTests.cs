@@ -55,7 +55,14 @@ public sealed class FragmentationTests(KubernetesFixture kubernetes) : MemoryTes
         var pods = await shard.UidsAsync();
 
         await WhileWritingAsync(shard, writer, 1200, 5, () => AwaitEventAsync(shard, "Fragmented"));
-        await WhileWritingAsync(shard, writer, 1200, 5, () => AwaitLowMaxMemoryAsync(shard, 176 << 20));
+
+        // A short peak lowers maxmemory too, but is no reason to replace a server.
+        await EventuallyAsync("maxmemory stays low without writes", async () =>
+        {
+            await WhileWritingAsync(shard, writer, 1200, 5, () => AwaitLowMaxMemoryAsync(shard, 176 << 20));
+            await Task.Delay(TimeSpan.FromSeconds(5));
+            return (await shard.AskMasterAsync()).MaxMemory is var bytes && bytes < 184 << 20 ? null : $"{bytes}";
+        });
         var doctor = await Kubernetes.SlotwiseAsync("doctor", "cache", "-n", shard.Cluster.Namespace);
         var keys = await shard.Cluster.CountKeysAsync();
         await shard.AssertNoKillAsync(shard.WaitUntilReplacedAsync(pods));
