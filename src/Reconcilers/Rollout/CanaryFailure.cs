@@ -40,8 +40,8 @@ static class CanaryFailure
         return pod switch
         {
             { IsTerminating: true } => false,
-            { StartProblem: null, NeverStarted: false } =>
-                TimeUnreadyCanaries.DurationOf(view, shard, pod) > PatienceWithReadiness,
+            { StartProblem: null, NeverStarted: false } => TimeUnreadyCanaries.DurationOf(view, shard, pod) is { } stuck
+                && (stuck > PatienceWithReadiness || (isUrgent && !MayTakeOver(pod))),
             { StartProblem: null } => !isInitializing
                 && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
             { Host.Length: 0 } when isUrgent => age > UrgentPatienceWithNode,
@@ -50,6 +50,9 @@ static class CanaryFailure
                 || (age > patience && (pod.NeverStarted || pod.Restarts >= ManyRestarts || HasDeadSidecar(pod))),
         };
     }
+
+    /// <summary>Whether the operator or the server's probe finds it in sync, so its master can hand over.</summary>
+    static bool MayTakeOver(PodObservation pod) => pod is { Server.IsInSync: true } or { Container.Ready: true };
 
     static bool HasDeadSidecar(PodObservation pod) => (pod.Pod.Status?.ContainerStatuses ?? []).Any(container =>
         container is { State.Waiting: not null, RestartCount: >= ManyRestarts }
@@ -64,7 +67,7 @@ static class CanaryFailure
             { RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
             { StartProblem: { } problem } => $"did not start: {problem.Message}",
             { NeverStarted: true } => "did not start: its containers were never created",
-            _ => $"stayed unready for {PatienceWithReadiness.Minutes} minutes: {ExplainUnready(canary)}",
+            _ => $"stayed unready: {ExplainUnready(canary)}",
         };
 
     static string ExplainUnready(PodObservation canary) => canary switch

@@ -155,6 +155,63 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public void A_master_that_is_deleted_beside_a_canary_that_is_cut_off_gets_its_replica_back_in_time()
+    {
+        var roll = Start(shards: 1, hasVolumes: false);
+        var (world, before) = (roll.World, roll.Uids);
+        world.Change(spec => spec with { PodTemplate = Roll.Sidecar });
+        world.RunUntil(() => roll.Replaced(before).Any() && world.Servers.Count == 2);
+        world.Isolate(world.Servers.Single(server => server.Name == roll.Ended[0]));
+        world.Run(5);
+
+        world.Delete<V1Pod>(world.Master(0).Name);
+        world.RunUntil(() => CountRollbacks(world) == 1, within: 90);
+        world.Network.MendAll();
+        world.RunUntil(() => roll.Replaced(before).Count() == 2, within: 400);
+        AwaitRollback(roll, before);
+
+        world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void A_deleted_master_hands_over_to_a_canary_whose_sidecar_alone_is_unready()
+    {
+        var roll = Start(shards: 1, hasVolumes: false);
+        var (world, master) = (roll.World, roll.World.Master(0).Name);
+        world.Containers.Unready.UnionWith(roll.Uids.Keys);
+        world.Change(spec => spec with { PodTemplate = Roll.Sidecar });
+        world.Run(120);
+
+        world.Delete<V1Pod>(master);
+        world.Run(60);
+
+        Assert.Equal(0, CountRollbacks(world));
+        Assert.NotEqual(master, world.Master(0).Name);
+        world.AssertNoKeyLost();
+    }
+
+    [Fact]
+    public void A_paused_update_gives_a_slow_sidecar_its_time()
+    {
+        var roll = new Roll(1, 1);
+        var world = roll.World;
+        world.LongestPause = 10;
+        world.Containers.Unready.UnionWith(roll.Uids.Keys);
+        world.Change(spec => spec with { Image = Roll.New, PodTemplate = Roll.Sidecar });
+        world.Run(120);
+
+        world.Change(spec => spec with { Update = spec.Update with { Paused = true } });
+        world.Run(15 * 60);
+        world.Containers.Unready.Clear();
+        world.Run(10);
+        world.Change(spec => spec with { Update = spec.Update with { Paused = false } });
+        world.Settle();
+
+        Assert.Equal(0, CountRollbacks(world));
+        roll.AssertRolled(1, 1, Roll.New);
+    }
+
+    [Fact]
     public void A_sidecar_that_waits_for_a_long_sync_gets_its_time_afterwards()
     {
         var roll = new Roll(1, 1);
