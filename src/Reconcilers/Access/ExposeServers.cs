@@ -124,9 +124,9 @@ public static class ExposeServers
         }
 
         var budget = GatewayObjects.BuildDisruptionBudget(seen.Cluster);
-        if (!ObjectApplier.IsApplied(budget, Find(view, seen.Objects.DisruptionBudgets)))
+        if (WorkerObjects.Apply(seen, budget, Find(view, seen.Objects.DisruptionBudgets)) is [var applyBudget])
         {
-            yield return new ApplyObject<V1PodDisruptionBudget>(budget, uid);
+            yield return applyBudget;
         }
 
         if (seen.Gateway.IsRead && Image(view) is { } image)

@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
@@ -12,12 +11,13 @@ public static class KeepArchiver
     {
         var seen = view.Observation;
         var live = seen.ArchiverSecret;
-        var isOurs = live is not null && (view.IsOurs(live) || live.Metadata.IsOrphanOf(seen.Key.Name));
 
         // Do not archive during restoreFrom: the still empty cluster must not become the newest history.
         if (!view.Spec.IsArchived || RestoreState.Of(view).WasClosed || seen.Archiver is { IsStoreForOnePod: true })
         {
-            return isOurs ? RuleResult.Of([new RemoveArchiver(seen.Cluster)]) : RuleResult.Nothing;
+            return WorkerObjects.NeedCleanup(view, live)
+                ? RuleResult.Of([new RemoveArchiver(seen.Cluster)])
+                : RuleResult.Nothing;
         }
 
         if (!seen.WasFormed || view.Members.Count == 0
@@ -38,9 +38,7 @@ public static class KeepArchiver
         };
         var identity = JobSecret.IdentityOf(seen.Cluster, JobSecret.Find(seen.Key.Name, seen.Objects.Secrets));
         var secret = ArchiverObjects.BuildSecret(seen.Cluster, identity, orders, servers, login.Password);
-
-        // The Secret is created first and deleted last. Without the spec field, only it shows that the others exist.
-        return RuleResult.Of(Apply(seen, secret, live) is [var step]
+        return RuleResult.Of(WorkerObjects.Apply(seen, secret, live) is [var step]
             ? [step]
             : [.. KeepPolicy(seen), .. KeepPods(seen, live!)]);
     }
@@ -52,7 +50,7 @@ public static class KeepArchiver
         var operatorNamespace = seen.Place?.Namespace ?? Policies.OperatorNamespaceOf(live);
         return seen.Cluster.Spec.NetworkPolicy?.Enabled == false
             ? []
-            : Apply(seen, Policies.BuildForArchiver(seen.Cluster, operatorNamespace), live);
+            : WorkerObjects.Apply(seen, Policies.BuildForArchiver(seen.Cluster, operatorNamespace), live);
     }
 
     static IStep[] KeepPods(ClusterObservation seen, V1Secret secret)
@@ -62,18 +60,14 @@ public static class KeepArchiver
             return [];
         }
 
-        IStep[] tellings = [.. archiver.Pods.SelectMany(pod => WorkerFiles.Tell(pod, secret, seen.At))];
+        var refreshes = WorkerObjects.RefreshSecret(seen, archiver.Pods, secret);
         if (jobs.Complete(seen.Cluster.Spec.Backup!.Job) is not { } settings)
         {
-            return tellings;
+            return refreshes;
         }
 
         var isOpenShift = seen.Place?.IsOpenShift == true;
         var deployment = ArchiverObjects.BuildDeployment(seen.Cluster, settings, archiver.Claim, isOpenShift);
-        return [.. tellings, .. Deployments.Keep(seen, deployment, archiver.Deployment, DiskRequest.Spool)];
+        return [.. refreshes, .. Deployments.Keep(seen, deployment, archiver.Deployment, DiskRequest.Spool)];
     }
-
-    static IStep[] Apply<T>(ClusterObservation seen, T desired, T? live)
-        where T : KubernetesObject<T>, IKubernetesObject<T> =>
-        ObjectApplier.IsApplied(desired, live) ? [] : [new ApplyObject<T>(desired, seen.Cluster.Metadata.Uid!)];
 }

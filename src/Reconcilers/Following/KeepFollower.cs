@@ -1,4 +1,3 @@
-using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
@@ -22,8 +21,8 @@ public static class KeepFollower
         List<IStep> steps = [.. CredentialFiles.Refresh(view, pods)];
         if (state.Now.Follow is not { } follow)
         {
-            var isOurs = live is not null && (view.IsOurs(live) || live.Metadata.IsOrphanOf(seen.Key.Name));
-            return RuleResult.Of(isOurs ? [.. steps, new RemoveFollower(seen.Cluster)] : steps);
+            var needsCleanup = WorkerObjects.NeedCleanup(view, live);
+            return RuleResult.Of(needsCleanup ? [.. steps, new RemoveFollower(seen.Cluster)] : steps);
         }
 
         var task = new FollowTask(seen.Key.Namespace, seen.Key.Name, state.Now.Run!, follow);
@@ -38,15 +37,15 @@ public static class KeepFollower
         var secret =
             FollowerObjects.BuildSecret(
                 seen.Cluster, task, OrdersOf(view), ServeJobs.ListServers(view), login.Password);
-        if (!ObjectApplier.IsApplied(secret, live))
+        if (WorkerObjects.Apply(seen, secret, live) is [var applySecret])
         {
-            return RuleResult.Of([.. steps, new ApplyObject<V1Secret>(secret, seen.Cluster.Metadata.Uid!)]);
+            return RuleResult.Of([.. steps, applySecret]);
         }
 
         if (seen.Follower.Pods is { } followers && (follow.Image ?? seen.Jobs?.OperatorImage) is { } image)
         {
             var deployment = FollowerObjects.BuildDeployment(seen.Cluster, task, image);
-            steps.AddRange(followers.SelectMany(pod => WorkerFiles.Tell(pod, live!, seen.At)));
+            steps.AddRange(WorkerObjects.RefreshSecret(seen, followers, live!));
             steps.AddRange(Deployments.Keep(seen, deployment, seen.Follower.Deployment, DiskRequest.Spool));
         }
 
