@@ -43,7 +43,8 @@ public static class ExposeServers
         }
 
         IReadOnlyList<GatewayRoute> ways = [.. Routes.Of(view).Select(route => route.Way)];
-        var (name, uid, needsLogin) = (seen.Key, seen.Cluster.Metadata.Uid!, view.Spec.Auth is { Enabled: true });
+        var (name, uid) = (seen.Key, seen.Cluster.Metadata.Uid!);
+        var needsLogin = view.Spec.Auth is { Enabled: true };
         var settings = new GatewaySettings(name.Namespace, name.Name, uid, password, ways, RequiresLogin: needsLogin);
 
         // The gateway takes TLS from the servers' configuration file, which has TLS once every server does.
@@ -66,7 +67,10 @@ public static class ExposeServers
         ?? view.Observation.Gateway.OperatorImage
         ?? GatewayObjects.ImageOf(view.Observation.Gateway.Deployment);
 
-    /// <summary>Limits the steps per reconcile. It rotates, as refused Services may need others' ports.</summary>
+    /// <summary>
+    /// Limits the steps per reconcile. The selection rotates, because a rejected Service may need a port that a later
+    /// step frees.
+    /// </summary>
     static IEnumerable<IStep> Limit(ClusterView view, List<IStep> steps) =>
         steps.Count <= MaxServiceSteps ? steps : RoundRobin.Order(view.Observation.At, steps).Take(MaxServiceSteps);
 

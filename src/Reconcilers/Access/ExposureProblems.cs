@@ -68,7 +68,7 @@ public static class ExposureProblems
         }
 
         var message = $"{subject} has no address from a load balancer yet; kubectl describe service "
-            + $"{route.ServiceName} -n {view.Observation.Key.Namespace} tells why. "
+            + $"{route.ServiceName} -n {view.Observation.Key.Namespace} shows why. "
             + "Check spec.access.loadBalancerClass and the cloud's quota, or set spec.access.type to NodePort. "
             + "On k3s and k3d, set spec.access.firstLoadBalancerPort";
         return Routes.BalancerOf(service) is not null ? RuleResult.Nothing
@@ -149,7 +149,7 @@ public static class ExposureProblems
             where check?.Result == RouteResult.OtherAnswer
             let message = $"gateway pod {pod.Metadata.Name} has not read its new settings"
             select check.IsLasting
-                ? new Wait("Publishing", $"{message}: if that lasts for two minutes, its log tells why", Slow)
+                ? new Wait("Publishing", $"{message}: if that lasts for two minutes, see its log", Slow)
                 : new Wait("Publishing", $"{message} yet", TimeSpan.FromSeconds(1));
         return behind.FirstOrDefault() is { } wait ? Local(wait) : RuleResult.Nothing;
     }

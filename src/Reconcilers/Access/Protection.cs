@@ -32,11 +32,11 @@ public static class Protection
         return view.Spec.Auth is not { Enabled: true } ? null
             : user is { Login: AclUser.NoPassword } && access.OldLoginOf(AclUser.Default) is { } old
                 ? $"clients are served without a password until {access.EndOf(old):yyyy-MM-dd HH:mm} UTC: "
-                    + "set spec.auth.gracePeriod to 0s once those inside have it"
+                    + "set spec.auth.gracePeriod to 0s once the clients inside Kubernetes have it"
             : user is null or { Login: AclUser.NoPassword } || access.Lacking(user).Count > 0
-                ? "not every server demands the password yet: see the condition PasswordRequired"
+                ? "not every server requires the password yet: see the condition PasswordRequired"
             : view.Observation.Pods.FirstOrDefault(MayRunUnseen) is { } silent
-                ? $"{silent.Name} does not answer, and may not demand the password: if that lasts, mend it"
+                ? $"{silent.Name} does not answer, and may not require the password: if that lasts, repair the pod"
             : null;
     }
 

@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Access;
 /// </summary>
 static class RefreshGateways
 {
-    /// <summary>The delay before another refresh, as the last may precede the kubelet's Secret update.</summary>
+    /// <summary>The delay before another refresh, as the kubelet may still have had the old Secret.</summary>
     static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(3);
 
     public static IEnumerable<IStep> Plan(ClusterObservation seen) =>

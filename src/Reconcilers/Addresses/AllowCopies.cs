@@ -5,7 +5,9 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Addresses;
 
-/// <summary>Lifts the <see cref="CopyHold"/> on a server that has its shard's keys, or that leads its shard.</summary>
+/// <summary>
+/// Lifts the <see cref="CopyHold"/>, so that a server serves full syncs again, once it is in sync or leads its shard.
+/// </summary>
 public static class AllowCopies
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
@@ -26,7 +28,10 @@ public static class AllowCopies
 
     static bool MayShardHoldKeys(ClusterView view, int shard) =>
         view.Unreachable.Any(pod => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, pod))
-        || view.Members.Any(other => other.Shard == shard
-            && other.Server is { Myself.MasterId: { } followed } and ({ HoldsKeys: true } or { Info.IsLoading: true })
-            && view.Find(followed) is null);
+        || view.Members.Any(other => other.Shard == shard && MayHoldKeysOfLostMaster(view, other));
+
+    static bool MayHoldKeysOfLostMaster(ClusterView view, Member replica) =>
+        replica.Server is { HoldsKeys: true } or { Info.IsLoading: true }
+        && replica.Server.Myself.MasterId is { } master
+        && view.Find(master) is null;
 }

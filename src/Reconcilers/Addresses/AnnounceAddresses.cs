@@ -49,7 +49,7 @@ public static class AnnounceAddresses
         var age = new[] { member.Server.Info.Uptime, view.Observation.At - service.Metadata.CreationTimestamp }.Min();
         var message = why is null
             ? $"{member} is about to announce Service {name}"
-            : $"Service {name} does not lead to {member} yet";
+            : $"Service {name} does not route to {member} yet";
         var wait = new Wait("AwaitingService", message, view.IntervalAfter(age!.Value))
         {
             HoldsReady = true,

@@ -17,7 +17,7 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
     /// <summary>The cluster IP of the deleted Service, which clients know. It is reused if it is still free.</summary>
     public string? FormerAddress { get; init; }
 
-    /// <summary>Runs last, so that no repair waits for it and a quota goes to the two main Services first.</summary>
+    /// <summary>Runs last, so that no repair waits for it and the two main Services use a quota first.</summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("apply-pod-service", Desired.Metadata.Name);

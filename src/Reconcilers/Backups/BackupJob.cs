@@ -35,7 +35,7 @@ public static class BackupJob
     /// </summary>
     public static bool IsOutdated(JobRun run, V1Job wanted)
     {
-        // Jobs created by commit f3a98a99 have "true" in this annotation instead of a hash.
+        // Jobs of an earlier operator (commit f3a98a99) have "true" in this annotation instead of a hash.
         var isSpareChanged = JobNotes.Deletes.Read(run.Job) == "true"
             ? !JobNotes.Deletes.IsOn(wanted)
             : Differs(JobNotes.Deletes);

@@ -28,7 +28,9 @@ public sealed class BackupPlan
     public BackupPlan(
         string name, RedisCluster? cluster, V1Secret? secret, JobObservation seen, DateTimeOffset now, bool isOpenShift)
     {
-        (_seen, _now, _backups) = (seen, now, [.. seen.Backups.Select(backup => (backup, JobReport.Of(backup)))]);
+        _seen = seen;
+        _now = now;
+        _backups = [.. seen.Backups.Select(backup => (backup, JobReport.Of(backup)))];
         var open = _backups.Where(one => one is (Resource: { Metadata.DeletionTimestamp: null }, Report: null))
             .Select(one => one.Resource)
             .ToList();
@@ -91,8 +93,10 @@ public sealed class BackupPlan
     {
         var isNeighbour = reader.NamespaceProperty == source.Metadata.NamespaceProperty;
         var own = source.Spec.Backup!.Store;
-        return now - reader.CreationTimestamp < TimeSpan.FromDays(1)
-            && (read is not null ? MayReach(read) && (IsInside(read, own) || IsInside(own, read)) : isNeighbour);
+        var isRecent = now - reader.CreationTimestamp < TimeSpan.FromDays(1);
+        return isRecent && (read is null ? isNeighbour : MayReach(read) && Overlaps(read));
+
+        bool Overlaps(BackupStore store) => IsInside(store, own) || IsInside(own, store);
 
         // A PVC name means nothing in another namespace, and a restore that is stalled there may have no access.
         bool MayReach(BackupStore store) =>
@@ -150,7 +154,7 @@ public sealed class BackupPlan
             && one.Field is not ("spec.backup.schedule" or "spec.backup.timeZone"));
         return error is not null ? $"RedisCluster {name}: {error}"
             : _seen.Complete(spec.Job) is null
-                ? "the operator runs in no pod: name an image of Slotwise in spec.backup.job.image"
+                ? "the operator does not run in a pod: set spec.backup.job.image to an image of Slotwise"
             : null;
     }
 
@@ -167,7 +171,7 @@ public sealed class BackupPlan
                 $"RedisCluster {name} is not ready for its first backup: see its conditions",
             _ when _seen.IsRestoring => $"RedisCluster {name} is being restored: see its condition Restoring",
             _ when isPartial => $"RedisCluster {name} has only a part of its source's keys: see its conditions",
-            _ => _seen.HasLivePod(_now) ? "the pod of an earlier Job is still ending" : null,
+            _ => _seen.HasLivePod(_now) ? "the pod of an earlier Job is still terminating" : null,
         };
         if (obstacle is null)
         {
@@ -227,12 +231,12 @@ public sealed class BackupPlan
         var held = (_seen.LastKept?.Held ?? []).Select(backup => backup.Id).ToList();
         var unprotected = ended.Where(one =>
             one is (Resource: { Spec.Pinned: not true }, Report: { Backup.Id: var id }) && !held.Contains(id));
-        var old = ended.Where(one => one.Report!.Backup is null).SkipLast(MostFailed)
-            .Union(unprotected.SkipLast(MostCompleted))
+        var oldFailed = ended.Where(one => one.Report!.Backup is null).SkipLast(MostFailed);
+        var oldCompleted = unprotected.SkipLast(MostCompleted);
 
-            // Keep the newest one, because the next scheduled time is computed from it.
-            .Union(ended.SkipLast(1).Intersect(expired))
-            .Select(one => ObjectReference.Of(one.Resource));
+        // Keep the newest one, because the next scheduled time is computed from it.
+        var oldExpired = ended.SkipLast(1).Intersect(expired);
+        var old = oldFailed.Union(oldCompleted).Union(oldExpired).Select(one => ObjectReference.Of(one.Resource));
         Steps.AddRange(old.Select(one => new DeleteObject<RedisBackup>(one.Namespace, one.Name, one.Uid)));
     }
 }

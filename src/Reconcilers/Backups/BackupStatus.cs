@@ -24,8 +24,8 @@ public static class BackupStatus
             ObservedGeneration = backup.Metadata.Generation,
             Conditions =
             [
-                // An expired backup is Ready, as there is nothing to wait for. Of the other two, kstatus uses the
-                // first.
+                // An expired backup is Ready, as there is nothing to wait for. Stalled precedes Reconciling, because
+                // kstatus uses the first of them that is True.
                 Condition("Ready", state is JobReport.Completed or JobReport.Expired),
                 .. isStalled ? [Condition("Stalled", true)] : Array.Empty<V1Condition>(),
                 .. report is null ? [Condition("Reconciling", true)] : Array.Empty<V1Condition>(),

@@ -12,8 +12,8 @@ namespace Slotwise.Reconcilers.Backups;
 public static class ServeJobs
 {
     /// <summary>
-    /// How long a backup may defer changes. After its cut it needs only its own servers, so a slow store must not block
-    /// a change for long.
+    /// How long a backup may defer changes. After its snapshot it needs only the servers that it reads from, so a slow
+    /// store must not block a change for long.
     /// </summary>
     static readonly TimeSpan BackupHoldsFor = TimeSpan.FromHours(1);
 

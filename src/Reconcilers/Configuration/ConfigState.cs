@@ -185,15 +185,30 @@ public sealed class ConfigState
         && _view.Observation.Objects.StatefulSets.Any(set =>
             _view.IsOurs(set) && RaisedTimeout.Annotation.Read(set) is not null);
 
+    /// <summary>Whether a server's current value must stay, because a safeguard or a change relies on it.</summary>
+    bool MustNotOverwrite(Member member, string name, string value)
+    {
+        return CopyHold.Needs(member.Server, name)
+            || IsSetByMemoryGuard()
+            || (ComesWithVolumes(name) && member.Pod.LacksVolume)
+            || DelaysFullSyncs()
+            || (name == WriteBar.Directive && KeepsBar(member, value))
+            || FencesFormerMaster();
+
+        bool IsSetByMemoryGuard() => MemoryPolicy.Overrides(_view, member, name, value)
+            && !(name == MemoryDefaults.Clients && LacksClientDefault);
+
+        bool DelaysFullSyncs() =>
+            name == CopyHold.Delay && _view.Observation.Memory.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed;
+
+        bool FencesFormerMaster() =>
+            (name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member);
+    }
+
+    /// <summary>Whether the server needs no CONFIG SET for this value.</summary>
     bool Has(Member member, string name, string value)
     {
-        if (CopyHold.Needs(member.Server, name)
-            || (MemoryPolicy.Overrides(_view, member, name, value)
-                && !(name == MemoryDefaults.Clients && LacksClientDefault))
-            || (ComesWithVolumes(name) && member.Pod.LacksVolume)
-            || (name == CopyHold.Delay && _view.Observation.Memory.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed)
-            || (name == WriteBar.Directive && KeepsBar(member, value))
-            || ((name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member)))
+        if (MustNotOverwrite(member, name, value))
         {
             return true;
         }

@@ -60,7 +60,7 @@ public static class ConfigureRunningServers
         {
             var notes = RollbackDirectives.Defaults.Aggregate(
                 config.Notes, (noted, entry) => noted.WithDefault(entry.Key, entry.Value));
-            yield return new ChangeDirectiveNotes(map, notes, "record how an earlier operator ends Service addresses");
+            yield return new ChangeDirectiveNotes(map, notes, "record the defaults that an operator rollback needs");
             yield break;
         }
 

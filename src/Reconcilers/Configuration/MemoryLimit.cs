@@ -13,10 +13,18 @@ public static class MemoryLimit
     public const string Backlog = "repl-backlog-size";
 
     /// <summary>Returns the memory directives that must not be set on running servers yet.</summary>
-    public static IReadOnlyList<string> Postponed(ClusterView view) =>
-        RefuseMaxMemory(view) is null && !MaySqueezeSilentShard(view) && !KeptVolumes.AwaitMaster(view) ? []
-        : HasUsersBacklog(view.Spec) ? [Directive, Backlog]
-        : [Directive];
+    public static IReadOnlyList<string> Postponed(ClusterView view)
+    {
+        var isUnsafe = RefuseMaxMemory(view) is not null
+            || MaySqueezeSilentShard(view)
+            || KeptVolumes.AwaitMaster(view);
+        if (!isUnsafe)
+        {
+            return [];
+        }
+
+        return HasUsersBacklog(view.Spec) ? [Directive, Backlog] : [Directive];
+    }
 
     /// <summary>Returns why servers may not get the desired <c>maxmemory</c>; null if they may.</summary>
     public static Refusal? RefuseMaxMemory(ClusterView view) => RefuseAboveLimit(view) ?? Refuse(
@@ -99,7 +107,7 @@ public static class MemoryLimit
         var source = RedisConfig.MemoryLimit(view.Spec.Resources) is null ? " (by a LimitRange or a webhook)" : "";
         return $"spec.config.maxmemory is {value} ({meaning}), "
             + $"but the memory limit of a pod is {ByteText.Of((long)limit)}{source}: "
-            + $"the kernel would end a server before it evicts a key or refuses a write{consequence}. "
+            + $"the kernel would kill a server before it evicts a key or refuses a write{consequence}. "
             + $"Remove it, and maxmemory is {ByteText.Of(RedisConfig.MaxMemory(view.Spec, limit)!.Value)}, "
             + "or raise spec.resources.limits.memory";
     }
@@ -165,7 +173,8 @@ public static class MemoryLimit
     /// <summary>Whether the directives leave less memory for keys than the server has for them now.</summary>
     static bool LeavesLessRoom(ClusterView view, Member member, IReadOnlyDictionary<string, string> directives)
     {
-        var (present, wanted) = (member.Server.Info.MaxMemory, DirectiveText.Amount(directives[Directive]));
+        var present = member.Server.Info.MaxMemory;
+        var wanted = DirectiveText.Amount(directives[Directive]);
         return present == 0 || present - BacklogOf(view, member.Server.Config) > wanted - BacklogOf(view, directives);
     }
 

@@ -24,7 +24,8 @@ public sealed class NewDirectives
 
     NewDirectives(ClusterView view)
     {
-        (_view, _config) = (view, ConfigState.Of(view));
+        _view = view;
+        _config = ConfigState.Of(view);
         _postponed =
         [
             .. MemoryLimit.Postponed(view),
@@ -85,11 +86,16 @@ public sealed class NewDirectives
     /// <summary>
     /// Returns the value to set: the desired one, the old one after a failure, or null for no change.
     /// </summary>
-    string? Admit(string name, string value) =>
-        AreAllProven || !_new.TryGetValue(name, out var tried) ? value
-        : IsAnyRefused && tried.FindTrial(_view) is { Run: null } && _config.FormerValue(name) is var former
-            && former != value ? former
-        : null;
+    string? Admit(string name, string value)
+    {
+        if (AreAllProven || !_new.TryGetValue(name, out var tried))
+        {
+            return value;
+        }
+
+        var mustRevert = IsAnyRefused && tried.FindTrial(_view) is { Run: null };
+        return mustRevert && _config.FormerValue(name) is var former && former != value ? former : null;
+    }
 
     /// <summary>Whether the value entered redis.conf untested, as in a new cluster or after failed starts.</summary>
     bool IsInFileUntried(string name, string value, List<Member> lacking) =>

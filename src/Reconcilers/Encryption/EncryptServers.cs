@@ -46,7 +46,7 @@ public static class EncryptServers
     /// </summary>
     static RuleResult Hold(ClusterView view)
     {
-        const string Ended = "the certificate of the servers has ended, so no pod is replaced and no slot moves";
+        const string Ended = "the certificate of the servers has expired, so no pod is replaced and no slot moves";
         var remedy = $"spec.tls: {Ended}: put spec.tls back with a valid certificate, and remove it afterwards";
         var wait = new Wait("CertificateMissing", Ended, TimeSpan.FromMinutes(1));
         return new([], [wait], view.Spec.Tls is null ? [new Refusal("BadCertificate", remedy)] : []);
@@ -66,8 +66,7 @@ public static class EncryptServers
             return null;
         }
 
-        // A server gets a certificate only after the operator has read its roots back from the Secret, and so trusts
-        // it.
+        // A server gets a certificate only once the operator trusts it, having read its roots back from the Secret.
         var lacking = view.Members.Where(member => TlsState.SettingsOf(member) != tls.Wanted(member)).ToList();
         if (lacking.Count > 0)
         {
@@ -92,7 +91,7 @@ public static class EncryptServers
         return ChangeLinks(view, ServerLinks.Plain, ServerLinks.HalfWay)
             ?? ChangeLinks(view, ServerLinks.HalfWay, ServerLinks.Encrypted)
             ?? WaitForFile(tls)
-            ?? (isTooEarly ? Wait([], "kubelets tell all pods of TLS, which takes up to three minutes") : null);
+            ?? (isTooEarly ? Wait([], "kubelets update the pods' TLS files, which takes up to three minutes") : null);
     }
 
     static RuleResult? SwitchOff(ClusterView view, TlsState tls)
@@ -105,9 +104,9 @@ public static class EncryptServers
             && view.Members.Any(KnowsTlsPorts);
         var closing = from member in view.Members
                       where TlsState.SettingsOf(member) is not null && tls.Config is not null && !tls.HasJustChanged
-                      select new SetTls(member.Reference, TlsSettings.Closed, "ends");
+                      select new SetTls(member.Reference, TlsSettings.Closed, "disabled");
         return ChangeLinks(view, ServerLinks.Encrypted, ServerLinks.HalfWay)
-            ?? (isTooEarly ? Wait([], "servers tell each other their ports in the clear") : null)
+            ?? (isTooEarly ? Wait([], "servers exchange their plain-text ports by gossip") : null)
             ?? ChangeLinks(view, ServerLinks.HalfWay, ServerLinks.Plain)
             ?? WaitForFile(tls)
             ?? RuleResult.Of([.. closing]);
@@ -140,7 +139,7 @@ public static class EncryptServers
 
     /// <summary>Waits for the ConfigMap, which decides the port that the operator uses and migrates keys to.</summary>
     static RuleResult? WaitForFile(TlsState tls) =>
-        tls.StartsEncrypted == tls.IsWanted ? null : Wait([], $"{TlsConfig.Key} does not say yet how servers talk");
+        tls.StartsEncrypted == tls.IsWanted ? null : Wait([], $"{TlsConfig.Key} does not have the new TLS mode yet");
 
     /// <summary>
     /// Annotates pods so that the kubelet refreshes their mounted files now instead of within a minute. This only saves

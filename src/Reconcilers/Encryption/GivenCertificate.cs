@@ -41,7 +41,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
             (VersionOf(secret), VersionOf(rootsSecret)),
             () => Read(view, secret, rootsSecret));
         problem ??= read!.Until <= seen.At
-                ? $"it ended on {read.Until:yyyy-MM-dd HH:mm} UTC, by its own date or an issuer's: renew it"
+                ? $"it expired on {read.Until:yyyy-MM-dd HH:mm} UTC, by its own date or an issuer's: renew it"
             : read.From > seen.At ? $"it is valid only from {read.From:yyyy-MM-dd HH:mm} UTC on"
             : null;
         return new(read, problem is null ? null : Refuse(field, name, problem));

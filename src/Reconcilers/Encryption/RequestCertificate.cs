@@ -54,7 +54,7 @@ public static class RequestCertificate
         var ready = live.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
         var message = $"{issuer.Kind} {issuer.Name} has not issued Certificate {name} "
             + $"({ready?.Message ?? "cert-manager says nothing about it"})";
-        var remedy = $"correct the issuer; kubectl describe certificaterequests -n {seen.Key.Namespace} tells more";
+        var remedy = $"correct the issuer; see kubectl describe certificaterequests -n {seen.Key.Namespace}";
         return !isMissing && ready?.Status != "False" ? RuleResult.Nothing
             : (ready?.LastTransitionTime ?? live.Metadata.CreationTimestamp) + IssuedWithin > seen.At
                 ? RuleResult.Of(new Wait("CertificateMissing", message, IssuedWithin) { IsLocal = true })

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Encryption;
 /// <summary>Changes the TLS settings of one running server atomically.</summary>
 /// <param name="Server">The server.</param>
 /// <param name="Directives">The directives.</param>
-/// <param name="Verb">The verb for the event message: "takes" or "ends".</param>
+/// <param name="Verb">The verb for the event message: "configured" or "disabled".</param>
 public sealed record SetTls(
     ServerReference Server, IReadOnlyList<KeyValuePair<string, string>> Directives, string Verb) : IStep
 {
@@ -25,7 +25,7 @@ public sealed record SetTls(
     {
         var offer = tls.Wanted(member).Directives;
         var isPlain = TlsState.LinksOf(member) == ServerLinks.Plain;
-        return new SetTls(member.Reference, isPlain ? [.. offer, ServerLinks.Unannounced] : offer, "takes");
+        return new SetTls(member.Reference, isPlain ? [.. offer, ServerLinks.Unannounced] : offer, "configured");
     }
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
@@ -34,7 +34,7 @@ public sealed record SetTls(
             Server, _ => null, [ServerCommands.ConfigSet(Directives)], cancellationToken);
         return StepOutcome.Of(
             answer,
-            $"{Server} does not take the certificate; its kubelet brings it within two minutes",
+            $"{Server} cannot load the certificate yet; its kubelet updates the files within two minutes",
             StepOutcome.Done("TlsChanged", $"{Server} {Verb} TLS"));
     }
 

@@ -30,7 +30,8 @@ public sealed class TlsState
 
         if (GivenCertificate.Of(view) is { } given)
         {
-            (Certificate, Problem) = (given.Problem is null ? given.Certificate : null, given.Problem);
+            Certificate = given.Problem is null ? given.Certificate : null;
+            Problem = given.Problem;
             _files = Certificate is null ? Stored : Stored.With(Certificate);
         }
 
@@ -131,9 +132,13 @@ public sealed class TlsState
     /// Whether the TLS configuration keeps all servers from starting or responding, so none can be the canary for a
     /// fix. Once the cluster may have keys, a running but unresponsive server is a reason to leave the file unchanged.
     /// </summary>
-    bool IsLockedOut => StartsEncrypted && _view.Members.Count == 0 && (!_view.Observation.WasFormed
-        || ((FailedStarts.Of(_view).Count > 0 || _view.Observation.Pods.Any(HasEndedUnheard))
-            && _view.Observation.Pods.All(pod => !pod.IsRunning || pod.IsAtGate)));
+    bool IsLockedOut => StartsEncrypted
+        && _view.Members.Count == 0
+        && (!_view.Observation.WasFormed || (HasFailedStart && IsNoServerRunning));
+
+    bool HasFailedStart => FailedStarts.Of(_view).Count > 0 || _view.Observation.Pods.Any(HasEndedUnheard);
+
+    bool IsNoServerRunning => _view.Observation.Pods.All(pod => !pod.IsRunning || pod.IsAtGate);
 
     public static TlsState Of(ClusterView view) => view.GetOrDerive(nameof(TlsState), view => new TlsState(view));
 

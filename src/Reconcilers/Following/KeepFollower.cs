@@ -26,8 +26,11 @@ public static class KeepFollower
         }
 
         var task = new FollowTask(seen.Key.Namespace, seen.Key.Name, state.Now.Run!, follow);
-        var mayRun = live?.Data?.ContainsKey(task.OrdersKey()) == true || state.Now.Stage != FollowStage.Following
-            || (view.IsFormed && !state.Writers.Any());
+        var hasStarted = live?.Data?.ContainsKey(task.OrdersKey()) == true;
+
+        // A follower overwrites keys, so it starts only after all clients have lost their write access.
+        bool IsReadOnlyCluster() => view.IsFormed && !state.Writers.Any();
+        var mayRun = hasStarted || state.Now.Stage != FollowStage.Following || IsReadOnlyCluster();
         if (!mayRun || view.Members.Count == 0
             || ServeJobs.FindLogin(view, Credentials.FollowerUser, live) is not { } login)
         {

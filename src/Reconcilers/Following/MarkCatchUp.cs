@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Sets the <see cref="HalfMark"/> on a standby's master during a <see cref="CatchUp"/>. Its own standbys, its archiver
-/// and its files then show the restore just as those of the source do.
+/// Sets the <see cref="HalfMark"/> on a standby's master during a <see cref="CatchUp"/>. The standby's own standbys,
+/// archiver and data files then show that a restore is incomplete, as those of the source do.
 /// </summary>
 public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemory) : IRepair
 {
@@ -16,7 +16,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 
     public StepLabel Label => new("mark-catch-up", Master.Pod);
 
-    public string Description => $"mark on {Master} that a restore of the source arrives";
+    public string Description => $"mark {Master} as copying a restore from the source";
 
     public static RuleResult Plan(ClusterView view)
     {

@@ -91,7 +91,8 @@ public static class ReportFollower
 
         if (follow.Image is null && seen.Jobs is { OperatorImage: null })
         {
-            return Refuse("JobImageUnknown", "the operator runs in no pod: name an image of Slotwise in image");
+            return Refuse(
+                "JobImageUnknown", "the operator does not run in a pod: set spec.follow.image to an image of Slotwise");
         }
 
         if (!seen.Follower.IsReportRead || (state.Report is null && state.Writers.Any()))

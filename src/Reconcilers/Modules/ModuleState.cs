@@ -84,6 +84,7 @@ public sealed class ModuleState
     public List<Member> Having(string file) =>
         [.. _view.Members.Where(member => PodModules.Of(member).Loaded.Contains(file))];
 
+    /// <summary>Returns the next stage of a module, from its current stage and whether the spec requests it.</summary>
     ModuleStage Advance(string file) => (Stages[file], IsWanted(file)) switch
     {
         (ModuleStage.Open or ModuleStage.Closing, true) => ModuleStage.Open,
@@ -97,10 +98,19 @@ public sealed class ModuleState
     /// <summary>
     /// Whether the module may have keys. An arriving one has none, unless a volume brought them or its stage was lost.
     /// </summary>
-    bool MayHaveKeys(string file) => Stages[file] != ModuleStage.Arriving
-        || (!_view.Observation.WasFormed && _view.Members.Any(one => PodModules.LeftOverOn(one).Contains(file)))
-        || _view.Masters.Any(master => master.Server.HoldsKeys && PodModules.LeftOverOn(master).Contains(file))
-        || (_view is { Observation.WasFormed: true, Members.Count: > 0 } && Having(file).Count == _view.Members.Count);
+    bool MayHaveKeys(string file)
+    {
+        return Stages[file] != ModuleStage.Arriving || CameWithVolume() || IsOnMasterWithKeys() || MayHaveLostStage();
+
+        bool IsLeftOverOn(Member member) => PodModules.LeftOverOn(member).Contains(file);
+
+        bool CameWithVolume() => !_view.Observation.WasFormed && _view.Members.Any(IsLeftOverOn);
+
+        bool IsOnMasterWithKeys() => _view.Masters.Any(master => master.Server.HoldsKeys && IsLeftOverOn(master));
+
+        bool MayHaveLostStage() =>
+            _view is { Observation.WasFormed: true, Members.Count: > 0 } && Having(file).Count == _view.Members.Count;
+    }
 
     /// <summary>Whether every server has the module, and so will every pod that a StatefulSet creates.</summary>
     bool IsEverywhere(string file) =>

@@ -25,7 +25,8 @@ static class InPlaceJob
 
         // A running Job is kept, even after an operator upgrade. A successful one is kept until its result is recorded.
         var isCorrected = wanted is not null && JobNotes.MadeFrom.Read(wanted) != JobNotes.MadeFrom.Read(live.Job);
-        var isOver = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } }
+        var isIdleWithoutSuccess = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } };
+        var isOver = isIdleWithoutSuccess
             && (isCorrected || live.IsStranded(seen.At) || seen.At - live.EndedAt > TriesAgainAfter);
         return facts?.Job is null || isOver ? [new RemoveJob(ObjectReference.Of(live.Job))] : [];
     }

@@ -29,11 +29,12 @@ public sealed record RemoveHalfMark(ServerReference Master) : IRepair
         var record = WriteState.Of(view).Now;
         var isAccepted = record.Restore is null or { Stage: RestoreStage.Ended }
             && record.Half?.IsAcceptedBy(view.Observation.Cluster) == true;
+        var isCaughtUp = record.CatchUp?.Stage == CatchUpStage.Opening;
         return RuleResult.Of(
         [
             .. from master in (view.Observation.HalfMarked ?? []).Select(view.Find).OfType<Member>()
-               where isAccepted || record.CatchUp?.Stage == CatchUpStage.Opening
-                   || (record.Half is null && master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
+               let isInherited = record.Half is null && master.Server is { Slots.IsEmpty: true, HoldsKeys: false }
+               where isAccepted || isCaughtUp || isInherited
                select new RemoveHalfMark(master.Reference),
         ]);
     }

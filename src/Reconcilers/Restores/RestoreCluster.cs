@@ -65,7 +65,8 @@ public static class RestoreCluster
         };
         return jobs.Complete(source.Job) is { } settings
             ? KeepJob(view, task, settings, isSettled)
-            : Refuse("JobImageUnknown", $"the operator runs in no pod: name an image of Slotwise in {Field}.job.image");
+            : Refuse(
+                "JobImageUnknown", $"the operator does not run in a pod: set {Field}.job.image to a Slotwise image");
     }
 
     /// <summary>Marks the PVCs during a restore, because they outlive the Secret that locks clients out.</summary>
@@ -142,7 +143,7 @@ public static class RestoreCluster
     }
 
     /// <summary>
-    /// Whether the restore user is still in the Secret, which it leaves only after all servers drop it.
+    /// Whether the Secret still has the restore's ACL user. It is removed only after all servers have deleted it.
     /// </summary>
     static bool IsOpening(ClusterView view) =>
         Credentials.InUse(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;

@@ -47,7 +47,7 @@ public static class RestoreInPlace
         return run.Stage switch
         {
             RestoreStage.AwaitingApproval when !facts.IsApproved => "waiting for its approval",
-            RestoreStage.Preparing => $"preparing the pods, while clients go on: {work}",
+            RestoreStage.Preparing => $"preparing the pods, while clients keep working: {work}",
             RestoreStage.ClosingWrites => $"stopping the writes of clients: {work}",
             RestoreStage.ClosingReads => $"stopping the reads of clients: {work}",
             RestoreStage.Ending => facts.Obstacle ?? "ending",

@@ -29,7 +29,7 @@ public sealed class RestoreTurns(RedisCluster cluster, V1Secret secret, JobObser
         var givesWay = run.Stage == RestoreStage.AwaitingApproval && !run.IsApprovedBy(first.Resource);
         return givesWay && order.Spec.DryRun != true ? null : new JobReport(
             "AnotherRestore",
-            $"spec.cluster: RedisRestore {run.Name} is at work on {order.Spec.Cluster}: wait for its end or delete it, "
-            + "and order this restore again");
+            $"spec.cluster: RedisRestore {run.Name} is running on {order.Spec.Cluster}: wait until it finishes or "
+            + "delete it, and create this restore again");
     }
 }

@@ -76,7 +76,9 @@ public static class ArchiveStatus
                 $"spec.backup.store: PVC {claim} is ReadWriteOncePod, so an archiver would lock backups out",
                 "name a ReadWriteOnce or ReadWriteMany PVC, or a bucket"),
             _ when seen.Jobs is { } jobs && jobs.Complete(view.Spec.Backup!.Job) is null => new(
-                "JobImageUnknown", "the operator runs in no pod", "name an image of Slotwise in spec.backup.job.image"),
+                "JobImageUnknown",
+                "the operator does not run in a pod",
+                "set spec.backup.job.image to an image of Slotwise"),
             { Deployment: not null } archiver => AdviseOnSilence(archiver, seen.At, logs),
             _ when seen.ArchiverSecret is null => new(Starting, "the archiver waits for the cluster", "see Ready"),
             _ => new(Starting, "the archiver is being set up", "if this lasts, see Stalled and the operator's log"),
@@ -128,8 +130,8 @@ public static class ArchiveStatus
         }
 
         return report.Reason is null or "NeedsBase"
-            ? new(Starting, "the archiver has stored no second yet", $"if this lasts, {logs}")
-            : new("ArchiveBehind", $"the archiver has stored no second{cause}", logs);
+            ? new(Starting, "the archiver has stored no restore point yet", $"if this lasts, {logs}")
+            : new("ArchiveBehind", $"the archiver has stored no restore point{cause}", logs);
     }
 
     static Advice AdviseOnSilence(ArchiverObservation archiver, DateTimeOffset now, string logs)

@@ -53,7 +53,7 @@ public static class BackupConditions
             var reason = restore.Result?.Reason ?? "NotNew";
             var hasRun = reason is JobReport.Restored or JobReport.StartedEmpty;
             string?[] parts = [hasRun ? restore.Result!.Message : null, WarnAboutRestore(view)?.Message];
-            var message = parts.OfType<string>().DefaultIfEmpty("spec.restoreFrom acts when the cluster is made again");
+            var message = parts.OfType<string>().DefaultIfEmpty("spec.restoreFrom acts when the cluster is recreated");
             yield return new(Restored, reason == JobReport.Restored, reason, string.Join("; ", message));
         }
     }
@@ -70,7 +70,7 @@ public static class BackupConditions
                 "TooOld",
                 $"{age}, and one was due at {due:yyyy-MM-dd HH:mm} UTC",
                 "see kubectl describe redisbackups.redis.slotwise.dev")
-            : new("InvalidSchedule", $"{age}, and the schedule makes none", "see Stalled");
+            : new("InvalidSchedule", $"{age}, and the schedule starts no backup", "see Stalled");
     }
 
     /// <summary>Returns why the cluster's keys may not be what <c>spec.restoreFrom</c> suggests; else null.</summary>
@@ -95,7 +95,7 @@ public static class BackupConditions
             BackupHeld,
             true,
             "KeysFell",
-            "keys were lost or fell sharply, so spec.backup.keep spares "
+            "keys were lost or fell sharply, so spec.backup.keep does not delete "
             + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.Grouped(one.Keys, "key")})"))}. "
             + "To release them, run "
             + $"kubectl annotate rediscluster.redis.slotwise.dev {name} -n {ns} --overwrite "

@@ -30,8 +30,8 @@ static class CapacityConditions
         var (spec, seen) = (view.Spec, view.Observation);
         if (Weighing.MeasureOf(view) != spec.Rebalance.Measure)
         {
-            yield return new(SpecWarning, true, "LoadUnknown", "spec.rebalance.by is Load, but the servers do not tell "
-                + "the load of a slot, so slots are spread by memory: use Valkey 8 or Redis 8.2, and leave "
+            yield return new(SpecWarning, true, "LoadUnknown", "spec.rebalance.by is Load, but the servers do not "
+                + "report the load of a slot, so slots are spread by memory: use Valkey 8 or Redis 8.2, and leave "
                 + $"{SlotStats.Directive} out of spec.config");
         }
 
@@ -70,8 +70,9 @@ static class CapacityConditions
 
     static Condition? JudgeLoadSkew(ClusterView view)
     {
-        var (figures, was) = (view.Observation.Usage.Figures, Says(view, "HotSlot") || Says(view, "LoadSkew"));
-        return !Skew.IsNotableStill(was, part => Skew.OfLoad(view.Masters, figures, part)) ? null
+        var figures = view.Observation.Usage.Figures;
+        var wasSkewed = Says(view, "HotSlot") || Says(view, "LoadSkew");
+        return !Skew.IsNotableStill(wasSkewed, part => Skew.OfLoad(view.Masters, figures, part)) ? null
             : Name(figures!.Load!.FindOversized(view.Spec.Shards, Skew.LeastLoad)) is { } slots
                 ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
             : new(Skewed, true, "LoadSkew", $"loads are unequal, and slots move only into free memory; {SeeDoctor}");

@@ -46,7 +46,8 @@ static class ExposedCondition
 
     static Condition? FindUndecided(ClusterView view, Condition? former)
     {
-        var (seen, ways) = (view.Observation, Routes.Of(view).Select(route => route.Way).ToList());
+        var seen = view.Observation;
+        var ways = Routes.Of(view).Select(route => route.Way).ToList();
         if (!seen.Gateway.IsRead)
         {
             var message = $"the operator has not read Deployment {ClusterNames.Gateway(seen.Key.Name)} yet; "

@@ -71,7 +71,7 @@ static class FencedCondition
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
             : replicas.Exists(replica => replica.Pod.Host == master.Pod.Host)
                 ? $"has its master and a replica on node {master.Pod.Host}: see spec.scheduling.hosts"
-            : Fence.HasStrangers(master.Server.Info, replicas.Count) ? $"has another reader of {master}'s stream"
+            : Fence.HasStrangers(master.Server.Info, replicas.Count) ? $"has an extra replication client on {master}"
             : isNoted && IsRaised(master) ? null
             : "waits for its fence";
     }

@@ -37,7 +37,7 @@ static class QuorumCondition
         var count = Plural.Of(masters.Count, "master");
         if (masters.Count < 3 || !view.ServedSlots.IsFull)
         {
-            var lack = masters.Count < 3 ? "too few to elect a replica" : "and some by none";
+            var lack = masters.Count < 3 ? "too few to elect a replica" : "and some slots have no master";
             return new(QuorumSafe, false, "TooFewMasters", $"slots are served by {count}, {lack}");
         }
 

@@ -55,8 +55,8 @@ public static class SpecWarnings
                 SpecWarning,
                 true,
                 "HostnamesEnding",
-                "servers announce hostnames, and their successors will not, unless the operator finds Lettuce "
-                + $"connected at its first look. Lettuce with its defaults needs them: {Remedy}");
+                "servers announce hostnames, and new pods will not, unless the operator finds Lettuce "
+                + $"connected at its one-time check. Lettuce with its defaults needs them: {Remedy}");
         }
     }
 

@@ -34,7 +34,7 @@ public static class StartReport
                     yield return (
                         EventType.Normal,
                         "ReturnedAsReplica",
-                        $"{pod.Name} ended without a handover and came back after another server had taken its slots");
+                        $"{pod.Name} exited without a handover and came back after another server had taken its slots");
                     break;
                 case StartDecision.Emptied:
                     yield return (EventType.Warning, "KeysLost", $"{lost} empty: no other server had its keys");
@@ -49,7 +49,8 @@ public static class StartReport
                     yield return (
                         EventType.Warning,
                         "KeysLost",
-                        $"{lost} empty, as its annotation allows: a replica that may have its keys does not answer");
+                        $"{lost} empty, because the annotation {PodNotes.StartEmpty} allows it. "
+                        + "An unreachable replica may still have the keys");
                     break;
             }
         }

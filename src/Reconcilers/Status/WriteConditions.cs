@@ -37,7 +37,7 @@ static class WriteConditions
                 _ when writers != "" =>
                     ("Pending", $"these users can still write: {writers}; delete those made by hand"),
                 _ when !view.ServedSlots.IsFull => ("Pending", "not every master answers"),
-                { HidesKeys: true } => ("Restoring", "clients can neither read nor write until the restore is whole"),
+                { HidesKeys: true } => ("Restoring", "clients can neither read nor write until the restore finishes"),
                 { Restore.ClosesWrites: true } => ("Restoring", "clients may only read, as a restore begins"),
                 { Stage: FollowStage.Following } => ("Standby", "clients may only read until the promotion"),
                 { IsHandedOver: true } => ("HandedOver", "a follower was promoted and takes the writes now; to open "
@@ -83,7 +83,7 @@ static class WriteConditions
         ];
         var message = string.Join("; ", lines.OfType<string>());
         return open is not null ? new(Promotable, false, Preflight.FindingsOpen, message)
-            : state.Report.SyncedAt is null ? new(Promotable, false, "Copying", $"the copy is not whole; {message}")
+            : state.Report.SyncedAt is null ? new(Promotable, false, "Copying", $"the copy is incomplete; {message}")
             : new(Promotable, true, "NoFindings", message);
     }
 }

@@ -19,8 +19,8 @@ public static class FirstPassword
         }
 
         var late = held.FirstOrDefault(pod => !FileArrival.HaveArrived(view, pod)) ?? held[0];
-        var message = $"servers demand the password once all pods have it in their files, and {late.Name} has not "
-            + "yet: that takes seconds, and two minutes for a silent server or with the scripts of earlier releases";
+        var message = $"servers require the password once all pods have it in their files, and {late.Name} does not "
+            + "yet: that takes seconds, or two minutes with an unresponsive server or the scripts of earlier releases";
         var wait = new Wait("AwaitingFiles", message, Soon) { IsLocal = true };
         return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, held) : []], [wait], []);
     }

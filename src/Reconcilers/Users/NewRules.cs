@@ -24,13 +24,14 @@ public static class NewRules
         user.RuleWords.FirstOrDefault(IsCommandWithQuote) is { } quoted
             ? new Refusal(
                 "BadUser",
-                $"{FieldOf(user)}: {quoted} has a quote in the name of a command, which ends Redis from 7.2 on and "
+                $"{FieldOf(user)}: {quoted} has a quote in the name of a command, which crashes Redis 7.2 or later and "
                 + "Valkey; the user keeps the rules that it had: remove the quote")
         : user.RuleWords.FirstOrDefault(IsPatternWithoutAccess) is { } pattern
             ? new Refusal(
                 "BadUser",
-                $"{FieldOf(user)}: {pattern} has neither R nor W after its %, which ends Redis 7.0 and other servers "
-                + "with CVE-2024-51741; the user keeps the rules that it had: write %R~, %W~ or ~ before the pattern")
+                $"{FieldOf(user)}: {pattern} has neither R nor W after its %, which crashes Redis 7.0 and other "
+                + "servers with CVE-2024-51741; the user keeps the rules that it had: "
+                + "write %R~, %W~ or ~ before the pattern")
         : null;
 
     internal static NewValue Describe(ClusterView view, AclUser user, RuleReadings readings, bool isNoted)

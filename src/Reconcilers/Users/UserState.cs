@@ -31,7 +31,8 @@ public sealed class UserState
         IsManaged = restore.IsClosed || writes is { WasAlwaysOpen: false }
             || ClientUsers.AreManaged(view.Spec, _before);
         var optional = OptionalUser.AllOf(view);
-        (Users, Surplus) = ([.. optional.SelectMany(one => one.Users)], [.. optional.SelectMany(one => one.Surplus)]);
+        Users = [.. optional.SelectMany(one => one.Users)];
+        Surplus = [.. optional.SelectMany(one => one.Surplus)];
         OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
         if (!IsManaged)
         {
