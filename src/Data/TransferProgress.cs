@@ -26,9 +26,15 @@ public sealed class TransferProgress
         ? Stopwatch.GetElapsedTime(_startedAt) * ((double)(TotalBytes - done) / done)
         : null;
 
-    internal void Begin(string phase, long bytes = 0, long keys = 0) =>
-        (Phase, TotalBytes, TotalKeys, _bytes, _keys, _startedAt) =
-        (phase, bytes, keys, 0, 0, Stopwatch.GetTimestamp());
+    internal void Begin(string phase, long bytes = 0, long keys = 0)
+    {
+        Phase = phase;
+        TotalBytes = bytes;
+        TotalKeys = keys;
+        _bytes = 0;
+        _keys = 0;
+        _startedAt = Stopwatch.GetTimestamp();
+    }
 
     internal void AddBytes(long count) => Interlocked.Add(ref _bytes, count);
 

@@ -58,7 +58,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     /// <summary>Describes what a failed or interrupted run has left in the store.</summary>
     public string DescribeRemains() => string.Join("; ", Warnings.Distinct().Prepend(_finishing is null
         ? "no backup was made"
-        : $"it is unknown whether the store has the whole of {_finishing}: see slotwise backup list"));
+        : $"it is unknown whether the backup {_finishing} is complete: see slotwise backup list"));
 
     async Task<Manifest> TryAsync(CancellationToken token)
     {
@@ -82,7 +82,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     }
 
     /// <summary>
-    /// Finds the protected backups; null if older manifests are unreadable. The next backup catches up.
+    /// Finds the protected backups. Returns null if older manifests are unreadable; the next backup then finds them.
     /// </summary>
     Spared? FindSpared(Manifest made, CancellationToken token)
     {
@@ -166,7 +166,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {
-            Warnings.Add($"half a backup may be left over: {error.Message}");
+            Warnings.Add($"an incomplete backup may remain in the store: {error.Message}");
         }
 
         bool IsOurs(BackupId id) => owner.Owns(id) && id.IsPinned == IsPinned && isAbandoned(id);

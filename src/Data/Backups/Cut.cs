@@ -87,7 +87,7 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     }
 
     /// <summary>
-    /// Finds the masters with writes. Idle ones need no pause, and UNPAUSE could lift another client's.
+    /// Finds the masters that get writes. Idle ones are not paused, as UNPAUSE could lift another client's pause.
     /// </summary>
     async Task<List<Server>> FindBusyAsync(int attempt)
     {
@@ -127,7 +127,8 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
     async Task<string?> TryInPauseAsync(List<Server> busy)
     {
         var unpaced = await FindUnpacedAsync(busy);
-        var (paused, limit) = (Stopwatch.StartNew(), Task.Delay(PauseMilliseconds, CancellationToken.None));
+        var paused = Stopwatch.StartNew();
+        var limit = Task.Delay(PauseMilliseconds, CancellationToken.None);
         var forking = TryForkTogetherAsync(busy, limit);
         await Task.WhenAny(forking, limit);
         var ends = unpaced.ConvertAll(master => master.RunAsync(Unpause, token));
@@ -149,7 +150,7 @@ sealed class Cut(ConnectedCluster cluster, CancellationToken token) : IDisposabl
             .Select(async one => await ReachesAsync(one.Item, places[one.Index], limit) ? null : one.Item);
         if ((await Task.WhenAll(checks)).OfType<Server>().FirstOrDefault() is { } late)
         {
-            return $"{late} did not come to rest within the pause of {PauseMilliseconds} ms";
+            return $"{late} did not reach a stable offset within the pause of {PauseMilliseconds} ms";
         }
 
         // A master that never had a replica tracks no offset. It gets a new replication ID here, so a retry succeeds.

@@ -52,7 +52,7 @@ static class ForkWatch
 
         var memory = ContainerMemory.Of(info, source.Address.MemoryLimit);
         return info["shutdown_in_milliseconds"] is not null
-                ? new(Failure.Interrupted, $"{source} is ending: try again when the cluster is Ready")
+                ? new(Failure.Interrupted, $"{source} is shutting down: try again when the cluster is Ready")
             : info.Replicas.Any(replica => replica is { Port: not 0, State: "wait_bgsave" })
                 ? new(Failure.Interrupted, $"a replica needs a copy from {source}: try again when the cluster is Ready")
             : memory?.Resident + info.CopiedMemory > memory?.Ceiling

@@ -143,6 +143,6 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
             }
         }
 
-        throw Server.Refusal("PSYNC", $"no copy began within {BeginsWithin.TotalMinutes} minutes");
+        throw Server.Refusal("PSYNC", $"no snapshot started within {BeginsWithin.TotalMinutes} minutes");
     }
 }

@@ -19,7 +19,8 @@ public sealed class BackupRemoval(IStore store, BackupId id, CancellationToken t
         foreach (var owner in owners.Where(owner => owner.Owns(id) && !id.IsPinned))
         {
             var own = _catalogue.ListOwn(owner, DateTimeOffset.MaxValue, out var archived);
-            if (!own.Exists(one => one.Id == $"{id}") && !archived.Contains(id) && MayBeSpared(own, orders))
+            var isUnreadable = !own.Exists(one => one.Id == $"{id}") && !archived.Contains(id);
+            if (isUnreadable && MayBeSpared(own, orders))
             {
                 yield return $"{id} is damaged or of a newer Slotwise, and may be pinned or held: {release}";
             }
@@ -38,7 +39,7 @@ public sealed class BackupRemoval(IStore store, BackupId id, CancellationToken t
             var later = Spared.Of(own.FindAll(one => one.Id != $"{id}"), orders, archived);
             foreach (var exposed in now.Held.Concat(now.Pinned).Except([.. later.Held, .. later.Pinned, $"{id}"]))
             {
-                yield return $"only {id} records that retention must spare {exposed}: make another backup first";
+                yield return $"only {id} records that retention must keep {exposed}: make another backup first";
             }
         }
     }

@@ -34,7 +34,7 @@ public sealed record Manifest
     /// </summary>
     public DateTimeOffset? RestoresTo { get; init; }
 
-    /// <summary>What that restore replaced; null until it changes keys, and up to commit efe4e315.</summary>
+    /// <summary>What that restore replaced. Null until it changes keys, and if written up to commit efe4e315.</summary>
     public Replacement? ReplacedBy { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }

@@ -29,17 +29,15 @@ public sealed record Retention(int? Last, int? Days)
         var old = own.ExceptBy(spared.Pinned, one => one.Id).SkipLast(Last ?? 1)
             .Where(one => now - one.TakenAt > TimeSpan.FromDays(Days ?? 0))
             .ToList();
-        string?[] staying =
-        [
-            own.FindLast(one => one.Consistent)?.Id, own.FindLast(one => one.Keys > 0)?.Id, spared.FindPeak(own).Id,
-            .. spared.Held,
-        ];
+        var newestConsistent = own.FindLast(one => one.Consistent)?.Id;
+        var newestWithKeys = own.FindLast(one => one.Keys > 0)?.Id;
+        string?[] staying = [newestConsistent, newestWithKeys, spared.FindPeak(own).Id, .. spared.Held];
         foreach (var expired in old.ExceptBy(staying, one => one.Id))
         {
             catalogue.Folders($"{expired.Id}/").ForEach(catalogue.Delete);
         }
 
-        // Skip pinned backups here, because newer ones may have been deleted.
+        // A pinned backup cannot start the unbroken range, because backups after it may have been deleted.
         var oldest = own.Except(old).ExceptBy(spared.Pinned, one => one.Id).MinBy(one => one.TakenAt) ?? own[^1];
         var older = catalogue.Folders($"{owner.Name}-").Where(BackupCatalogue.HasManifest).Select(folder => folder.Key)
             .Where(id => owner.Owns(id) && !id.IsPinned && id.StartedAt < oldest.TakenAt);

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>The operator's input on which backups to protect, which the store does not have.</summary>
+/// <summary>The pins, releases and key losses that the operator knows of, but the store does not.</summary>
 public sealed record SpareOrders
 {
     public IReadOnlyList<string> Pinned { get; init; } = [];
@@ -76,7 +76,7 @@ public sealed record Spared(
     /// <summary>Whether more than half of the keys are gone.</summary>
     public static bool IsSharpFall(long before, long after) => before > 2 * after;
 
-    /// <summary>Returns the backup where a still gradual drop may have begun, or else the newest.</summary>
+    /// <summary>Returns the last backup near the recent peak in keys, in case a slow drop has begun since.</summary>
     public Manifest FindPeak(List<Manifest> own) => FindPeak(own, own.Count, own[^1].TakenAt, FellAt);
 
     /// <summary>Among the first <c>count</c> backups, finds the newest with at least 90% of the recent peak.</summary>

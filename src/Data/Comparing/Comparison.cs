@@ -136,6 +136,7 @@ public sealed class Comparison : IDisposable
     static string Quote(string key) =>
         string.Concat(key.Take(200).Select(one => one is < ' ' or > '~' or '\\' ? $"\\x{(int)one:x2}" : $"{one}"));
 
+    /// <summary>Compares the suspect keys up to three more times, and reports those that never match.</summary>
     /// <returns>How many keys have been reported so far.</returns>
     int Settle()
     {

@@ -32,8 +32,8 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
 
         if (_files.Find(file => FileNames.IsArchive(file.OwnName)) is { } archive)
         {
-            throw Refuse($"{place} holds the archive {archive.Name}, which may have keys: unpack it and take it away, "
-                + "or name the files that count");
+            throw Refuse($"{place} holds the archive {archive.Name}, which may have keys: extract it and remove it, "
+                + "or name the files to read");
         }
 
         AssertEveryMasterIsThere();
@@ -84,8 +84,8 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
         var others = _files.FindAll(file => file.Folder != folder || !FileNames.IsOfBackup(file.OwnName));
         if (!IsNamed(folder) && others.Find(file => FileNames.MayHoldKeys(file.OwnName)) is { } other)
         {
-            throw Refuse($"{place} holds both the backup {folder} and {other.Name}: name the backup or the files that "
-                + "count, or pack only those");
+            throw Refuse($"{place} holds both the backup {folder} and {other.Name}: name the backup or the files to "
+                + "read, or archive only those");
         }
 
         WarnOfUnused(others);
@@ -111,7 +111,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
             else if (dumps.Exists(name => name.Split('-') is ["redis" or "valkey", "node", .., { Length: 44 }]))
             {
                 throw Refuse($"{folder.Key}{FileNames.NodesJson} is missing, so redis-cli --cluster backup may not "
-                    + "have ended: run it again, or name the RDB files");
+                    + "have finished: run it again, or name the RDB files");
             }
         }
     }
@@ -163,7 +163,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
             if (chosen.Find(one => one != usual && one.Name.StartsWith(home, StringComparison.Ordinal)) is { } other)
             {
                 throw Refuse($"a server would load {usual.Name}, and its folder also has {other.Name}: name the files "
-                    + "that count, or pack only those");
+                    + "to read, or archive only those");
             }
         }
     }

@@ -23,7 +23,8 @@ static class Lzf
             if (control < 32)
             {
                 input.Take(control + 1).CopyTo(output.AsSpan(end));
-                (end, packed) = (end + control + 1, packed - control - 2);
+                end += control + 1;
+                packed -= control + 2;
             }
             else
             {
@@ -41,7 +42,8 @@ static class Lzf
             {
                 to.Write(output, 0, end - Window);
                 output.AsSpan(end - Window, Window).CopyTo(output);
-                (plain, end) = (plain - (end - Window), Window);
+                plain -= end - Window;
+                end = Window;
             }
         }
 

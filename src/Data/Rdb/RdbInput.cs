@@ -38,7 +38,8 @@ sealed class RdbInput(Stream stream)
         set
         {
             field?.Write(_buffer.AsSpan(_echoed.._at));
-            (field, _echoed) = (value, _at);
+            field = value;
+            _echoed = _at;
         }
     }
 
@@ -185,7 +186,9 @@ sealed class RdbInput(Stream stream)
         _crc.Append(_buffer.AsSpan(0, _at));
         _beforeBuffer += _at;
         _buffer.AsSpan(_at.._end).CopyTo(_buffer);
-        (_end, _at, _echoed) = (_end - _at, 0, 0);
+        _end -= _at;
+        _at = 0;
+        _echoed = 0;
         _end += stream.ReadAtLeast(_buffer.AsSpan(_end), Math.Max(0, count - _end), throwOnEndOfStream: false);
         return _end >= count;
     }

@@ -89,7 +89,8 @@ static class RdbPayloads
     static void HashForValkey(RdbInput input, RdbType type, Stream to)
     {
         input.Echo = null;
-        var (earliest, left) = (type == RdbType.HashWithTtls ? input.ReadInt64() : 1, input.ReadNumber());
+        var earliest = type == RdbType.HashWithTtls ? input.ReadInt64() : 1;
+        var left = input.ReadNumber();
         for (to.WriteNumber(left); left > 0; left--)
         {
             var distance = (long)input.ReadNumber();
@@ -105,7 +106,8 @@ static class RdbPayloads
     {
         const long LatestInRedis = (1L << 46) - 1;
         input.Echo = null;
-        var (name, value, left) = (new MemoryStream(), new MemoryStream(), input.ReadNumber());
+        var (name, value) = (new MemoryStream(), new MemoryStream());
+        var left = input.ReadNumber();
         to.WriteInt64(1);
         for (to.WriteNumber(left); left > 0; left--)
         {

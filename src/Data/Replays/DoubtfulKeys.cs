@@ -31,7 +31,7 @@ sealed class DoubtfulKeys(KeyChoice choice)
             .TakeWhile((key, at) => (length += key.Length) < Room || at == 0).ToList();
         var count = $"{(doubt.Keys.Count == Most ? "at least " : "")}{Plural.Grouped(doubt.Keys.Count, "key")}";
         var names = KeyText.Aside(shown, isAll: shown.Count == doubt.Keys.Count);
-        return $"{count} {names} may have other values than then, as {doubt.Cause}";
+        return $"{count} {names} may differ from their original values, as {doubt.Cause}";
     }
 
     public void AddUntimed(string command, byte[] key) => Add(DescribeUntimed(command), key);

@@ -43,7 +43,7 @@ static class ReplayHosts
             }
             catch (OperationCanceledException) when (limit.IsCancellationRequested && !token.IsCancellationRequested)
             {
-                troubles.Add($"{host.Name} (it has not ended within {EndsWithin.TotalHours} hours)");
+                troubles.Add($"{host.Name} (it has not finished within {EndsWithin.TotalHours} hours)");
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException
                 or TransferException { Reason: Failure.UnsupportedData })

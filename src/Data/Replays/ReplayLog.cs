@@ -77,7 +77,7 @@ sealed class ReplayLog
         Killed =>
             "it was killed, as when memory runs out; in a Job, raise spec.restoreFrom.job.resources.limits.memory",
         Crashed => "it has crashed, as servers may when a script in the file fails",
-        _ => _cause ?? otherwise ?? $"it ended with exit code {exitCode}",
+        _ => _cause ?? otherwise ?? $"it exited with code {exitCode}",
     });
 
     /// <summary>

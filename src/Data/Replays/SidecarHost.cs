@@ -43,7 +43,7 @@ public sealed class SidecarHost(string volume) : FolderHost
             else if (silence.Elapsed > (hasStarted ? BeatsWithin : StartsWithin))
             {
                 throw new IOException(hasStarted
-                    ? "the container loader has ended: if it ran out of memory, raise "
+                    ? "the container loader has exited: if it ran out of memory, raise "
                         + "spec.restoreFrom.job.resources.limits.memory"
                     : "the container loader has not started the server: see its log, and the pod's events");
             }

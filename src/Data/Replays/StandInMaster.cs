@@ -10,7 +10,7 @@ namespace Slotwise.Data.Replays;
 /// </summary>
 sealed class StandInMaster : IDisposable
 {
-    public const string HungUp = "it has ended the replication";
+    public const string HungUp = "it has closed the replication link";
 
     const int LongestWord = 256;
     const int MarkLength = 40;

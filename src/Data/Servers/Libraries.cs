@@ -35,8 +35,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     }
 
     /// <summary>
-    /// Returns a command that marks a master as having all keys of the cluster that was closed with the token. If the
-    /// keys are lost, so is the mark.
+    /// Returns a command that marks a master as having all keys of the source, whose writes a switchover stopped with
+    /// this token. The mark is a function library, so it is lost together with the keys.
     /// </summary>
     public static RedisCommand WriteReceipt(int token) => new("FUNCTION", "LOAD", "REPLACE", ReceiptOf(token));
 

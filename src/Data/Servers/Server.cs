@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Slotwise.Data.Servers;
 
-/// <summary>How one server of a cluster is reached.</summary>
+/// <summary>The address and credentials of one server.</summary>
 /// <param name="MemoryLimit">Its container's memory limit; null if there is none.</param>
 public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCredentials? Login, long? MemoryLimit)
 {

@@ -138,7 +138,7 @@ sealed class SlotRouter(
             server ??= await Server.ConnectAsync(address, ports, lifetime);
             RedisCommand[] questions = [ClusterCommands.Nodes, ClusterCommands.Info, Shard.Replication];
             var replies = await server.SendAsync(questions, Blocking.AnswerWithin, lifetime);
-            replies = [.. replies.Select(reply => server.Check("a question", reply))];
+            replies = [.. replies.Select(reply => server.Check("a status query", reply))];
             var node = ClusterCommands.Nodes.Read(replies[0]).Myself!;
             var serves = node is { IsMaster: true, Slots.IsEmpty: false } && ClusterCommands.Info.Read(replies[1]).IsOk;
             if (isNew && serves)

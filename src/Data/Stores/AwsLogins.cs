@@ -98,7 +98,7 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
             (_, "Environment") => FromVariables(),
             (_, "EcsContainer") => FromAgent(),
             (_, "Ec2InstanceMetadata") => throw Refuse(
-                $"profile {profile.Name} needs the metadata service, which Slotwise never asks: set the variables that "
+                $"profile {profile.Name} needs the metadata service, which Slotwise never uses: set the variables that "
                 + "aws configure export-credentials --format env prints"),
             _ => null,
         };
@@ -129,7 +129,7 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
 
     AwsLogin FromWebIdentity(string? role, string tokenFile, string? session) => From(
         $"STS, for role {role}",
-        "check the role's trust policy, the service account, and the way to STS (AWS_ENDPOINT_URL_STS)",
+        "check the role's trust policy, the service account, and the connection to STS (AWS_ENDPOINT_URL_STS)",
         new RoleCredentials(async () =>
         {
             using var client = connect(new AnonymousAWSCredentials());

@@ -46,7 +46,7 @@ sealed class DirectoryStore(string root) : IRangeStore
     });
 
     /// <summary>
-    /// Deletes the partial file on failure, as an archiver retries a full volume every few seconds under new names.
+    /// Writes a small file. A failure deletes the partial file, as the archiver keeps retrying under new names.
     /// </summary>
     public void Put(string name, ArraySegment<byte> content, CancellationToken token)
     {

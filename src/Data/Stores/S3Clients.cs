@@ -130,8 +130,7 @@ sealed class S3Clients
         var roots = (_address.Find("AWS_CA_BUNDLE") ?? _profile["ca_bundle"]) is { } file ? ReadRoots(file) : null;
         if (roots is not null && endpoint != EndpointOf("s3"))
         {
-            // Also trust public roots: a separate STS has a public certificate, unless a private-CA proxy intercepts
-            // it.
+            // Also trust public roots: a separate STS has a public certificate, unless a proxy intercepts TLS.
             using var system = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
             roots.CustomTrustStore.AddRange(system.Certificates);
         }

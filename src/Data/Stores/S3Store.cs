@@ -60,7 +60,7 @@ sealed class S3Store : IRangeStore
             var page = await client.ListObjectsV2Async(request, limit);
             return page is { Name: null, IsTruncated: null, KeyCount: null, S3Objects: null }
                 or { IsTruncated: true, NextContinuationToken: null }
-                ? throw new IOException("the answer is no whole list of files")
+                ? throw new IOException("the response is not a complete list of files")
                 : page;
         }
     }

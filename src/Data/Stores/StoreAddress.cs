@@ -23,7 +23,7 @@ public sealed record StoreAddress(string Place)
     {
         if (Place.Split("://", 2) is not [var scheme, var rest])
         {
-            return Place.Length > 0 ? new DirectoryStore(Place) : throw Refuse("the place is empty");
+            return Place.Length > 0 ? new DirectoryStore(Place) : throw Refuse("the location is empty");
         }
 
         var parts = rest.Split('/', StringSplitOptions.RemoveEmptyEntries);

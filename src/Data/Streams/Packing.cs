@@ -28,7 +28,8 @@ static class Packing
 
         var header = key.NewHeader();
         using var cipher = key.CipherOf(header);
-        var (sealedChunk, number) = (new byte[ChunkLength + TagLength], 0L);
+        var sealedChunk = new byte[ChunkLength + TagLength];
+        var number = 0L;
         using var chunks = new ChunkWriter(ChunkLength, chunk =>
         {
             var output = sealedChunk.AsSpan(0, chunk.Count + TagLength);
@@ -104,8 +105,9 @@ static class Packing
 
     static IEnumerable<ReadOnlyMemory<byte>> Decrypt(Stream encrypted, EncryptionKey? key)
     {
-        var (header, input, output) =
-            (new byte[HeaderLength], new byte[ChunkLength + TagLength], new byte[ChunkLength]);
+        var header = new byte[HeaderLength];
+        var input = new byte[ChunkLength + TagLength];
+        var output = new byte[ChunkLength];
         encrypted.ReadExactly(header);
         using var cipher = key?.CipherOf(header) ?? throw WrongKey("the file is encrypted, and no key is given");
         for (var (number, count) = (0L, ChunkLength); count == ChunkLength; number++)

@@ -54,11 +54,17 @@ public sealed record PassedOver(string? Fuller, string? Newer, string? Undone)
         };
 
         // The cluster was restored from older or fewer keys than its predecessor had.
-        bool WasLeftBehind(RestorePoint point) =>
-            chosen.Origin is { } origin && point.At <= createdAt
-            && (point.WrittenAt > origin.WrittenAt
-                || (origin.IsPartial && !point.IsPartialCopy && point.WrittenAt == origin.WrittenAt))
-            && (origin.WasNamed || !timeline.IsUndone(createdAt));
+        bool WasLeftBehind(RestorePoint point)
+        {
+            if (chosen.Origin is not { } origin || point.At > createdAt)
+            {
+                return false;
+            }
+
+            var hasLaterWrites = point.WrittenAt > origin.WrittenAt;
+            var hasOtherKeys = origin.IsPartial && !point.IsPartialCopy && point.WrittenAt == origin.WrittenAt;
+            return (hasLaterWrites || hasOtherKeys) && (origin.WasNamed || !timeline.IsUndone(createdAt));
+        }
     }
 
     internal static PassedOver OfRefusal(RestorePoint chosen, TransferException refusal) => Nothing with

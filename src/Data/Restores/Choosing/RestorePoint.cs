@@ -22,7 +22,7 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     /// <summary>What its cluster was restored from. Null if unknown, or if the cluster was not restored.</summary>
     public DataOrigin? Origin { get; init; }
 
-    /// <summary>The mixed moment, if its shards are from different times.</summary>
+    /// <summary>The times of its shards if they differ; otherwise null.</summary>
     public MixedMoment? Mixed { get; init; }
 
     /// <summary>The backups that retention held when this backup was made.</summary>
@@ -36,6 +36,7 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
 
     public bool IsPartialCopy => IsCopy && Origin!.IsPartial;
 
+    /// <summary>Whether the cluster was restored, and no client had written to it by this point.</summary>
     public bool IsCopy => Origin is not null && Origin.Writes == Writes;
 
     public static RestorePoint Of(Manifest backup) =>

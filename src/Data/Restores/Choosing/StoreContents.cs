@@ -9,7 +9,7 @@ namespace Slotwise.Data.Restores.Choosing;
 /// <param name="Histories">The histories, ordered by their clusters' creation.</param>
 sealed record StoreContents(string Place, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
 {
-    /// <summary>The error because of which histories or their last seconds may be missing here.</summary>
+    /// <summary>The error from reading the histories. If set, some or their last seconds may be missing.</summary>
     public TransferException? HistoryDamage { get; init; }
 
     public IEnumerable<Manifest> Manifests => Backups.Select(backup => backup.Manifest).OfType<Manifest>();

@@ -3,7 +3,7 @@ namespace Slotwise.Data.Restores.Choosing;
 /// <summary>Client writes to clusters that were created after the one that a backup or second is from.</summary>
 /// <param name="Id">The newest backup or second that has such writes.</param>
 /// <param name="WasNamedBefore">
-/// Whether one of those clusters named the same source, so the manifest may be a leftover in Git.
+/// Whether one of those clusters named the same source, so spec.restoreFrom may be a leftover in Git.
 /// </param>
 public sealed record SuccessorWrites(string Id, string Warning, bool WasNamedBefore)
 {

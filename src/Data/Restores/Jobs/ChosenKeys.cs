@@ -65,8 +65,11 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 
     IEnumerable<byte[][]> Scan(bool withDrafts = false) =>
         from keys in Slots.IsEmpty ? [] : shard.Master.ScanKeys(1000, token)
-        let chosen = Array.FindAll(keys, key => shard.Node.Slots.Contains(SlotHash.Of(key))
-            && (choice.Matches(key) || (withDrafts && ValueInParts.IsDraft(key))))
+        let chosen = Array.FindAll(keys, key => IsInOwnSlot(key) && IsSelected(key, withDrafts))
         where chosen.Length > 0
         select chosen;
+
+    bool IsInOwnSlot(byte[] key) => shard.Node.Slots.Contains(SlotHash.Of(key));
+
+    bool IsSelected(byte[] key, bool withDrafts) => choice.Matches(key) || (withDrafts && ValueInParts.IsDraft(key));
 }

@@ -90,7 +90,7 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         List<string> warnings = [.. _files.Gaps, .. source.Warnings];
         if (_isExact && renewed > 0)
         {
-            warnings.Add($"{renewed:N0} of the deleted keys are alive only by a TTL that was renewed since: to spare "
+            warnings.Add($"{renewed:N0} of the deleted keys are alive only by a TTL that was renewed since: to keep "
                 + "them, name their pattern with --except or in spec.except");
         }
 

@@ -15,7 +15,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
 
         // The cluster may have renewed these keys' TTLs, so they are not reported as expired.
         string[] outdated = result.Expired > 0
-            ? [$"the source has {Plural.Grouped(result.Expired, "more key")} whose TTL of that time has passed"]
+            ? [$"the source has {Plural.Grouped(result.Expired, "more key")} whose original TTL has expired"]
             : [];
         return result with
         {

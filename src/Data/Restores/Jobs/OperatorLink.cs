@@ -84,6 +84,6 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
 
         throw new TransferException(
             Failure.ClusterUnavailable,
-            $"{server} has not let the restore go on for {GrantedWithin.TotalHours} hours: check the operator");
+            $"the restore has waited {GrantedWithin.TotalHours} hours for its grant on {server}: check the operator");
     }
 }

@@ -46,8 +46,8 @@ public sealed class Restore(Import import, RestoreSource origin)
     string? Cluster => origin.Cluster;
 
     /// <summary>
-    /// Whether the user deliberately discards later writes. A manifest left over from an earlier recovery does not
-    /// imply that.
+    /// Whether the user deliberately discards later writes. A spec.restoreFrom left over from an earlier recovery does
+    /// not imply that.
     /// </summary>
     bool GivesUpLaterWrites => IsNamed && Chosen.PassedOver.Successor is not { WasNamedBefore: true };
 
@@ -87,9 +87,10 @@ public sealed class Restore(Import import, RestoreSource origin)
         var files = await import.CheckAsync(opened, isNewCluster: true, token);
         var source = (moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
 
-        // Again, as the check may have taken an hour.
+        // Read the state again, because checking the files may have taken an hour.
         (hasKeys, begun) = await LookAsync(token);
-        if (hasKeys && begun != source && begun != ById + source)
+        var resumesSameSource = begun == source || begun == ById + source;
+        if (hasKeys && !resumesSameSource)
         {
             return begun is null ? null : throw new TransferException(
                 Failure.SourceChanged,
@@ -119,6 +120,8 @@ public sealed class Restore(Import import, RestoreSource origin)
     }
 
     /// <summary>Chooses the source. An interrupted restore keeps its own, unless the user asks for another.</summary>
+    /// <param name="half">The source in the marker of an interrupted restore that has written keys, or null.</param>
+    /// <param name="isUntouched">Whether no restore has started on this cluster.</param>
     /// <returns>Null if the cluster starts empty.</returns>
     ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
     {
@@ -196,7 +199,8 @@ public sealed class Restore(Import import, RestoreSource origin)
             await ConnectedCluster.OpenAsync(import.Servers, SystemPorts.Instance, import.Progress, token);
         await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.RunAsync(mark.Write, token)));
         await Task.WhenAll(cluster.Shards.Select(shard => ValueInParts.RemoveDraftsAsync(shard.Master, token)));
-        var (writing, progress) = (import.WriteAsync(cluster, files, token), import.Progress);
+        var writing = import.WriteAsync(cluster, files, token);
+        var progress = import.Progress;
         while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
         {
             // This only reports progress, so errors are ignored. If the master fails, the import fails too.

@@ -8,7 +8,7 @@ namespace Slotwise.Data.Restores.Jobs;
 /// <param name="areAll">Whether all other libraries are deleted from the cluster.</param>
 sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
 {
-    /// <summary>Takes the libraries from the files, so the import loads none. Key patterns exclude them all.</summary>
+    /// <summary>Takes the libraries from the files, so the import loads none. With key patterns, drops them.</summary>
     public static RestoredFunctions TakeFrom(CheckedFiles files, bool areAll)
     {
         var found = files.Surveys.SelectMany(survey => survey.Functions)

@@ -76,8 +76,8 @@ sealed class CopyPair(Survey first, Survey second, Target target, CancellationTo
             ? Prefer(lead > TimeSpan.Zero, "seems to be a later copy, by its keys and its time")
             : throw new TransferException(
                 Failure.BadFile,
-                $"{first.Name} and {second.Name} differ, and seem to be of a master and its replica. Nothing tells "
-                + "which is newer: name or pack only the master's files");
+                $"{first.Name} and {second.Name} differ, and seem to be of a master and its replica. It is unknown "
+                + "which is newer: name or archive only the master's files");
     }
 
     (Survey, Survey, string) Prefer(bool isFirst, string why) => isFirst ? (first, second, why) : (second, first, why);

@@ -70,7 +70,7 @@ public sealed class Import(ServerList servers)
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // Listing the servers may also throw Kubernetes errors.
-            return $"the import is incomplete, and the cluster does not tell how many keys were written. {Remedy}";
+            return $"the import is incomplete, and the number of keys that were written is unknown. {Remedy}";
         }
     }
 
@@ -219,10 +219,12 @@ public sealed class Import(ServerList servers)
         var followed = await Task.WhenAll(
             shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token)));
         var evicted = $"{shard.Master} has evicted keys";
-        return await _evictions.HasEvictedAsync(shard.Master, token)
-                ? MayEvict(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted)
-            : followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet"
-            : null;
+        if (await _evictions.HasEvictedAsync(shard.Master, token))
+        {
+            return MayEvict(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted);
+        }
+
+        return followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet" : null;
     }
 }
 

@@ -12,7 +12,7 @@ sealed class KeyTally(KeyChoice choice, long leftOut)
     readonly List<KeyChoice> _unmatched = [.. choice.Patterns.Select(pattern => new KeyChoice(null, [pattern]))];
     readonly ulong _chosen = (ulong)(choice.Database ?? 0);
 
-    /// <summary>Expired keys count here and for patterns, so that an interrupted restore can always resume.</summary>
+    /// <summary>Whether the database has keys. Expired ones count, as for patterns, so a restore can resume.</summary>
     bool _hasChosenDatabase = leftOut > 0;
 
     public long LeftBehind { get; private set; } = leftOut;

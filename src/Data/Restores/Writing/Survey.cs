@@ -19,7 +19,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
 
     public KeyTally Tally { get; } = new(choice, file.Provenance.LeftOut);
 
-    /// <summary>See <see cref="ShardPlace.Foreign"/>.</summary>
+    /// <summary>The number of unexpired keys that are skipped for being in <see cref="ShardPlace.Foreign"/>.</summary>
     public long Foreign { get; private set; }
 
     /// <summary>Whether only a server can read the file.</summary>
@@ -64,8 +64,9 @@ sealed class Survey(RdbFile file, KeyChoice choice)
 
     public static Survey Read(RdbFile file, RdbReader reader, Target target)
     {
-        var (survey, length) = (new Survey(file, target.Choice), 0L);
-        var (memory, memoryOfAll) = (new long[SlotSet.SlotCount], 0L);
+        var survey = new Survey(file, target.Choice);
+        var memory = new long[SlotSet.SlotCount];
+        var (length, memoryOfAll) = (0L, 0L);
         using var counter = new Sink(bytes => length += bytes.Length);
         reader.OnFunction = survey.Functions.Add;
         reader.OnModuleData = id => survey.ModuleData.Add(RdbValues.NameOfModule(id));
@@ -169,7 +170,8 @@ sealed class Survey(RdbFile file, KeyChoice choice)
 
         if (Samples.Count == MostSamples)
         {
-            (Samples, _sampleEvery) = ([.. Samples.Where((_, index) => index % 2 == 0)], _sampleEvery * 2);
+            Samples = [.. Samples.Where((_, index) => index % 2 == 0)];
+            _sampleEvery *= 2;
         }
     }
 
