@@ -63,7 +63,7 @@ public static class ExcludeReplicas
         var isExcluded = member.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
         var reason = IsOlderThanItsMaster(view, member) ? "it is older than its master"
             : FindBetterCandidate(view, member) is { } better ? $"it has less data than {better}"
-            : MayDeposeSuccessor(view, member, isExcluded) ? "its replica may have been elected behind a cut"
+            : MayDeposeSuccessor(view, member, isExcluded) ? "its replica may have been elected during a partition"
             : null;
         if (reason is not null)
         {
@@ -123,7 +123,7 @@ public sealed record ForbidElection(ServerReference Replica, string Reason, bool
 
     public StepLabel Label => new("forbid-election", Replica.Pod);
 
-    public string Description => $"have {Replica} not be elected, as {Reason}";
+    public string Description => $"exclude {Replica} from elections, as {Reason}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

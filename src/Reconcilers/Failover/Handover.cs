@@ -117,7 +117,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
         }
 
         return IsStalled(Replication.Read(written[0]).MasterOffset, Replication.Read(applied[0]).ReplicaOffset)
-            ? $"{Candidate} gets nothing of what {Master} writes yet"
+            ? $"{Candidate} does not receive the writes of {Master} yet"
             : null;
     }
 
@@ -129,7 +129,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     bool IsStalled(long written, long applied) => applied < written && applied == Applied;
 
     /// <summary>
-    /// Rechecks the master's CLUSTER NODES. It ignores an unlisted candidate, and a failed attempt delays the next.
+    /// Checks that the master lists the candidate. If not, it ignores the request, which delays the next attempt.
     /// </summary>
     string? FindObstacleAtMaster(ClusterNodesTable nodes) =>
         nodes.Myself is not { IsMaster: true } myself || myself.Id != Master.Id ? $"{Master} is no longer the master"

@@ -71,7 +71,7 @@ public static class Handovers
             obstacles.Add(obstacle);
         }
 
-        var why = obstacles.Count == 0 ? "it has no replica that stays" : string.Join(", ", obstacles);
+        var why = obstacles.Count == 0 ? "it has no replica that will remain" : string.Join(", ", obstacles);
         return Await(view, $"{master} cannot hand over yet: {why}");
     }
 
@@ -129,7 +129,7 @@ public static class Handovers
 
         if (Elections.UntilCandidateForgets(view, history, candidate, canWait: true) is { } rest)
         {
-            return $"{candidate} stood in an election a short time ago, and may stand again in {Seconds(rest)}";
+            return $"{candidate} recently ran in an election, and may run again in {Seconds(rest)}";
         }
 
         var lag = master.Server.Info.MasterOffset - candidate.Server.Info.ReplicaOffset;
@@ -144,7 +144,8 @@ public static class Handovers
             return $"{master} has not heard from {candidate} for some seconds";
         }
 
-        var (voters, masters) = (FindVoters(view, master, candidate), CountMasters(view, candidate));
+        var voters = FindVoters(view, master, candidate);
+        var masters = CountMasters(view, candidate);
         return voters.Contains(master) && voters.Count * 2 > masters
             ? null
             : $"only {voters.Count} of {Plural.Of(masters, "master knows", "masters know")} {candidate} as its replica";

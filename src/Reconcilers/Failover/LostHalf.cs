@@ -55,12 +55,12 @@ public sealed record LostHalf(
                 context.Kubernetes, new() { Name = set.Name, NamespaceProperty = set.Namespace }, cancellationToken)));
             if (sets.Any(MayHaveRival))
             {
-                return "a replica among the silent servers may have been promoted";
+                return "an unreachable replica may have been promoted";
             }
         }
         catch (KubernetesApiException e)
         {
-            return $"the API server does not say whether another replica was promoted: {e.Message}";
+            return $"could not check with the API server whether another replica was promoted: {e.Message}";
         }
 
         var doubts = await Task.WhenAll(Survivors.Select(survivor => context.CheckAsync(
@@ -68,7 +68,7 @@ public sealed record LostHalf(
             [Clock],
             (nodes, replies) => Masters.All(id => SilenceOf(nodes.Find(id), Clock.Read(replies[0])) >= Silence)
                 ? null
-                : $"{survivor} hears from a silent master again",
+                : $"{survivor} is in contact with a lost master again",
             cancellationToken)));
         return doubts.FirstOrDefault(doubt => doubt is not null);
     }
@@ -159,6 +159,14 @@ public sealed record LostHalf(
     /// records such a failover as the return of its own master.
     /// </summary>
     bool MayHaveRival(V1StatefulSet? set) => FailoverHistory.Of(set).Notes.Any(note =>
-        (Rivals.Contains(note.Candidate) && note.At > Since - Silence && !(Epoch <= note.EpochBefore))
-        || (Rivals.Contains(note.Master) && note.At > Since + (Silence / 2)));
+        MayHavePromotedRival(note) || ShowsRivalAsFormerMaster(note));
+
+    bool MayHavePromotedRival(FailoverNote failover)
+    {
+        var isHandoverWithoutVotes = Epoch <= failover.EpochBefore;
+        return Rivals.Contains(failover.Candidate) && failover.At > Since - Silence && !isHandoverWithoutVotes;
+    }
+
+    bool ShowsRivalAsFormerMaster(FailoverNote failover) =>
+        Rivals.Contains(failover.Master) && failover.At > Since + (Silence / 2);
 }

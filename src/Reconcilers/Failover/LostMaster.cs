@@ -163,10 +163,14 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         replica.Server.HoldsKeys
         && view.Owners.Claimed.IsFull
         && replica.Server.Nodes.Find(id) is { Slots.IsEmpty: true }
-        && view.Masters.All(master =>
-            master.Shard != replica.Shard || master.Server is { Slots.IsEmpty: true, HoldsKeys: false })
-        && (GoneNodes.IsPeerOfOpenSlot(view, id)
-            || view.Observation.Pods.Any(pod => pod.IsAtGate && pod.Name == GoneNodes.PodOf(view, id)));
+        && HasOnlyEmptyMasters(view, replica.Shard)
+        && (GoneNodes.IsPeerOfOpenSlot(view, id) || IsWaitingAtGate(view, id));
+
+    static bool HasOnlyEmptyMasters(ClusterView view, int shard) =>
+        view.Masters.All(master => master.Shard != shard || master.Server is { Slots.IsEmpty: true, HoldsKeys: false });
+
+    static bool IsWaitingAtGate(ClusterView view, NodeId id) =>
+        view.Observation.Pods.Any(pod => pod.IsAtGate && pod.Name == GoneNodes.PodOf(view, id));
 
     static bool HoldsKeysOf(ClusterView view, Member master, Member replica) =>
         replica.Server.Myself.MasterId == master.Id

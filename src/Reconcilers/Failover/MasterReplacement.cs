@@ -88,14 +88,16 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         var replica = lost.Replicas[0];
         var isTooLate = replica.Server.Info.MasterSilentFor
             > Elections.LongestDisconnection(view) + RedisConfig.NodeTimeout(view.Spec);
-        return lost is { Returned: null, HadNoSlot: false }
-            && !MayTakeOver
-            && (isTooLate || !CanBeElected(replica))
-            && LostHalf.Of(view) is { } half
-            && ReplicaFitness.FindOwnObstacle(view, lost, replica) is null
-            && ReplicaFitness.FindMissingData(view, lost, replica) is null
-                ? PromoteUnlessAsked(replica, half: half)
-                : null;
+        var isUnresponsiveOwner = lost is { Returned: null, HadNoSlot: false };
+        var needsProof = isUnresponsiveOwner && !MayTakeOver && (isTooLate || !CanBeElected(replica));
+        if (!needsProof || LostHalf.Of(view) is not { } half)
+        {
+            return null;
+        }
+
+        var isEligible = ReplicaFitness.FindOwnObstacle(view, lost, replica) is null
+            && ReplicaFitness.FindMissingData(view, lost, replica) is null;
+        return isEligible ? PromoteUnlessAsked(replica, half: half) : null;
     }
 
     /// <summary>
@@ -107,7 +109,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         var replica = lost.Replicas[0];
         var size = replica.Server.Cluster.Size;
         var half = LostHalf.Covers(view.Spec, size - _voters.Count, size)
-            ? "A replica is promoted once no server has heard from the silent half for twice cluster-node-timeout. "
+            ? "A replica is promoted once half of the masters have been unreachable for twice cluster-node-timeout. "
             : "";
         return CanBeElected(replica)
             ? Await(
@@ -181,7 +183,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         if (lost.Fate.End != ProcessEnd.Proven)
         {
             return Await(
-                "AwaitingProof", $"{noMajority}, and nothing proves that {lost.Name} ended. {HowToProceed(replica)}");
+                "AwaitingProof", $"{noMajority}, and {lost.Name} may still be running. {HowToProceed(replica)}");
         }
 
         if (FindUnreachableReplica() is { } unreachable)
@@ -189,7 +191,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             return Await(
                 "AwaitingProof",
                 $"{Loss}. Its replica {unreachable}, and may have newer data than {replica}: bring it back. "
-                    + $"To go on without what only that one has, {HowToPromote(replica)}");
+                    + $"To continue without that data, {HowToPromote(replica)}");
         }
 
         return PromoteUnlessAsked(replica);
@@ -248,7 +250,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
             ReplicationId = replica.Server.Info.ReplicationId,
             Half = half,
-            Fate = half is null ? lost.Fate.Description : "half of the masters are lost, and have stopped their writes",
+            Fate = half is null ? lost.Fate.Description : "half of the masters are lost, and no longer accept writes",
             RanOutOfMemory = lost.Fate.RanOutOfMemory,
             Despite = despite,
             IsEmpty = !replica.Server.HoldsKeys,

@@ -92,13 +92,13 @@ public sealed record NodeFate(ProcessEnd End, string Description)
         {
             (false, true) => new NodeFate(ProcessEnd.Unknown, "its container runs"),
             (false, false) => new NodeFate(ProcessEnd.Unknown, $"its node {pod.Host} does not report"),
-            (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process ended")
+            (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process exited")
             {
                 RanOutOfMemory = pod.RanOutOfMemory,
                 MayRunAgain = pod.IsRunning && !trace.IsAnother(pod),
             },
             (true, false) => new NodeFate(
-                ProcessEnd.Likely, $"its process ended, and its node {pod.Host} does not report any more"),
+                ProcessEnd.Likely, $"its process exited, and its node {pod.Host} does not report any more"),
         };
     }
 
@@ -107,7 +107,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     {
         if (trace.HasEnded)
         {
-            return new NodeFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.Host} had ended");
+            return new NodeFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.Host} exited");
         }
 
         var what = pod is null ? "its pod is gone" : "its pod was replaced";
@@ -122,7 +122,7 @@ public sealed record NodeFate(ProcessEnd End, string Description)
             { IsOutOfService: true } =>
                 new NodeFate(ProcessEnd.Proven, $"{what}, and its node {name} is out of service"),
             { ReadySince: { } since } when since < endsBefore && pod?.Pod.Metadata.CreationTimestamp < endsBefore =>
-                new NodeFate(ProcessEnd.Proven, $"{what} long ago, and its node {name} has ended the process since"),
+                new NodeFate(ProcessEnd.Proven, $"{what} long ago, and its node {name} has since killed the process"),
             var host => new NodeFate(ProcessEnd.Likely, $"{what}, and its node {name} may still run the process")
             {
                 IsProvenInTime = pod is not null && host.IsReady,

@@ -132,8 +132,8 @@ public sealed record PromoteReplica(
 
     async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if ((Mode == FailoverMode.Takeover || IsConnected)
-            && Half is null
+        var needsProofOfExit = (Mode == FailoverMode.Takeover || IsConnected) && Half is null;
+        if (needsProofOfExit
             && Trace is not null
             && await DoubtProofAsync(context.Kubernetes, Trace, cancellationToken) is { } unproven)
         {
@@ -166,13 +166,13 @@ public sealed record PromoteReplica(
             var hosts = nodes.OfType<V1Node>().Select(HostObservation.Of).ToList();
             var fate = NodeFate.Judge(trace, pod, name => hosts.Find(host => host.Name == name), EndsBefore);
             return fate.End != ProcessEnd.Proven
-                ? $"it is not proven any more that {MasterName} ended: {fate.Description}"
+                ? $"it is no longer certain that {MasterName} has exited: {fate.Description}"
                 : IsConnected && fate.MayRunAgain ? $"{MasterName} runs again, and {Candidate} is connected to it"
                 : null;
         }
         catch (KubernetesApiException e)
         {
-            return $"the API server does not say whether {MasterName} ended: {e.Message}";
+            return $"could not check with the API server whether {MasterName} has exited: {e.Message}";
         }
     }
 
@@ -212,7 +212,7 @@ public sealed record PromoteReplica(
         var info = Info.Read(answers[0]);
         if (Half is not null && Half.IsHeardAgain(nodes, info))
         {
-            return $"{Candidate} hears from a silent master again";
+            return $"{Candidate} is in contact with a lost master again";
         }
 
         var hasCopied = info is { IsMasterLinkUp: true, IsMasterSyncInProgress: false };
@@ -244,9 +244,13 @@ public sealed record PromoteReplica(
             return $"{Candidate} has restarted, or follows {MasterName} again";
         }
 
-        return nodes.Find(MasterId) is { Ip.Length: > 0 } master
-            && (!Addresses.Any(address => address.Host == master.Ip) || master.BusPort != (BusPort ?? master.BusPort))
-            ? $"{MasterName} is back at {master.Ip}"
-            : null;
+        if (nodes.Find(MasterId) is not { Ip.Length: > 0 } master)
+        {
+            return null;
+        }
+
+        var hasNewAddress = !Addresses.Any(address => address.Host == master.Ip);
+        var hasNewBusPort = master.BusPort != (BusPort ?? master.BusPort);
+        return hasNewAddress || hasNewBusPort ? $"{MasterName} is back at {master.Ip}" : null;
     }
 }

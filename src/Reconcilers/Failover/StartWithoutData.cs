@@ -59,8 +59,11 @@ public static class StartWithoutData
         var set = view.StatefulSet(pod.Shard);
         var mayBeReplaced = MemberNote.ReadAll(set).Any(note => note.IsMaster && note.Id != id)
             || FailoverHistory.Of(set).Last?.Master == id;
-        var haveEnded = SurvivingCopies.FindAmongSiblings(view, pod.Shard, id) is null;
-        return (mayBeReplaced ? haveEnded && view.Spec.ServesLostSlots : haveEnded || offer.FearsTakeover)
+        var haveSiblingsExited = SurvivingCopies.FindAmongSiblings(view, pod.Shard, id) is null;
+        var mayStart = mayBeReplaced
+            ? haveSiblingsExited && view.Spec.ServesLostSlots
+            : haveSiblingsExited || offer.FearsTakeover;
+        return mayStart
             ? Tell(pod, id, "start from its volume", StepOutcome.Done(
                 "ReplicaGivenUp", $"{pod.Name} starts from its volume, as its replica does not come back"))
             : null;
@@ -77,12 +80,18 @@ public static class StartWithoutData
     /// promoted instead, and if another master serves the slots, the gate opens on its own. If no server lists the
     /// master, as in a single-shard cluster, only the member annotations identify its replicas.
     /// </summary>
-    static bool IsLost(ClusterView view, int shard, NodeId id) =>
-        !view.Members.Any(member => member.Id == id || member.Server.Myself.MasterId == id)
-        && SurvivingCopies.FindPossibleCopy(view, id) is null
-        && (view.Members.Any(member => member.Server.Nodes.Find(id) is not null)
-            || SurvivingCopies.FindAmongSiblings(view, shard, id) is null)
-        && !IsReplaced(view, id);
+    static bool IsLost(ClusterView view, int shard, NodeId id)
+    {
+        var hasResponsiveCopy = view.Members.Any(member => member.Id == id || member.Server.Myself.MasterId == id);
+        if (hasResponsiveCopy || SurvivingCopies.FindPossibleCopy(view, id) is not null)
+        {
+            return false;
+        }
+
+        var isListed = view.Members.Any(member => member.Server.Nodes.Find(id) is not null);
+        var mayHaveUnlistedReplica = !isListed && SurvivingCopies.FindAmongSiblings(view, shard, id) is not null;
+        return !mayHaveUnlistedReplica && !IsReplaced(view, id);
+    }
 
     /// <summary>
     /// Whether some server lists this master, and other masters serve all the slots attributed to it.

@@ -92,7 +92,7 @@ sealed class FencedTakeover(
 
     string DescribePromotion()
     {
-        var promoted = $"{Candidate} replaced {_master}, which is fenced on a node out of reach";
+        var promoted = $"{Candidate} replaced {_master}, which is fenced on an unreachable node";
         var longer = Math.Round((_master.FenceClosesWithin - Fence.ClosesWithin).TotalSeconds);
         return longer > 0 ? $"{promoted}; this took {longer} s longer, as that master may be saturated" : promoted;
     }
@@ -125,7 +125,7 @@ sealed class FencedTakeover(
             && state.AsText() is "connect" or "connecting";
         return !isUnlinked ? "a replica has reached its node again"
             : now().Shard.DarkMaster is null ? "its node answers again, or a replica does not"
-            : nodes.Find(Candidate.Id) is not { IsLinkUp: true } ? $"another replica would not hear of {Candidate}"
+            : nodes.Find(Candidate.Id) is not { IsLinkUp: true } ? $"another replica has no bus link to {Candidate}"
             : null;
     }
 

@@ -35,7 +35,7 @@ public sealed record OtherSide(
         var size = CountOwners(nodes);
         var votes = Math.Min(CountMasters(nodes, cutSince), size - 1);
         return votes * 2 > size && rivals.Exists(rival => rival.Pulse is null || cutSince is not null)
-            ? "a majority of the masters is out of reach, and may elect its replica"
+            ? "a majority of the masters is unreachable, and may elect its replica"
             : null;
     }
 
@@ -55,7 +55,7 @@ public sealed record OtherSide(
         // Promotions give this side a majority, while the other side may have one too.
         return policy == QuorumLossPolicy.Manual ? "no majority of masters answers, and recovery.quorumLoss is Manual"
             : silent * 2 > size && Shards.FirstOrDefault(MayHaveTwoWriters) is { } shard
-                ? $"most masters are out of reach, and may go on serving the shard of {shard.Servers[0]}"
+                ? $"most masters are unreachable, and may keep serving the shard of {shard.Servers[0]}"
             : null;
     }
 
@@ -67,10 +67,15 @@ public sealed record OtherSide(
     static bool MayHaveTwoWriters(ShardPulse shard)
     {
         var near = shard.Servers.Where(server => server.Answers).ToList();
-        return near.Count < shard.Servers.Count
-            && shard.DarkMaster is null
-            && !shard.Servers.Except(near).All(server => server.Server == shard.Replaced)
-            && near is not [{ Info: { IsMaster: true, GoodReplicas: 0, Readers: 0 } }];
+        if (near.Count == shard.Servers.Count)
+        {
+            return false;
+        }
+
+        var isOtherSideFenced = shard.DarkMaster is not null
+            || shard.Servers.Except(near).All(server => server.Server == shard.Replaced);
+        var isThisSideFenced = near is [{ Info: { IsMaster: true, GoodReplicas: 0, Readers: 0 } }];
+        return !isOtherSideFenced && !isThisSideFenced;
     }
 
     static int CountOwners(ClusterNodesTable nodes) => nodes.Nodes.Count(node => !node.Slots.IsEmpty);

@@ -131,7 +131,7 @@ sealed class ShardFence(int shard, FencePorts ports)
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            outcome = StepOutcome.Failed($"could not look after the fence of {server}: {e.Message}");
+            outcome = StepOutcome.Failed($"could not update the fence of {server}: {e.Message}");
         }
 
         var isDone = outcome.Result == StepResult.Done;

@@ -116,7 +116,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
         return master.Bar == 0 && isDue ? new(FenceChange.Raise, master.Server) { After = Steady } : null;
     }
 
-    /// <summary>Whether the replica was in sync, and so can be elected.</summary>
+    /// <summary>Whether a disconnected replica was in sync before, and so can be elected.</summary>
     static bool IsWaitingForLink(Pulse replica) =>
         replica.Info is { IsMasterSyncInProgress: false, MasterSilentFor: not null };
 }

@@ -143,7 +143,7 @@ public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers
         return StepOutcome.Of(
             await context.ExecuteAsync(Sender, _ => null, commands, cancellationToken),
             $"{Sender} refused to meet others",
-            new StepOutcome(StepResult.Done, $"{Sender} greeted {Plural.Of(commands.Count, "server")}"));
+            new StepOutcome(StepResult.Done, $"{Sender} sent CLUSTER MEET to {Plural.Of(commands.Count, "server")}"));
     }
 }
 

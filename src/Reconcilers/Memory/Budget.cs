@@ -31,7 +31,7 @@ public sealed record Budget(BudgetKind Kind, ServerTrack Server, long Room, long
     /// <summary>The fraction of the budget that writes may consume unthrottled. Most forks need no more.</summary>
     const double FreePart = 0.6;
 
-    /// <summary>Bytes excluded from the unthrottled part, as even the slowest writes may need them all.</summary>
+    /// <summary>A reserve in which writes are always throttled, as even the slowest may need all of it.</summary>
     const long NeverFree = 96 << 20;
 
     /// <summary>The reaction time: how long writes continue before the next decision can throttle them.</summary>

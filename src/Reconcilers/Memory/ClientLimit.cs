@@ -35,7 +35,8 @@ public sealed class ClientLimit
     /// <summary>Returns the new <c>maxmemory-clients</c> in bytes; null if the current value is close enough.</summary>
     public long? FindChange(ServerTrack server, ServerTrack master, MemoryLevels levels)
     {
-        var (use, arriving) = (server.Use, CountArriving(server, master) * PerNewConnection);
+        var use = server.Use;
+        var arriving = CountArriving(server, master) * PerNewConnection;
         var present = DirectiveText.Amount(server.Settings.GetValueOrDefault(MemoryDefaults.Clients, ""));
 
         // Free pages that the allocator still holds may or may not be reusable for the next buffer. The limit is
@@ -64,7 +65,8 @@ public sealed class ClientLimit
     long FindShare(ServerTrack server, MemoryLevels levels)
     {
         var (info, use, now) = (server.Info, server.Use, server.AnsweredAt!.Value);
-        var (counted, large) = (info.UsedMemory - use.WriteBuffers, info.ClientMemory - use.FixedClientBuffers);
+        var counted = info.UsedMemory - use.WriteBuffers;
+        var large = info.ClientMemory - use.FixedClientBuffers;
         var least = levels.MaxMemory / 10;
         var blocksWrites = info is { IsMaster: true, EvictablePart: 0 } && counted >= levels.MaxMemory && large > least;
         _blockedSince = blocksWrites ? _blockedSince ?? now : null;

@@ -50,11 +50,14 @@ public sealed class CopyAttempts
         var caughtUp = replicas.Count(replica => replica is { Info.IsMasterLinkUp: true, Lag: <= CaughtUp });
         if (_last is not null && caughtUp > _caughtUp)
         {
-            (Failures, _ofReplicas, _last) = (0, 0, null);
+            Failures = 0;
+            _ofReplicas = 0;
+            _last = null;
         }
         else if (now - _failedAt > RememberedFor)
         {
-            (Failures, _ofReplicas) = (0, 0);
+            Failures = 0;
+            _ofReplicas = 0;
         }
 
         if (isSending && _last?.Fork != fork)
@@ -79,7 +82,8 @@ public sealed class CopyAttempts
 
     void NoteFailure(TimeSpan now, bool isOfReplica)
     {
-        (Failures, _failedAt) = (Failures + 1, now);
+        Failures++;
+        _failedAt = now;
         if (isOfReplica)
         {
             _ofReplicas++;

@@ -11,12 +11,12 @@ static class GuardWords
         BudgetKind.Buffer => new(
             shard,
             SlowCause.Buffer,
-            $"writes to shard {shard} are slowed, so that the replication buffer of {budget.Server.Pod} does not "
+            $"writes to shard {shard} are throttled, so that the replication buffer of {budget.Server.Pod} does not "
             + "overflow: raise spec.resources.limits.memory, or client-output-buffer-limit in spec.config"),
         BudgetKind.AofBuffer => new(
             shard,
             SlowCause.Buffer,
-            $"writes to shard {shard} are slowed, so that {budget.Server.Pod} stays within its memory while writes "
+            $"writes to shard {shard} are throttled, so that {budget.Server.Pod} stays within its memory while writes "
             + "wait for its disk: use faster volumes, or raise spec.resources.limits.memory"),
         BudgetKind.Growth => new(
             shard,
@@ -26,20 +26,20 @@ static class GuardWords
         _ => new(
             shard,
             SlowCause.Fork,
-            $"writes to shard {shard} are slowed, so that {budget.Server.Pod} stays within its memory while it forks: "
-            + Remedy(budget.Server)),
+            $"writes to shard {shard} are throttled, so that {budget.Server.Pod} stays within its memory while it "
+            + $"forks: {Remedy(budget.Server)}"),
     };
 
     public static SlowedShard OfGivenUp(int shard, ServerTrack server) => new(
         shard,
         SlowCause.CopyGivenUp,
-        $"{server.Pod} gave up a copy of its keys, as even slowed writes would have exhausted its memory: "
+        $"{server.Pod} aborted a copy of its keys, as even throttled writes would have exhausted its memory: "
         + Remedy(server));
 
     public static SlowedShard OfStopped(int shard, ServerTrack server) => new(
         shard,
         SlowCause.Stopped,
-        $"writes to shard {shard} waited longer than 0.5 s for a fork of {server.Pod} that could not be given up, "
+        $"writes to shard {shard} waited longer than 0.5 s for a fork of {server.Pod} that could not be aborted, "
         + $"as shorter pauses would have exhausted its memory: {Remedy(server)}");
 
     public static SlowedShard OfDelayed(int shard, ServerTrack master, TimeSpan delay) => new(

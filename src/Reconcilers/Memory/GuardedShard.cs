@@ -20,7 +20,7 @@ sealed record GuardedShard(
     /// <summary>A master with fewer bytes than this completes a full sync before any buffer can fill.</summary>
     const long LeastMemory = 8 << 20;
 
-    /// <summary>Returns null if the shard needs no guard: no memory limit, due full sync or Valkey pause bug.</summary>
+    /// <summary>Returns null unless the shard has a memory limit, a pending full sync or Valkey's pause bug.</summary>
     public static GuardedShard? Of(ClusterView view, int shard)
     {
         if (view.Spec.Paused || Credentials.ForOperator(view.Observation.CredentialsSecret) is not { } login)

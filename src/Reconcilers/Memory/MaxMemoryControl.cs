@@ -37,7 +37,8 @@ public sealed class MaxMemoryControl
     /// <param name="isPressed">Whether a server is above the level at which the guard takes over maxmemory.</param>
     public long? Advance(ServerTrack master, MemoryLevels levels, long allowed, bool isPressed)
     {
-        var (info, now, step) = (master.Info, master.AnsweredAt!.Value, Math.Max(1, levels.MaxMemory / Steps));
+        var (info, now) = (master.Info, master.AnsweredAt!.Value);
+        var step = Math.Max(1, levels.MaxMemory / Steps);
         var present = PresentOf(info, levels);
 
         // Leave some memory for keys, or a cache would refuse writes even after evicting everything.

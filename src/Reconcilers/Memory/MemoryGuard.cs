@@ -86,7 +86,8 @@ public sealed class MemoryGuard(IRedisNodes redis, TimeProvider time, Action<Nam
 
         foreach (var index in cluster?.Shards.Keys.Union(wanted.Keys).Order().ToList() ?? [])
         {
-            var (shard, running) = (wanted.GetValueOrDefault(index), cluster!.Shards.GetValueOrDefault(index));
+            var shard = wanted.GetValueOrDefault(index);
+            var running = cluster!.Shards.GetValueOrDefault(index);
             running?.Guard.Follow(shard);
             if (running is null && shard is not null)
             {

@@ -43,7 +43,8 @@ sealed class PolledServer(string pod, Interventions interventions)
     {
         if (Asking is { IsCompleted: true, Result: var answer })
         {
-            (Asking, IsUnreachable) = (null, answer is null);
+            Asking = null;
+            IsUnreachable = answer is null;
             if (answer is not null)
             {
                 Add(answer);

@@ -186,9 +186,11 @@ sealed class ShardGuard(
             var watched = _servers.GetValueOrDefault(server.PodUid) ?? new PolledServer(server.Pod, Interventions);
             _servers[server.PodUid] = watched;
             watched.Commands = new GuardCommands(redis, server, shard.Login);
-            (watched.Track.Limit, watched.Track.AppendsOnly) = (limit, shard.AppendsOnly);
+            watched.Track.Limit = limit;
+            watched.Track.AppendsOnly = shard.AppendsOnly;
             watched.Track.MaxMemory = shard.Policy.MaxMemory;
-            (watched.Track.Files.Volume, watched.Track.Files.PodEndsForks) = (volume, endsForks);
+            watched.Track.Files.Volume = volume;
+            watched.Track.Files.PodEndsForks = endsForks;
         }
     }
 

@@ -57,8 +57,11 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     public void HandOverTo(ProjectedNode successor)
     {
-        (successor.IsMaster, successor.Slots, successor.Data) = (true, Slots, Data);
-        (IsMaster, Slots) = (false, SlotSet.Empty);
+        successor.IsMaster = true;
+        successor.Slots = Slots;
+        successor.Data = Data;
+        IsMaster = false;
+        Slots = SlotSet.Empty;
     }
 
     /// <summary>Returns the server's line in CLUSTER NODES.</summary>

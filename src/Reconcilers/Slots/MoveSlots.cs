@@ -277,7 +277,7 @@ public sealed record MoveSlots(
         await source.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.AnswerWithin, cancellationToken);
         await target.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.AnswerWithin, cancellationToken);
         return StepOutcome.Refused(
-            $"could not {Description}: {refusal}; both servers were told to read their users again, "
+            $"could not {Description}: {refusal}; both servers have been asked to reload their ACL users, "
             + "which the pods get from the Secret within a minute",
             "MissingRights");
     }

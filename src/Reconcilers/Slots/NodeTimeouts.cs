@@ -25,7 +25,7 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
         var replies = await session.ExecuteAsync([Get], AnswerWithin, cancellationToken);
         return Get.Read(replies[0]).TryGetValue(Directive, out var text) && TryParse(text, out var value)
             ? value
-            : throw new FormatException($"{session.Endpoint} does not say its {Directive}");
+            : throw new FormatException($"{session.Endpoint} did not report its {Directive}");
     }
 
     /// <summary>Saves the old value in the annotation, then raises the timeout on all servers.</summary>

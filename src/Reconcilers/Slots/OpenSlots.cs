@@ -216,9 +216,16 @@ public static class OpenSlots
     /// Whether a server that does not answer as a master may hold keys. It does not if another server of its shard has
     /// replaced it, because it then returns as a replica.
     /// </summary>
-    static bool MayHoldKeys(ClusterView view, NodeId id, Member? holder) => view.Find(id) is { } member
-        ? member.Server.Myself.MasterId is { } master && view.Find(master) is not { Server.IsMaster: true }
-        : (GoneNodes.MayReturn(view, id) || GoneNodes.IsFollowed(view, id)) && !IsReplaced(view, id, holder);
+    static bool MayHoldKeys(ClusterView view, NodeId id, Member? holder)
+    {
+        if (view.Find(id) is { } member)
+        {
+            return member.Server.Myself.MasterId is { } master && view.Find(master) is not { Server.IsMaster: true };
+        }
+
+        var mayKeysSurvive = GoneNodes.MayReturn(view, id) || GoneNodes.IsFollowed(view, id);
+        return mayKeysSurvive && !IsReplaced(view, id, holder);
+    }
 
     /// <summary>
     /// Whether a master of the same shard has replaced the server. One without slots must hold the keys.
@@ -235,7 +242,7 @@ public static class OpenSlots
     static Refusal Refuse(string holders, SlotSet slots) => new(
         "SlotConflict",
         $"slots {slots} are open, and {holders} all hold keys of them: compare the keys "
-        + "(CLUSTER GETKEYSINSLOT SLOT 100 on each) and decide whose count: see SlotConflict in docs/conditions.md")
+        + "(CLUSTER GETKEYSINSLOT SLOT 100 on each) and decide which to keep: see SlotConflict in docs/conditions.md")
     {
         HidesKeys = true,
     };

@@ -64,7 +64,7 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
     /// <summary>Returns why the rival would lose keys if the epoch were raised; null if it would not.</summary>
     string? FindObjection(ServerReference rival, ClusterNodesTable nodes) =>
         nodes.Myself?.Slots.Overlaps(Slots) != false ? $"{rival} claims slots of {Master} by now"
-        : SeeksElection(nodes, Id) ? $"{rival} takes {Master} for failed, and may be elected"
+        : SeeksElection(nodes, Id) ? $"{rival} considers {Master} failed, and may be elected"
         : null;
 
     string? FindObstacle(ClusterNodesTable nodes, TimeSpan sinceRivalsWereAsked) =>

@@ -24,7 +24,7 @@ public static class ReportStrayKeys
         Reason,
         holder.Server.HidesForeignKeys
             ? $"{holder} holds keys of slots that other masters own, so clients do not see these keys. Its version "
-                + $"does not tell in which slots: {Reason} in docs/conditions.md says how to bring them back"
+                + $"does not report which slots: {Reason} in docs/conditions.md says how to bring them back"
             : $"{holder} holds keys of slots {slots}, which other masters own, so clients do not see these keys. On "
                 + $"{holder}, CLUSTER GETKEYSINSLOT {slots.First()} 100 lists them. CLUSTER SETSLOT {slots.First()} "
                 + $"IMPORTING {owner.Id} brings them back. For stale copies, see {Reason} in docs/conditions.md")

@@ -55,7 +55,7 @@ public static class SettleEpochs
             return null;
         }
 
-        var message = $"no slot leaves {source} until {rival} has heard of its epoch, {epoch}, and has another one";
+        var message = $"no slot leaves {source} until {rival} knows its epoch, {epoch}, and has a different one";
         return new Wait("SettlingEpochs", message, view.GossipInterval) { IsLocal = true };
     }
 
@@ -110,9 +110,12 @@ public static class SettleEpochs
         master.Server is { Slots.IsEmpty: false, Info.IsLoading: false }
         && !master.Server.Slots.Overlaps(view.Owners.Contested)
         && !view.Members.Any(other => RaiseEpoch.SeeksElection(other.Server.Nodes, master.Id))
-        && !absent.Exists(node => node.Slots.Overlaps(master.Server.Slots)
-            && NodeTrace.Of(view, node.Id)?.Pod is { } pod
-            && !ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod));
+        && !absent.Exists(node => IsClaimantInOtherShard(view, node, master));
+
+    static bool IsClaimantInOtherShard(ClusterView view, ClusterNode node, Member master) =>
+        node.Slots.Overlaps(master.Server.Slots)
+        && NodeTrace.Of(view, node.Id)?.Pod is { } pod
+        && !ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod);
 
     /// <summary>Returns the CLUSTER NODES entries of slot owners that may be in an unresponsive pod.</summary>
     static List<ClusterNode> FindAbsentOwners(ClusterView view) => view.Unreachable.Count == 0 ? [] :

@@ -3,7 +3,9 @@ namespace Slotwise.Reconcilers.Writes;
 /// <summary>The inputs of <see cref="CatchUpMachine"/>, other than the standby's stored write record.</summary>
 public sealed record CatchUpFacts(DateTimeOffset Now, string ClusterUid)
 {
-    /// <summary>If so, the follower gets no orders, and a catch-up would lock readers out for nothing.</summary>
+    /// <summary>
+    /// Whether the spec is invalid. The follower then gets no orders, so a catch-up would lock readers out for nothing.
+    /// </summary>
     public bool IsSpecInvalid { get; init; }
 
     /// <summary>Whether a master with slots has the <see cref="HalfMark"/>.</summary>

@@ -18,7 +18,7 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     public string? Obstacle => record.CatchUp?.Stage switch
     {
         CatchUpStage.Copying => "see the condition Following",
-        CatchUpStage.Opening when _seen.HalfMarked is not [] || view.Members.Count == 0 => "removing the marks",
+        CatchUpStage.Opening when _seen.HalfMarked is not [] || view.Members.Count == 0 => "removing restore markers",
         CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMark) => "waiting for a failover",
 
         // After a promotion, replicas that have lost their link are not waited for.
@@ -27,8 +27,8 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
         _ when !view.MastersAgree || _seen.HalfMarked is null => "not every slot has a master that answers",
         CatchUpStage.Preparing when !IsFollowerReady => "the follower cannot go on: see the condition Following",
         CatchUpStage.Preparing => ObservedRun.FindOldFile(view),
-        _ when view.Members.FirstOrDefault(LetsClientsRead) is { } open => $"{open} has not closed its users yet",
-        _ when Unmarked.FirstOrDefault() is { } master => $"{master} lacks the mark of the restore",
+        _ when view.Members.FirstOrDefault(LetsClientsRead) is { } open => $"{open} still lets clients read",
+        _ when Unmarked.FirstOrDefault() is { } master => $"{master} lacks the restore marker",
         _ => FindLateReplica((info, master) =>
             info.IsMasterLinkUp && info.FunctionLibraries < master.FunctionLibraries),
     };

@@ -56,7 +56,7 @@ public sealed class WriteState
     public static WriteState Of(ClusterView view) =>
         view.GetOrDerive(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
 
-    /// <summary>Whether a follower's write block must stay on the server, as ACLs do not replace it yet.</summary>
+    /// <summary>Whether the server must keep a follower's read-only marker, as ACLs do not replace it yet.</summary>
     public bool NeedsBar(Member member) =>
         BarOf(member) is >= WriteBar.Tentative and var bar && (Now.IsHandedOver ? Writers.Any() : bar != Now.OwnToken);
 
@@ -174,10 +174,18 @@ public sealed class WriteState
     /// Whether the cluster may start following. A <c>spec.follow</c> that is left in Git, or returns with a revert,
     /// must neither make a cluster that serves writers read-only nor promote a recreated cluster.
     /// </summary>
-    bool MayBegin(WriteRecord record, RedisClusterFollow wanted) =>
-        wanted.Promote is null && !RestoreState.Of(_view).WasClosed && !record.IsRestoring
-        && (record.IsHandedOver || _view.Observation is { CredentialsSecret: null, WasFormed: false }
-            || (_view.Spec.ReadOnly == true && wanted.SourceName != record.Follow?.SourceName));
+    bool MayBegin(WriteRecord record, RedisClusterFollow wanted)
+    {
+        if (wanted.Promote is not null || RestoreState.Of(_view).WasClosed || record.IsRestoring)
+        {
+            return false;
+        }
+
+        var isNewCluster = _view.Observation is { CredentialsSecret: null, WasFormed: false };
+        return record.IsHandedOver
+            || isNewCluster
+            || (_view.Spec.ReadOnly == true && wanted.SourceName != record.Follow?.SourceName);
+    }
 
     bool IsEmpty() =>
         _view.IsFormed && !_view.Masters.Any(master => master.Server.Info.IsLoading || master.Server.HoldsKeys);
