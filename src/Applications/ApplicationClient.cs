@@ -122,7 +122,8 @@ public sealed class ApplicationClient : IAsyncDisposable
             && attempt is { Failure: null, FollowedAsk: false }
             && !_watch.Membership.OwnsSlots(attempt.Server))
         {
-            attempt = attempt with { Failure = new RedisConnectionException(attempt.Server.Endpoint, "is no master") };
+            var failure = new RedisConnectionException(attempt.Server.Endpoint, "is not a master");
+            attempt = attempt with { Failure = failure };
         }
 
         if (attempt.MayPass)

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Objects;
 namespace Slotwise.Gateway;
 
 /// <summary>The state of one client connection, which can be drained or aborted.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "others may end a connection that has just ended, and Cut releases the only timer")]
+[SuppressMessage("Design", "CA1001", Justification = "it may be aborted after closing, which frees its only timer")]
 sealed class ClientConnection(GatewayRoute route)
 {
     readonly CancellationTokenSource _drain = new();

@@ -31,10 +31,10 @@ sealed partial class GatewayLog(ILogger logger)
     [LoggerMessage(Level = LogLevel.Information, Message = "Draining {Count} connections")]
     public partial void Draining(int count);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Ended as asked")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Shutdown complete")]
     public partial void Ended();
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "Ending after an unexpected error")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Exiting after an unexpected error")]
     public partial void Failed(Exception error);
 
     public void CannotListen(int port, string reason) => Warn(nameof(CannotListen), $"Port {port} accepts no clients: {reason}");
@@ -42,11 +42,11 @@ sealed partial class GatewayLog(ILogger logger)
     public void NoServer(string reason) => Warn(nameof(NoServer), $"No server of the cluster was found: {reason}");
 
     public void Unreachable(string? pod, string reason) =>
-        Warn($"{nameof(Unreachable)} {pod}", $"Clients of {(pod is null ? "the first connection" : $"pod {pod}")} are turned away: {reason}");
+        Warn($"{nameof(Unreachable)} {pod}", $"Clients of {(pod is null ? "the first connection" : $"pod {pod}")} are rejected: {reason}");
 
-    public void Full(int limit) => Warn(nameof(Full), $"Clients are turned away: the gateway is at its limit of {limit} connections: {MoreRoom}");
+    public void Full(int limit) => Warn(nameof(Full), $"Clients are rejected: the gateway is at its limit of {limit} connections: {MoreRoom}");
 
-    public void TooSlow(int limit) => Warn(nameof(TooSlow), $"Clients are cut off: more than {limit} are slow to read their replies: {MoreRoom}");
+    public void TooSlow(int limit) => Warn(nameof(TooSlow), $"Clients are disconnected: more than {limit} are slow to read their replies: {MoreRoom}");
 
     public void HandshakeFailed(EndPoint? client, string reason) => Warn(nameof(HandshakeFailed), $"The TLS handshake with {client} failed: {reason}");
 

@@ -30,7 +30,9 @@ sealed class GatewayServer : IDisposable
     /// <param name="waitFor">Receives why the gateway is not ready, and null once it is.</param>
     public GatewayServer(GatewayOptions options, Action<string?> waitFor, GatewayLog log)
     {
-        (_options, _waitFor, _log) = (options, waitFor, log);
+        _options = options;
+        _waitFor = waitFor;
+        _log = log;
         _settings = new SettingsFile(options.SettingsFile, log);
         _finder = new ServerFinder(_settings, options.Seeds, log, _stopped.Token);
         _dialer = new ServerDialer(_settings, _finder, log, _stopped.Token);
@@ -65,7 +67,8 @@ sealed class GatewayServer : IDisposable
 
     async Task FollowSettingsAsync(Task finding, CancellationToken ending)
     {
-        var (areOpen, isReady) = (false, false);
+        var areOpen = false;
+        var isReady = false;
         Task? shutdownDelay = null;
         Task? withoutServers = null;
         while (shutdownDelay is not { IsCompleted: true } && withoutServers is not { IsCompleted: true })

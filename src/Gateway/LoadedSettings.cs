@@ -17,7 +17,7 @@ sealed class LoadedSettings
     /// <exception cref="FormatException">The content is invalid. The message contains no secret.</exception>
     public LoadedSettings(ReadOnlySpan<byte> json, LoadedSettings? former)
     {
-        _file = GatewaySettings.Parse(json) ?? throw new FormatException("it is no JSON, or a field is missing or has the wrong type");
+        _file = GatewaySettings.Parse(json) ?? throw new FormatException("it is not JSON, or a field is missing or has the wrong type");
         Stamp = GatewaySettings.StampOf(json);
         _hostSuffix = HostOf("");
         _names = new NodeNames(new(_file.Namespace, _file.Cluster));

@@ -29,7 +29,10 @@ sealed class ServerFinder
 
     public ServerFinder(SettingsFile settings, IReadOnlyList<string> seeds, GatewayLog log, CancellationToken stopping)
     {
-        (_settings, _seeds, _log, _stopping) = (settings, seeds, log, stopping);
+        _settings = settings;
+        _seeds = seeds;
+        _log = log;
+        _stopping = stopping;
         _round = new SharedCall<bool>(AskKnownAsync, RefreshPause);
     }
 
@@ -68,7 +71,7 @@ sealed class ServerFinder
         var settings = _settings.Current;
         if (table.Myself is null || settings.PodOf(table.Myself) is null)
         {
-            throw new RedisConnectionException(connection.Endpoint, "the server names no pod of this cluster");
+            throw new RedisConnectionException(connection.Endpoint, "the server is not a pod of this cluster");
         }
 
         lock (_lock)

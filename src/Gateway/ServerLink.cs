@@ -8,7 +8,7 @@ namespace Slotwise.Gateway;
 sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFinder finder, GatewayLog log)
 {
     /// <summary>
-    /// The limit on concurrent dials. Hundreds of handshakes would all be slow, and delay the witness.
+    /// The limit on concurrent dials. Hundreds of handshakes would all be slow, and delay the probes.
     /// </summary>
     const int MaxDials = 8;
 

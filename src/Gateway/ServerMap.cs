@@ -17,7 +17,8 @@ sealed class ServerMap
 
     ServerMap(Dictionary<string, ServerPlace> byPod, Dictionary<string, string> podByIp)
     {
-        (_byPod, _podByIp) = (byPod, podByIp);
+        _byPod = byPod;
+        _podByIp = podByIp;
         Members = [.. byPod.Values.Where(place => place.Member is not null).OrderBy(place => place.Pod, StringComparer.Ordinal)];
     }
 
@@ -46,7 +47,8 @@ sealed class ServerMap
             .Select(node => (Pod: settings.PodOf(node)!, Node: node))
             .ToList();
         var hasJoined = HasJoined(table);
-        var (byPod, podByIp) = (new Dictionary<string, ServerPlace>(), new Dictionary<string, string>());
+        var byPod = new Dictionary<string, ServerPlace>();
+        var podByIp = new Dictionary<string, string>();
 
         // Precedence: the server's live links, then the existing map, then the server's stale entries.
         foreach (var (pod, node) in nodes.Where(said => IsHeard(said.Node)))

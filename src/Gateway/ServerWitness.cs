@@ -5,9 +5,9 @@ using System.Security.Authentication;
 namespace Slotwise.Gateway;
 
 /// <summary>
-/// Opens connections for clients to one IP, and verifies that they reach the expected pod. The witness is the gateway's
-/// own connection, on which the server accepted the password and named its pod. If it was open before a client's
-/// connection and still responds afterwards, both reach the same process.
+/// Opens connections for clients to one IP, and verifies that they reach the expected pod. It keeps a connection of its
+/// own, on which the server accepted the password and named its pod. If that was open before a client's connection and
+/// still responds afterwards, both reach the same process.
 /// </summary>
 sealed class ServerWitness : IAsyncDisposable
 {
@@ -28,7 +28,10 @@ sealed class ServerWitness : IAsyncDisposable
 
     public ServerWitness(string pod, string ip, SettingsFile settings, ServerFinder finder)
     {
-        (_pod, _ip, _settings, _finder) = (pod, ip, settings, finder);
+        _pod = pod;
+        _ip = ip;
+        _settings = settings;
+        _finder = finder;
         _check = new SharedCall<Answer>(PingOrProveAsync);
         _tryIdentities = new SharedCall<Accepted>(TryIdentitiesAsync);
     }
@@ -53,7 +56,7 @@ sealed class ServerWitness : IAsyncDisposable
                 var (after, serves) = await _check.NextAsync().WaitAsync(cancellationToken);
                 if (member is not null && !(serves && after.Node == member))
                 {
-                    throw Failure("the server loads its data, or has not joined");
+                    throw Failure("the server is loading its data, or has not joined");
                 }
 
                 if (ReferenceEquals(after, before) && after.Connection.Endpoint.Port == settings.ServerPort)
@@ -158,7 +161,7 @@ sealed class ServerWitness : IAsyncDisposable
         }
         catch (RedisAuthenticationException) when (_accepted is not null)
         {
-            // The servers have a newer password. The witness is still logged in.
+            // The servers have a newer password. The existing connection is still logged in.
         }
 
         return _accepted!;

@@ -46,7 +46,7 @@ sealed class CommandReader(ReplicationLink link, long offset)
 
     TransferException Broken()
     {
-        link.Break(new(Failure.SourceRefused, "the source's stream is not that of Redis: deny its user PSYNC"));
+        link.Break(new(Failure.SourceRefused, "the source's stream is invalid: deny PSYNC to its user"));
         return link.End!;
     }
 

@@ -88,7 +88,7 @@ sealed class ReplicationLink : IDisposable
 
     public void Dispose()
     {
-        Break(Ended("is followed no more"));
+        Break(Ended("is no longer followed"));
         _receiving.Await();
         _spool.Dispose();
     }
@@ -155,7 +155,7 @@ sealed class ReplicationLink : IDisposable
                 if (info["shutdown_in_milliseconds"] is not null
                     || (_copyLength == Unknown && info.Replicas.Any(one => one is { Port: > 0, State: "wait_bgsave" })))
                 {
-                    Break(Ended("is ending, or has to serve a replica first"));
+                    Break(Ended("is shutting down, or has to sync a replica first"));
                 }
                 else if (_copyLength != Unknown)
                 {
@@ -165,7 +165,7 @@ sealed class ReplicationLink : IDisposable
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {
-            Break(Explain(error) ?? Ended("is followed no more"));
+            Break(Explain(error) ?? Ended("is no longer followed"));
         }
     }
 }

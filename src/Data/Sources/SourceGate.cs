@@ -181,8 +181,11 @@ sealed class SourceGate : IDisposable
         .All(server => !server.Send([ConfigRewrite.Command], _token)[0].IsError);
 
     /// <summary>Whether another switchover has closed the source, permanently or tentatively.</summary>
-    public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one => one.Value
-        >= (own.ClosedServers?.Contains(one.Server.Info.RunId) == true ? WriteBar.FirstToken : WriteBar.Tentative));
+    public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one =>
+    {
+        var isClosedByUs = own.ClosedServers?.Contains(one.Server.Info.RunId) == true;
+        return one.Value >= (isClosedByUs ? WriteBar.FirstToken : WriteBar.Tentative);
+    });
 
     /// <summary>Closes permanently: sets the token on closed servers, and closes restarted or new ones.</summary>
     /// <param name="wasClosed">Whether a run ID was seen closed. If it is open now, the user reopened it.</param>
@@ -191,7 +194,8 @@ sealed class SourceGate : IDisposable
     public bool CloseForGood(int token, Func<string, bool> wasClosed, string? uid)
     {
         // If no server is closed, the source's address may already lead to the promoted cluster.
-        if (IsSlotwise && (IsKeptClosed() || (Uid != uid && _servers.All(one => one.Value < WriteBar.Tentative))))
+        var mayBeAnotherCluster = Uid != uid && !HasBar;
+        if (IsSlotwise && (IsKeptClosed() || mayBeAnotherCluster))
         {
             return false;
         }
@@ -206,7 +210,7 @@ sealed class SourceGate : IDisposable
             .ToList();
         FoundOpen = open.Select(DescribeOpen).FirstOrDefault();
 
-        // A server that was open may have accepted writes, so it gets a different token, which proves nothing.
+        // A server that was open may have accepted writes, so it must not get the switchover's own token.
         Change((server, value, lag) =>
             due.Contains(server)
                 ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, lag, rights) : []);
@@ -264,7 +268,7 @@ sealed class SourceGate : IDisposable
         if (WriteBar.Read(Bar.Read(server.Check(Bar.Name, bar))) < WriteBar.Tentative)
         {
             throw new TransferException(
-                Failure.SourceNotClosed, $"something has reset {WriteBar.Directive} on {server}: pause that");
+                Failure.SourceNotClosed, $"something has reset {WriteBar.Directive} on {server}: pause that tool");
         }
     }
 

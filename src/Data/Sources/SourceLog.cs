@@ -102,7 +102,7 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
         }
         else if (ports.Now - _heard.At > SilentFor)
         {
-            link.Break(new(Failure.Interrupted, $"the stream of {master.Server} stands still"));
+            link.Break(new(Failure.Interrupted, $"the stream of {master.Server} has stalled"));
         }
     }
 }

@@ -24,7 +24,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         ? new(
             Failure.UnsupportedData,
             $"{server} has keys in database {other}, and a cluster has only database 0: set spec.follow.database to "
-            + "the one that is to move, and the others stay behind")
+            + "the one to move; the others stay behind")
         : null;
 
     /// <summary>The number of keys in the selected database, regardless of patterns.</summary>
@@ -80,7 +80,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
             || (IsInCluster && ($"{node?.Id}" != shard.Id || !ClusterCommands.Info.Read(replies[2]).IsOk)))
         {
             throw new TransferException(
-                Failure.SourceUnreachable, $"{server} is no master, or does not serve yet: check the source");
+                Failure.SourceUnreachable, $"{server} is not a master, or is not serving yet: check the source");
         }
 
         Info = info;

@@ -33,7 +33,7 @@ sealed class ListMoves
     {
         while (_slots.Count > 0)
         {
-            // Slots that wait for each other advance in parts. Nothing before the earliest pending pop has to wait.
+            // If all slots wait for each other, apply what precedes their pushes. The earliest pop is always ready.
             var whole = _slots.FindAll(changes => changes.All(IsReady));
             var ready = whole.Count > 0 ? whole : _slots.FindAll(changes => IsReady(changes.Peek()));
             var updates = ready.ConvertAll(TakeReady);

@@ -50,7 +50,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         var slots = _board.Hold(state, master.Slots);
         if (slots != master.Slots || slots.IsEmpty)
         {
-            throw new TransferException(Failure.Interrupted, $"slots are on their way to {master.Server}");
+            throw new TransferException(Failure.Interrupted, $"slots are still moving to {master.Server}");
         }
 
         marks.Load(slots);
@@ -150,7 +150,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         var rest = Math.Min(Math.Pow(2, state.UnfinishedCopies) - 1, LongestRest.TotalSeconds);
         if (context.Now < _copiedAt.AddSeconds(rest))
         {
-            throw state.Problem ?? new(Failure.Interrupted, $"{master.Server} needs one copy after the other");
+            throw state.Problem ?? new(Failure.Interrupted, $"{master.Server} repeatedly needs a full copy");
         }
 
         _restore.AwaitClearance(master);
@@ -166,7 +166,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
             if (!marks.Where(slots, mark => mark.IsProof).IsEmpty || _needsCopy)
             {
-                _board.NoteRecopy($"the keys of {master.Server}", "its stream cannot go on where the cluster stands");
+                _board.NoteRecopy($"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
             }
 
             CopyKeys(master, marks, slots, wasFull);

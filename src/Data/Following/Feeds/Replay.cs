@@ -200,7 +200,7 @@ sealed class Replay : IDisposable
         var place = _applier.Place;
         var database = hasOnlyZero ? 0 : listing.Offset == place.Offset ? place.Database : Mark.UnknownDatabase;
         _applier.TakeUp(listing.Offset, database, listing.Keys);
-        Board.NoteRecopy($"slots of {_master.Server}", "they have moved there or have lost their place");
+        Board.NoteRecopy($"slots of {_master.Server}", "they have moved there or have lost their stream offset");
         return true;
     }
 

@@ -94,7 +94,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     {
         if (master.Server.Send(Reads, context.Token).All(reply => reply.IsForbidden()))
         {
-            throw Interrupted($"{master.Server} refuses reads: following goes on when its restore has ended");
+            throw Interrupted($"{master.Server} refuses reads: following resumes when its restore has finished");
         }
     }
 
@@ -117,7 +117,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
         if (libraries.Codes.ContainsKey(HalfMark.Library))
         {
             Note();
-            throw Interrupted($"{master.Server} holds half a restore: following goes on when that has ended");
+            throw Interrupted($"{master.Server} is partially restored: following resumes after its restore");
         }
 
         if (libraries.LastRestore is { } id)

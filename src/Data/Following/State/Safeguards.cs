@@ -80,7 +80,7 @@ static class Safeguards
         if (target.Masters.Any(own => own.Info.RunId == master.Info.RunId))
         {
             throw new TransferException(
-                Failure.SourceIsTarget, $"{master.Server} is a server of this very cluster: name another source");
+                Failure.SourceIsTarget, $"{master.Server} belongs to this cluster itself: name another source");
         }
     }
 
@@ -92,10 +92,8 @@ static class Safeguards
     {
         var (_, target, board, token) = context;
 
-        // A mark with the replication ID of another running master only means that the slot has moved.
         var others = board.Feeds.Select(feed => feed.History).ToHashSet();
-        var unrelated = marks.Where(slots, mark => mark.History != "" && mark.History != master.History
-            && (mark.History == master.Info["master_replid2"] ? MayBeNewer(mark) : !others.Contains(mark.History)));
+        var unrelated = marks.Where(slots, IsUnrelated);
         if (unrelated.IsEmpty)
         {
             return;
@@ -108,14 +106,31 @@ static class Safeguards
         var report = board.Report;
 
         // Once the switchover is decided, the cluster has writes that another replication history may lack.
-        if (here > 0 && (report.Phase == FollowPhase.Decided
-            || Questions.MayHaveLost(report, unrelated) || report.Source != board.SourceName
-            || there < here * LeastShare || MayHaveLostWrites(master.Info, report.SyncedAt, context.Now)))
+        var isDecided = report.Phase == FollowPhase.Decided;
+        var isAnotherSource = report.Source != board.SourceName;
+        var hasFewerKeys = there < here * LeastShare;
+        if (here > 0 && (isDecided || WasSuspectedBefore() || isAnotherSource || hasFewerKeys || MayHaveOlderData()))
         {
             var situation = $"{master.Server} may lack keys, as it has restarted or is another server "
                 + $"(it had {Plural.Grouped(there, "key")} where the cluster has {here:N0})";
             var subject = $"{master.Server} {master.Info.RunId}";
             board.Require(Failure.SourceLostKeys, new Doubt(subject, situation, $"{unrelated}"));
+        }
+
+        bool WasSuspectedBefore() => Questions.MayHaveLost(report, unrelated);
+
+        bool MayHaveOlderData() => MayHaveLostWrites(master.Info, report.SyncedAt, context.Now);
+
+        bool IsUnrelated(Mark mark)
+        {
+            if (mark.History == "" || mark.History == master.History)
+            {
+                return false;
+            }
+
+            // A mark with the replication ID of another running master only means that the slot has moved.
+            var isOfFormerMaster = mark.History == master.Info["master_replid2"];
+            return isOfFormerMaster ? MayBeNewer(mark) : !others.Contains(mark.History);
         }
 
         bool MayBeNewer(Mark mark) => !mark.IsProof || mark.Offset > master.EndOf(mark.History);

@@ -162,7 +162,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
             gate.AssertComplete();
             if (_masters is [_, ..] masters && !gate.KnowsAny(masters))
             {
-                throw new TransferException(Failure.SourceUnreachable, $"{name} is no server of the source any more");
+                throw new TransferException(Failure.SourceUnreachable, $"{name} no longer belongs to the source");
             }
 
             Close(gate, bar);

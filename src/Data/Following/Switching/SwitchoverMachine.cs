@@ -55,7 +55,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         [(Stage.Redraining, Trigger.Failed)] = Stage.Recovering,
     });
 
-    public static TransferException TakenBack => new(Failure.Interrupted, "the order was taken back");
+    public static TransferException TakenBack => new(Failure.Interrupted, "the request was withdrawn");
 
     /// <summary>Applies the operator's orders. Changed orders reset the backoff, so they are tried at once.</summary>
     public static SwitchoverState Take(SwitchoverState state, FollowOrders orders) => orders == state.Orders

@@ -12,7 +12,7 @@ namespace Slotwise.Data.Following.Switching;
 sealed class SwitchoverSteps(
     FollowContext context, SourceFinder source, Reporter reporter, WriteCounters counters, Func<FollowOrders> orders)
 {
-    const string Moving = "the source is moving slots, which has to end first";
+    const string Moving = "the source is moving slots, which must finish first";
 
     /// <summary>The quiet period once a writer was seen, so that a retry cannot fit between two writes.</summary>
     static readonly TimeSpan QuietAfterWriters = TimeSpan.FromSeconds(10);
@@ -123,7 +123,7 @@ sealed class SwitchoverSteps(
         if ((master.IsInCluster && _board.Report.Upstream is [_, ..]) || Current.Gate.IsClosedByAnother(_board.Report))
         {
             throw Failed(
-                "the source is a standby, or was made read-only by another switchover: follow what takes the writes");
+                "the source is a standby, or was made read-only by another switchover: follow the writable primary");
         }
     }
 
@@ -219,8 +219,9 @@ sealed class SwitchoverSteps(
             isBarred ? Current.Gate.AssertClosedAsync([.. feeds.Select(feed => feed.RunId)]) : Task.CompletedTask;
         var masters = source.Find().Select(shard => shard.Id).ToHashSet();
         closed.Await();
-        if (!masters.SetEquals(Current.Shards.Select(shard => shard.Id))
-            || !masters.SetEquals(feeds.Select(feed => feed.Shard.Id)))
+        var hasSameMasters = masters.SetEquals(Current.Shards.Select(shard => shard.Id));
+        var hasFeedForEach = masters.SetEquals(feeds.Select(feed => feed.Shard.Id));
+        if (!hasSameMasters || !hasFeedForEach)
         {
             throw Failed("the source has failed over meanwhile");
         }

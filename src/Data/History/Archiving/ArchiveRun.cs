@@ -231,7 +231,7 @@ sealed class ArchiveRun : IDisposable
         }
         else if (_spool.Waiting > 0)
         {
-            _context.Troubles.Log($"ended with {Plural.Of(_spool.Waiting, "segment")} that the store has not taken");
+            _context.Troubles.Log($"exiting with {Plural.Of(_spool.Waiting, "segment")} not uploaded to the store");
         }
     }
 }

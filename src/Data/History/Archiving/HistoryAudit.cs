@@ -29,7 +29,8 @@ sealed class HistoryAudit(
         if ((ofNewest ?? ofOldest) is { } damage)
         {
             throw new TransferException(
-                damage.Reason, $"some times are listed no more, so check what deletes in the store; {damage.Message}");
+                damage.Reason,
+                $"some times are no longer listed: check what deletes files in the store; {damage.Message}");
         }
     }
 

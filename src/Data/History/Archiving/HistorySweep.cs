@@ -68,7 +68,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
         if (others.Find(other => other.Index is null) is { Damage: { } damage })
         {
             throw new TransferException(
-                damage.Reason, $"no old history is deleted until this index is mended or removed: {damage.Message}");
+                damage.Reason, $"no old history is deleted until this index is repaired or removed: {damage.Message}");
         }
 
         List<HistoryIndex> indexes = [keeper.Index, .. others.Select(other => other.Index!)];

@@ -41,7 +41,7 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
         {
             var count = chains.TryExtend(stream, start, whole)
                 ? receive(buffer)
-                : throw new TransferException(Failure.Interrupted, $"the stream {stream} is archived no more");
+                : throw new TransferException(Failure.Interrupted, $"the stream {stream} is no longer archived");
             Add(buffer[..count]);
             return count;
         }

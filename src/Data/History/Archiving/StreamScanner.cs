@@ -80,5 +80,5 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
 
     long ReadCount(RespType type) => input.ReadLine() is { Count: >= 0 } line && line.Type == type
         ? line.Count
-        : throw new TransferException(Failure.UnknownFormat, "a replication stream has bytes that are no command");
+        : throw new TransferException(Failure.UnknownFormat, "a replication stream contains an invalid command");
 }

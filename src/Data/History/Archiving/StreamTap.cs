@@ -120,7 +120,7 @@ sealed class StreamTap : IDisposable
 
         if (end is null)
         {
-            _context.Troubles.Log($"the backlog of {watched} has moved on, so its shard needs a new base");
+            _context.Troubles.Log($"the backlog of {watched} has overflowed, so its shard needs a new base");
             _chains.Change(chain => chain.Stream == Stream ? chain.SkipTo(start) : chain);
         }
 
@@ -176,7 +176,7 @@ sealed class StreamTap : IDisposable
             }
             else if (Ports.Now - heard.At > SilentFor)
             {
-                throw Interrupted($"the stream of {watched} stands still: see slotwise doctor");
+                throw Interrupted($"the stream of {watched} has stalled: see slotwise doctor");
             }
 
             _refusals = Ports.Now - began > TimeSpan.FromMinutes(10) ? 0 : _refusals;

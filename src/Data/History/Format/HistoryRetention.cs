@@ -10,7 +10,7 @@ static class HistoryRetention
     /// <summary>Limits the index, which must fit into the memory of archivers and Jobs. Each gap adds a span.</summary>
     public const int MostSpans = 50_000;
 
-    /// <summary>The seconds that one loss of keys may take. The second before its start is the one to hold.</summary>
+    /// <summary>Losses within this many seconds count as one, and the second before them is held.</summary>
     const int OneFallWithin = 60;
 
     public static HistoryIndex Apply(HistoryIndex index, BackupOwner owner, ArchiveOrders orders)

@@ -21,7 +21,7 @@ static class SegmentFile
 
     public static byte[] PackHead(SegmentNotes notes, long bytesOfBlocks)
     {
-        var packed = HistoryDocument.Pack(notes, HistoryFormatJson.Default.SegmentNotes);
+        var packed = HistoryDocument.Pack(notes, HistoryFormatJson.Default.Segment);
         using var head = new MemoryStream();
         using var writer = new BinaryWriter(head);
         writer.Write(Magic);
@@ -116,7 +116,7 @@ static class SegmentFile
     }
 
     static SegmentNotes Parse(byte[] notes, StoredFile file) =>
-        HistoryDocument.Read(new MemoryStream(notes), HistoryFormatJson.Default.SegmentNotes, file.Name);
+        HistoryDocument.Read(new MemoryStream(notes), HistoryFormatJson.Default.Segment, file.Name);
 
     static void AssertSound(byte[] notes, StoredFile file)
     {

@@ -41,7 +41,8 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
         var plain = new byte[SegmentFile.LargestBlock];
         foreach (var (stream, from, until) in ListStretches(shard))
         {
-            var (at, to) = (Math.Max(from, start), Math.Min(until, stop));
+            var at = Math.Max(from, start);
+            var to = Math.Min(until, stop);
             foreach (var block in _blocks.GetValueOrDefault(stream, []).OrderBy(block => block.From))
             {
                 token.ThrowIfCancellationRequested();

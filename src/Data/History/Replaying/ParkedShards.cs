@@ -42,7 +42,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         // On a volume, the archiver and the pinned backup need space too.
         if (store is DirectoryStore && new DriveInfo(store.Place).AvailableFreeSpace < 3 * bytes)
         {
-            return $"{store.Place} has too little room for the replayed shards";
+            return $"{store.Place} has too little free space for the replayed shards";
         }
 
         var probe = $"{Start}{Now}.probe";
@@ -94,7 +94,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         var (name, bytes) = replayed.File.Stored;
         var note = new ParkedNote(shard, name, bytes, replayed.File.Sha256!, replayed.Findings);
         using var packed = new MemoryStream();
-        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(note, ParkedJson.Default.ParkedNote));
+        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(note, ParkedJson.Default.Metadata));
         Packing.Pack(plain, packed, key);
         TransferException.Catch(() => store.Put($"{Start}{Now}.{shard}{OfNote}", packed.ToArray(), token));
     }
@@ -125,7 +125,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         {
             using var stored = store.Read(file, token);
             using var plain = Packing.Unpack(stored, key);
-            return JsonSerializer.Deserialize(plain, ParkedJson.Default.ParkedNote);
+            return JsonSerializer.Deserialize(plain, ParkedJson.Default.Metadata);
         }
         catch (Exception error) when (error is JsonException or TransferException { MayPass: false })
         {
@@ -142,5 +142,5 @@ sealed record ParkedNote(int Shard, string File, long Bytes, string Sha256, Shar
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(ParkedNote))]
+[JsonSerializable(typeof(ParkedNote), TypeInfoPropertyName = "Metadata")]
 sealed partial class ParkedJson : JsonSerializerContext;

@@ -71,7 +71,7 @@ sealed class ScratchRoom(ReplayLimits limits)
 
     static TransferException Lack(string cause, string remedy, Exception? error) => new(
         Failure.NoScratchSpace,
-        $"the replay lacks room in {Path.GetTempPath()} ({cause}): {remedy}. If the node's disk or the present PVC is "
+        $"the replay lacks space in {Path.GetTempPath()} ({cause}): {remedy}. If the node's disk or the present PVC is "
         + "too small, name a PVC with that much free space in scratch.claimName. In a terminal, set TMPDIR",
         error);
 

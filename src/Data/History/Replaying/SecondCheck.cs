@@ -25,7 +25,7 @@ public static class SecondCheck
         if (chosen.Moment is null)
         {
             var backup = BackupCheck.VerifyAsync(source.Store, chosen.Backup!, source.Key, progress, token).Await();
-            warnings.Insert(0, "latest is this backup, and no second");
+            warnings.Insert(0, "latest resolves to this backup, not to a second of the history");
             return new(backup.Id, backup.TakenAt, backup.Keys, warnings, Doubts: []);
         }
 
@@ -36,7 +36,7 @@ public static class SecondCheck
         };
         var verified = replay.Hosts is not [] ? replay.Verify(token) : throw new TransferException(
             Failure.ReplayFailed,
-            "a second needs a server that replays it: put redis-server or valkey-server on your PATH, or name the "
+            "a server is needed to replay a second: put redis-server or valkey-server on your PATH, or name the "
             + "RedisCluster in place of its store");
         return verified with { Warnings = [.. warnings, .. verified.Warnings] };
     }

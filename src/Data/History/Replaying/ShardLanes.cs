@@ -7,8 +7,8 @@ using Slotwise.Data.Replays;
 namespace Slotwise.Data.History.Replaying;
 
 /// <summary>
-/// Replays shards in parallel lanes, as far as the limits allow. Only the streams of one group of shards are on disk at
-/// a time.
+/// Replays as many shards in parallel as the limits allow. A lane is one of these parallel workers. Only the streams of
+/// one group of shards are on disk at a time.
 /// </summary>
 sealed class ShardLanes(MomentReplay replay, ScratchRoom room, CancellationToken token)
 {

@@ -115,7 +115,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         return
         [
             .. commands.ModuleData.Select(CheckedFiles.DescribeModuleData),
-            .. refused.Distinct().Select(one => $"the replay could not have the setting {one}: new keys may differ"),
+            .. refused.Distinct().Select(one => $"the replay could not apply the setting {one}: new keys may differ"),
         ];
 
         bool Load(Stream plain)

@@ -1,6 +1,6 @@
 namespace Slotwise.Data.History.Sampling;
 
-/// <summary>Follows the servers' median time, by which keys expire. One wrong node cannot shift it.</summary>
+/// <summary>Follows the servers' median time, by which keys expire. One wrong clock cannot shift it.</summary>
 sealed class ServersClock(IPorts ports)
 {
     static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);
