@@ -18,13 +18,13 @@ sealed class StorePod(KubernetesApi api, NamedStore named) : IAsyncDisposable
     const string Listening = "listening on port ";
 
     readonly Tunnels _tunnels = new(api, named.Namespace);
-    readonly TerminalPod _pod = new(api, named, "store");
+    readonly StoreAccessPod _pod = new(api, named, "store");
 
     /// <summary>Builds the command that runs in the pod.</summary>
     public static Command BuildCommand()
     {
         var hash = new Argument<string>("HASH");
-        var command = new Command("relay", "Lends a store to a terminal") { hash };
+        var command = new Command("relay", "Gives the CLI access to a store") { hash };
         command.Hidden = true;
         command.SetAction(async (result, token) =>
         {
@@ -64,8 +64,8 @@ sealed class StorePod(KubernetesApi api, NamedStore named) : IAsyncDisposable
     {
         while (true)
         {
-            var isRunning = (await _pod.LookAsync(mayTakeLong: false, token))?.Running is not null;
-            var log = isRunning ? await _pod.ReadLogAsync(lines: 10, token) : [];
+            var isRunning = (await _pod.CheckAsync(mayTakeLong: false, token))?.Running is not null;
+            var log = isRunning ? await _pod.ReadLinesAsync(lines: 10, token) : [];
             var line = Array.Find(log, one => one.StartsWith(Listening, StringComparison.Ordinal));
             if (int.TryParse(line?[Listening.Length..], CultureInfo.InvariantCulture, out var port))
             {

@@ -1,111 +1,48 @@
 using System.Diagnostics;
 using Slotwise.Kubernetes.Client;
-using Slotwise.Tools.Plan;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>A pod that accesses a store for the CLI. Disposing this object deletes it.</summary>
+/// <summary>A temporary pod that does work for the CLI, which creates, polls and deletes it.</summary>
 /// <param name="role">A part of the pod's name.</param>
-sealed class TerminalPod(KubernetesApi api, NamedStore named, string role) : IAsyncDisposable
+class TerminalPod(KubernetesApi api, NamespacedName cluster, string role)
 {
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     readonly Stopwatch _age = new();
-    string? _image;
-    bool _mayExist;
 
-    public string Name { get; } = $"{named.Cluster}-{role}-{Random.Shared.GetHexString(5, lowercase: true)}";
+    public string Name { get; } = $"{cluster.Name}-{role}-{Random.Shared.GetHexString(5, lowercase: true)}";
 
     /// <summary>The delay before the next poll.</summary>
     public TimeSpan Backoff => ClusterView.Backoff(_age.Elapsed) * 2;
 
-    /// <param name="build">Builds the pod from the settings, with the image set, and an is-OpenShift flag.</param>
-    public async Task CreateAsync(Func<JobSettings, bool, V1Pod> build, CancellationToken token)
+    public bool IsPastStartTimeout => _age.Elapsed > StartTimeout;
+
+    /// <summary>The pod as of the last poll, or null before the first.</summary>
+    public V1Pod? Latest { get; private set; }
+
+    protected KubernetesApi Api => api;
+
+    public async Task CreateAsync(V1Pod pod, CancellationToken token)
     {
-        _image = named.Job.Image ?? await FindImageAsync(token);
-        var pod = build(named.Job with { Image = _image }, await api.HasGroupAsync("security.openshift.io", token));
-        pod = pod with { Spec = StoreAffinity.Prefer(pod.Spec!, named.Store, await FindHeldStoresAsync(token)) };
-        _mayExist = true;
-        try
-        {
-            await api.CreateAsync(pod with { Metadata = pod.Metadata with { Name = Name } }, CancellationToken.None);
-            _age.Start();
-        }
-        catch (KubernetesApiException error) when (error.IsForbidden)
-        {
-            _mayExist = false;
-            throw new UserErrorException($"a pod has to read {named.Place}, and is refused: {error.Message}", error);
-        }
+        await api.CreateAsync(pod with { Metadata = pod.Metadata with { Name = Name } }, token);
+        _age.Start();
     }
 
-    /// <summary>Polls the pod once. Throws if it does not start, or if its container has failed.</summary>
-    /// <param name="mayTakeLong">Whether a running container may outlast the startup timeout.</param>
-    /// <returns>The state of Slotwise's container.</returns>
-    public async Task<V1ContainerState?> LookAsync(bool mayTakeLong, CancellationToken token)
+    /// <summary>Reads the pod again, and returns the state of Slotwise's container.</summary>
+    public async Task<V1ContainerState?> PollAsync(CancellationToken token)
     {
-        var pod = await api.GetAsync<V1Pod>(named.Namespace, Name, token);
-        var state = pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container)?.State;
-        if (state?.Terminated is { } end)
-        {
-            return mayTakeLong && end.ExitCode == 0 ? state : throw new UserErrorException(
-                $"pod {Name} has ended with exit code {end.ExitCode} ({pod.Status!.Message ?? end.Reason}): check "
-                + $"job.resources, and that its image {_image} is not older than this program");
-        }
-
-        var isLate = _age.Elapsed > StartsWithin && !(mayTakeLong && state?.Running is not null);
-        if (isLate || state?.Waiting?.Reason == "CreateContainerConfigError")
-        {
-            var trouble = FollowerObservation.TroubleOf(pod)
-                ?? "see the namespace's events, and whether a pod on another node has the volume";
-            throw new UserErrorException($"pod {Name} has not started: {trouble}");
-        }
-
-        return state;
+        Latest = await api.GetAsync<V1Pod>(cluster.Namespace, Name, token);
+        return Latest.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container)?.State;
     }
 
-    public async Task<string[]> ReadLogAsync(int lines, CancellationToken token) =>
-        (await api.ReadLogAsync(new(named.Namespace, Name), JobObjects.Container, lines, false, token))
-        .Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>Builds the error for a polled pod. The hint is shown if the pod's status names no cause.</summary>
+    public UserErrorException Error(string problem, string hint = "see the namespace's events") =>
+        new($"pod {Name} {problem}: {FollowerObservation.TroubleOf(Latest!) ?? hint}");
 
-    public async ValueTask DisposeAsync()
-    {
-        try
-        {
-            if (_mayExist)
-            {
-                await api.DeleteAsync<V1Pod>(named.Namespace, Name, new DeleteOptions(), CancellationToken.None);
-            }
-        }
-        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
-        {
-            if (error is not KubernetesApiException { IsNotFound: true })
-            {
-                await Console.Error.WriteLineAsync(
-                    $"Warning: a pod may be left over: kubectl delete pod {Name} -n {named.Namespace}");
-            }
-        }
-    }
+    public Task<string> ReadLogAsync(int lines, CancellationToken token) =>
+        api.ReadLogAsync(cluster with { Name = Name }, JobObjects.Container, lines, isPrevious: false, token);
 
-    async Task<IReadOnlyList<string>> FindHeldStoresAsync(CancellationToken token)
-    {
-        var archivers = new ListOptions { LabelSelector = RedisClusterLabels.Archiver, Limit = null };
-        try
-        {
-            return named.Store.Volume is null
-                ? []
-                : StoreAffinity.HeldBy((await api.ListAsync<V1Pod>(named.Namespace, archivers, token)).Items);
-        }
-        catch (KubernetesApiException error) when (error.IsForbidden)
-        {
-            return [];
-        }
-    }
-
-    async Task<string> FindImageAsync(CancellationToken token) =>
-        await SourceOutlook.FindImageAsync(api, named.Namespace, token)
-        ?? await SourceOutlook.FindImageAsync(api, "slotwise-system", token)
-        ?? await SourceOutlook.FindImageAsync(api, ns: null, token)
-        ?? throw new UserErrorException(
-            $"a pod has to read {named.Place}, and the operator's image is unknown: set spec.backup.job.image, or ask "
-            + "for the right to list the operator's pods");
+    public Task DeleteAsync() =>
+        api.DeleteAsync<V1Pod>(cluster.Namespace, Name, new DeleteOptions(), CancellationToken.None);
 }

@@ -17,7 +17,7 @@ static class VerifyPod
     public static Command BuildCommand()
     {
         var ns = new Argument<string?>("NAMESPACE") { Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("replay", "Replays a second for a terminal") { ns };
+        var command = new Command("replay", "Replays the history to one second for the CLI") { ns };
         command.Hidden = true;
         command.SetAction(async (result, token) =>
         {
@@ -33,7 +33,7 @@ static class VerifyPod
     public static async Task<VerifiedSecond> RunAsync(
         KubernetesApi api, NamedStore named, JobSource source, CancellationToken token)
     {
-        await using var pod = new TerminalPod(api, named, "verify");
+        await using var pod = new StoreAccessPod(api, named, "verify");
         var cluster = await api.GetAsync<RedisCluster>(named.Namespace, named.Cluster, token);
         var task = new JobTask(named.Namespace, named.Cluster, named.Store) { Source = source, HasLoader = true };
         var isOwn = named.OwnerNamespace is not null && source.Cluster == named.Owner;
@@ -44,9 +44,9 @@ static class VerifyPod
         await Console.Error.WriteLineAsync($"Pod {pod.Name} replays from {named.Place}.");
         for (string? shown = null; ; await Task.Delay(LooksEvery, token))
         {
-            var state = await pod.LookAsync(mayTakeLong: true, token);
+            var state = await pod.CheckAsync(mayTakeLong: true, token);
             var hasStarted = state is { Running: not null } or { Terminated: not null };
-            var last = hasStarted ? (await pod.ReadLogAsync(lines: 1000, token)).LastOrDefault() : null;
+            var last = hasStarted ? (await pod.ReadLinesAsync(lines: 1000, token)).LastOrDefault() : null;
             if (state?.Terminated is not null)
             {
                 return last?.StartsWith(Verified, StringComparison.Ordinal) == true

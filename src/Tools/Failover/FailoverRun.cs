@@ -16,18 +16,12 @@ public sealed class FailoverRun(
     TimeProvider time)
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
-    static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
-
-    /// <summary>The wait for the operator to react. It exceeds a standby operator's takeover time.</summary>
-    static readonly TimeSpan IsSeenWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>The time from the request's removal until the servers have completed or aborted the handover.</summary>
     static readonly TimeSpan AttemptEndsWithin = 2 * HandoverLimits.Duration;
 
     /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
     static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
-
-    readonly OperatorWaits _waits = new(say);
 
     string Cluster => $"{goal.Cluster.Name} -n {goal.Cluster.Namespace}";
 
@@ -71,34 +65,26 @@ public sealed class FailoverRun(
 
     async Task<string> AwaitSuccessAsync(CancellationToken token)
     {
-        var started = time.GetTimestamp();
-        var lastWait = started;
+        var poller = new OperatorWaits(observe, say, time)
+        {
+            ReactionTimeout = TimeSpan.FromSeconds(30),
+            QuietFor = TimeSpan.FromSeconds(2),
+        };
         while (true)
         {
-            await Task.Delay(Interval, time, token);
-            var view = await observe(token);
+            var view = await poller.PollAsync(Interval, token);
             var isOpen = goal.FindRequest(view) is not null;
             if (!isOpen && goal.FindSuccess(view) is { } success)
             {
                 return success;
             }
 
-            if (time.GetElapsedTime(started) > HandoverRequest.Lifetime)
+            if (poller.Elapsed > HandoverRequest.Lifetime)
             {
                 throw new UserErrorException($"gave up after {HandoverRequest.Lifetime.TotalMinutes} minutes");
             }
 
-            var wait = OperatorWaits.Find(view);
-            if (wait is not null && time.GetElapsedTime(started) > QuietFor)
-            {
-                _waits.Tell(wait);
-            }
-
-            if (isOpen && wait is not null)
-            {
-                lastWait = time.GetTimestamp();
-            }
-            else if (time.GetElapsedTime(lastWait) > IsSeenWithin)
+            if (!poller.ReportProgress(view, isOpen))
             {
                 throw new UserErrorException(isOpen
                     ? "no operator reacts: check that it runs, is as new as this command, and that spec.paused is false"

@@ -1,41 +1,39 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Slotwise.Kubernetes.Client;
+using Slotwise.Tools.Backups;
 
 namespace Slotwise.Tools.Following;
 
 /// <summary>Runs a one-off follower pod. The CLI seldom reaches the source, and need not read its Secrets.</summary>
 static class SourcePod
 {
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
-
     public static async Task<PodAnswer> RunAsync(
         KubernetesApi api, RedisCluster cluster, string image, string[] arguments, CancellationToken token)
     {
         var (ns, name) = NamespacedName.Of(cluster);
         var task = new FollowTask(ns, name, Run: "", cluster.Spec.Follow!);
         var template = FollowerObjects.BuildPod(cluster, task, image, $"redis-{arguments[0]}", arguments);
-        var key = new NamespacedName(ns, $"{name}-{arguments[0]}-{Random.Shared.GetHexString(5, lowercase: true)}");
-        var pod = new V1Pod
+        var pod = new TerminalPod(api, new(ns, name), role: arguments[0]);
+        var manifest = new V1Pod
         {
-            Metadata = template.Metadata! with { NamespaceProperty = ns, Name = key.Name },
+            Metadata = template.Metadata! with { NamespaceProperty = ns },
             Spec = template.Spec! with { RestartPolicy = "Never", ActiveDeadlineSeconds = TimeSpan.SecondsPerDay },
         };
-        await api.CreateAsync(pod, token);
+        await pod.CreateAsync(manifest, token);
         try
         {
-            await Console.Error.WriteLineAsync($"Pod {key.Name} is reading {task.Follow.SourceName}.");
-            for (var waited = Stopwatch.StartNew(); StateOf(pod)?.Terminated is null;)
+            await Console.Error.WriteLineAsync($"Pod {pod.Name} is reading {task.Follow.SourceName}.");
+            for (V1ContainerState? state = null; state?.Terminated is null;)
             {
-                await Task.Delay(ClusterView.Backoff(waited.Elapsed) * 2, token);
-                pod = await api.GetAsync<V1Pod>(ns, key.Name, token);
-                if (StateOf(pod) is null or { Waiting: not null } && waited.Elapsed > StartsWithin)
+                await Task.Delay(pod.Backoff, token);
+                state = await pod.PollAsync(token);
+                if (state is null or { Waiting: not null } && pod.IsPastStartTimeout)
                 {
-                    throw Failed("has not started");
+                    throw pod.Error("has not started");
                 }
             }
 
-            var lines = (await api.ReadLogAsync(key, JobObjects.Container, 200, isPrevious: false, token)).Split('\n');
+            var lines = (await pod.ReadLogAsync(lines: 200, token)).Split('\n');
             var answer = lines.LastOrDefault(line => line.StartsWith('{')) is { } last
                 ? JsonSerializer.Deserialize(last, AnswerJson.Default.PodAnswer)
                 : null;
@@ -47,17 +45,11 @@ static class SourcePod
             var hint = task.Follow is { HasChoiceOrUrl: true, Image: not null }
                 ? $"; {FollowerObjects.NeedsNewerImage}"
                 : "";
-            return answer ?? throw Failed($"has ended without an answer ({lines.FirstOrDefault()}{hint})");
+            return answer ?? throw pod.Error($"has ended without an answer ({lines.FirstOrDefault()}{hint})");
         }
         finally
         {
-            await api.DeleteAsync<V1Pod>(ns, key.Name, new DeleteOptions(), CancellationToken.None);
+            await pod.DeleteAsync();
         }
-
-        UserErrorException Failed(string how) =>
-            new($"pod {key.Name} {how}: {FollowerObservation.TroubleOf(pod) ?? "see the namespace's events"}");
     }
-
-    static V1ContainerState? StateOf(V1Pod pod) =>
-        pod.Status?.ContainerStatuses?.FirstOrDefault(container => container.Name == JobObjects.Container)?.State;
 }

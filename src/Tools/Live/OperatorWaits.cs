@@ -3,22 +3,52 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Live;
 
-/// <summary>Prints what the operator is waiting for, each message once.</summary>
-sealed partial class OperatorWaits(Action<string> say)
+/// <summary>Polls a cluster after a request to the operator, and prints what the operator is waiting for.</summary>
+/// <param name="observe">Reads the cluster afresh, and queries its servers.</param>
+/// <param name="say">Shows a line of progress.</param>
+sealed partial class OperatorWaits(
+    Func<CancellationToken, Task<ClusterView>> observe, Action<string> say, TimeProvider time)
 {
     readonly HashSet<string> _said = [];
+    readonly long _started = time.GetTimestamp();
+    long? _lastActive;
 
-    /// <summary>Returns the operator's Reconciling or Stalled message, or null if there is none.</summary>
-    public static string? Find(ClusterView view) => view.Observation.Cluster.Status?.Conditions
-        .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
+    /// <summary>The wait for the operator to react. It must exceed a standby operator's takeover time.</summary>
+    public required TimeSpan ReactionTimeout { get; init; }
 
-    public void Tell(string wait)
+    /// <summary>The initial period in which nothing is printed.</summary>
+    public TimeSpan QuietFor { get; init; }
+
+    public TimeSpan Elapsed => time.GetElapsedTime(_started);
+
+    public async Task<ClusterView> PollAsync(TimeSpan delay, CancellationToken token)
     {
-        if (_said.Add(Figures().Replace(wait, "")))
-        {
-            say($"Waiting: {wait}");
-        }
+        await Task.Delay(delay, time, token);
+        return await observe(token);
     }
+
+    /// <summary>Prints the operator's Reconciling or Stalled message, unless it was printed before.</summary>
+    /// <param name="isRequestOpen">False if the request is gone, so that the message is about other work.</param>
+    /// <returns>False if the operator has shown no work on the request for <see cref="ReactionTimeout"/>.</returns>
+    public bool ReportProgress(ClusterView view, bool isRequestOpen)
+    {
+        var message = FindMessage(view);
+        if (message is not null && Elapsed > QuietFor && _said.Add(Figures().Replace(message, "")))
+        {
+            say($"Waiting: {message}");
+        }
+
+        if (message is not null && isRequestOpen)
+        {
+            _lastActive = time.GetTimestamp();
+            return true;
+        }
+
+        return time.GetElapsedTime(_lastActive ?? _started) <= ReactionTimeout;
+    }
+
+    static string? FindMessage(ClusterView view) => view.Observation.Cluster.Status?.Conditions
+        .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
 
     /// <summary>Matches countdowns and amounts, but not the numbers in a pod's name.</summary>
     [GeneratedRegex(@"(?<![\w-])\d+")]

@@ -18,11 +18,6 @@ public sealed class ReplaceRun(
     /// <summary>Long enough to provision a new node and copy a large shard.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
-    /// <summary>The wait for the operator to react. It exceeds a standby operator's takeover time.</summary>
-    static readonly TimeSpan IsSeenWithin = TimeSpan.FromSeconds(45);
-
-    readonly OperatorWaits _waits = new(say);
-
     string WhatStays =>
         $"The operator goes on: see slotwise status {goal.Cluster.Name} -n {goal.Cluster.Namespace}. If it has not "
         + $"begun, withdraw the request with kubectl annotate pod {goal.Pod.Name} -n {goal.Cluster.Namespace} "
@@ -66,12 +61,10 @@ public sealed class ReplaceRun(
     async Task<string> AwaitSuccessAsync(CancellationToken token)
     {
         var asked = goal.Pod.Uid;
-        var started = time.GetTimestamp();
-        var lastWait = started;
-        while (time.GetElapsedTime(started) < Patience)
+        var poller = new OperatorWaits(observe, say, time) { ReactionTimeout = TimeSpan.FromSeconds(45) };
+        while (poller.Elapsed < Patience)
         {
-            await Task.Delay(Interval, time, token);
-            var view = await observe(token);
+            var view = await poller.PollAsync(Interval, token);
             if (goal.FindSuccess(view) is { } success)
             {
                 return success;
@@ -83,12 +76,7 @@ public sealed class ReplaceRun(
                 asked = pod.Uid;
             }
 
-            if (OperatorWaits.Find(view) is { } wait)
-            {
-                _waits.Tell(wait);
-                lastWait = time.GetTimestamp();
-            }
-            else if (time.GetElapsedTime(lastWait) > IsSeenWithin)
+            if (!poller.ReportProgress(view, isRequestOpen: true))
             {
                 throw new UserErrorException("no operator reacts: check that it runs, and is as new as this command");
             }

@@ -1,0 +1,95 @@
+using Slotwise.Kubernetes.Client;
+using Slotwise.Tools.Plan;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>A pod that accesses a store for the CLI. Disposing this object deletes it.</summary>
+sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
+    : TerminalPod(api, new(named.Namespace, named.Cluster), role), IAsyncDisposable
+{
+    string? _image;
+    bool _mayExist;
+
+    /// <param name="build">Builds the pod from the settings, with the image set, and an is-OpenShift flag.</param>
+    public async Task CreateAsync(Func<JobSettings, bool, V1Pod> build, CancellationToken token)
+    {
+        _image = named.Job.Image ?? await FindImageAsync(token);
+        var pod = build(named.Job with { Image = _image }, await Api.HasGroupAsync("security.openshift.io", token));
+        pod = pod with { Spec = StoreAffinity.Prefer(pod.Spec!, named.Store, await FindHeldStoresAsync(token)) };
+        _mayExist = true;
+        try
+        {
+            await CreateAsync(pod, CancellationToken.None);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            _mayExist = false;
+            throw new UserErrorException($"a pod has to read {named.Place}, and is refused: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Polls the pod once. Throws if it does not start, or if its container has failed.</summary>
+    /// <param name="mayTakeLong">Whether a running container may outlast the startup timeout.</param>
+    /// <returns>The state of Slotwise's container.</returns>
+    public async Task<V1ContainerState?> CheckAsync(bool mayTakeLong, CancellationToken token)
+    {
+        var state = await PollAsync(token);
+        if (state?.Terminated is { } end)
+        {
+            return mayTakeLong && end.ExitCode == 0 ? state : throw new UserErrorException(
+                $"pod {Name} has ended with exit code {end.ExitCode} ({Latest!.Status!.Message ?? end.Reason}): check "
+                + $"job.resources, and that its image {_image} is not older than this program");
+        }
+
+        var isLate = IsPastStartTimeout && !(mayTakeLong && state?.Running is not null);
+        return isLate || state?.Waiting?.Reason == "CreateContainerConfigError"
+            ? throw Error(
+                "has not started", "see the namespace's events, and whether a pod on another node has the volume")
+            : state;
+    }
+
+    public async Task<string[]> ReadLinesAsync(int lines, CancellationToken token) =>
+        (await ReadLogAsync(lines, token)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (_mayExist)
+            {
+                await DeleteAsync();
+            }
+        }
+        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+        {
+            if (error is not KubernetesApiException { IsNotFound: true })
+            {
+                await Console.Error.WriteLineAsync(
+                    $"Warning: a pod may be left over: kubectl delete pod {Name} -n {named.Namespace}");
+            }
+        }
+    }
+
+    async Task<IReadOnlyList<string>> FindHeldStoresAsync(CancellationToken token)
+    {
+        var archivers = new ListOptions { LabelSelector = RedisClusterLabels.Archiver, Limit = null };
+        try
+        {
+            return named.Store.Volume is null
+                ? []
+                : StoreAffinity.HeldBy((await Api.ListAsync<V1Pod>(named.Namespace, archivers, token)).Items);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            return [];
+        }
+    }
+
+    async Task<string> FindImageAsync(CancellationToken token) =>
+        await SourceOutlook.FindImageAsync(Api, named.Namespace, token)
+        ?? await SourceOutlook.FindImageAsync(Api, "slotwise-system", token)
+        ?? await SourceOutlook.FindImageAsync(Api, ns: null, token)
+        ?? throw new UserErrorException(
+            $"a pod has to read {named.Place}, and the operator's image is unknown: set spec.backup.job.image, or ask "
+            + "for the right to list the operator's pods");
+}
