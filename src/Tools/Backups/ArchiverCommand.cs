@@ -124,6 +124,6 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         }
 
         stop.CancelAfter(TimeSpan.Zero);
-        throw new TransferException(Failure.ClusterUnavailable, "the cluster was made again, so this archiver ends");
+        throw new TransferException(Failure.ClusterUnavailable, "the cluster was recreated, so this archiver exits");
     }
 }

@@ -120,7 +120,7 @@ sealed class BackupCommand
             var text = source.ChooseId(result.GetValue(_id)) ?? "";
             if (BackupId.Parse(text) is not { } id || $"{id}" != text)
             {
-                throw new UserErrorException($"ID \"{text}\": give a whole id, as slotwise backup list shows it");
+                throw new UserErrorException($"ID \"{text}\": give a complete id, as slotwise backup list shows it");
             }
 
             var done = await new DeleteRun(source, id, result.GetValue(force), token).RunAsync();

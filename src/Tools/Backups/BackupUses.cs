@@ -19,16 +19,11 @@ sealed record BackupUses(
     public IReadOnlyList<RedisRestore> Restores { get; init; } = [];
 
     /// <summary>An unfinished RedisRestore that may read the backup or need it as its undo backup.</summary>
-    public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsOpen).FirstOrDefault(restore =>
-        restore.Status?.Source == $"{Id}" || restore.Status?.UndoBackup == $"{Id}"
-        || (restore.Status?.Source is null && Clusters.Any(cluster =>
-            NamespacedName.Of(cluster) == NamespacedName.Of(restore) with { Name = restore.Spec.Cluster }
-            && MayRead(cluster, restore.Spec.ToRestoreFrom(cluster.Spec.Backup?.Store)))));
+    public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsOpen).FirstOrDefault(MayNeed);
 
     /// <summary>A restoring cluster whose undo backup this may be, even if its RedisRestore was deleted.</summary>
-    public RedisCluster? Unfinished => Clusters.FirstOrDefault(cluster =>
-        Id.IsPinned && cluster.Metadata.Name == Id.Owner.Name && MayBeHere(cluster.Spec.Backup?.Store, cluster)
-        && cluster.Status?.Conditions.Any(condition => condition.Type == Conditions.Restoring) == true);
+    public RedisCluster? Unfinished =>
+        Clusters.FirstOrDefault(cluster => Id.IsPinned && MayHaveWritten(cluster) && IsRestoring(cluster));
 
     /// <summary>The RedisBackups that refer to exactly these files.</summary>
     public IEnumerable<RedisBackup> Claimants => Backups.Where(one => IsHere(StoreOf(one), one));
@@ -93,8 +88,25 @@ sealed record BackupUses(
         }
     }
 
+    static bool IsRestoring(RedisCluster cluster) =>
+        cluster.Status?.Conditions.Any(condition => condition.Type == Conditions.Restoring) == true;
+
     static bool IsStalled(RedisCluster cluster) =>
         cluster.Status?.Conditions.Any(one => one is { Type: Conditions.Stalled, Status: "True" }) == true;
+
+    bool MayHaveWritten(RedisCluster cluster) =>
+        cluster.Metadata.Name == Id.Owner.Name && MayBeHere(cluster.Spec.Backup?.Store, cluster);
+
+    bool MayNeed(RedisRestore restore)
+    {
+        var namesThisBackup = restore.Status?.Source == $"{Id}" || restore.Status?.UndoBackup == $"{Id}";
+        var hasChosenSource = restore.Status?.Source is not null;
+        return namesThisBackup || (!hasChosenSource && Clusters.Any(MayChooseThisBackup));
+
+        bool MayChooseThisBackup(RedisCluster cluster) =>
+            NamespacedName.Of(cluster) == NamespacedName.Of(restore) with { Name = restore.Spec.Cluster }
+            && MayRead(cluster, restore.Spec.ToRestoreFrom(cluster.Spec.Backup?.Store));
+    }
 
     IEnumerable<RedisBackup> BackupsIn(string ns) =>
         Backups.Where(one => one.Metadata.NamespaceProperty == ns && one.Spec.Cluster == Id.Owner.Name);

@@ -51,7 +51,7 @@ sealed class CreateBackupCommand
 
         if (result.GetValue(_to) is null && _options.FindKey(result) is not null)
         {
-            throw new UserErrorException("--encryption-key-file needs --to: a Job goes by store.encryptionSecret");
+            throw new UserErrorException("--encryption-key-file needs --to: a Job uses store.encryptionSecret");
         }
     }
 
@@ -80,7 +80,8 @@ sealed class CreateBackupCommand
         using var store = Open(result, place);
         await using var pictures = await _cluster.OpenAsync(result, token);
         var resource = (await pictures.ReadAsync(token)).Resource;
-        var (name, createdAt) = (NamespacedName.Of(resource), resource.Metadata.CreationTimestamp!.Value);
+        var name = NamespacedName.Of(resource);
+        var createdAt = resource.Metadata.CreationTimestamp!.Value;
         var owner = BackupOwner.Of(name.Name, JobSecret.IdentityOf(resource, live: null), createdAt);
         var backup = new Backup(TransferOptions.ServersOf(pictures), store, name.Namespace, owner)
         {

@@ -41,7 +41,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         if (uses.OpenRestore is { } restore)
         {
             throw new UserErrorException(
-                $"RedisRestore {NamespacedName.Of(restore)} may need {id}: wait for its end, or delete it");
+                $"RedisRestore {NamespacedName.Of(restore)} may need {id}: wait for it to finish, or delete it");
         }
 
         var ns = home ?? uses.Claimants.FirstOrDefault()?.Metadata.NamespaceProperty ?? source.Named?.Namespace ?? "";
@@ -84,7 +84,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
     }
 
     static string AdviseName(RedisBackup backup) =>
-        $"RedisBackup {backup.Metadata.Name} has that id in a store that may be another: run slotwise backup delete "
+        $"RedisBackup {backup.Metadata.Name} has that id, possibly in another store: run slotwise backup delete "
         + $"{backup.Metadata.Name} -n {backup.Metadata.NamespaceProperty}";
 
     /// <summary>Reads the backup's namespace. Same-named clusters in other namespaces may share the store.</summary>
@@ -115,7 +115,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
 
         if (uses.Unfinished is { } cluster)
         {
-            yield return $"{id} may be the way back from the restore of {NamespacedName.Of(cluster)}: finish that";
+            yield return $"{id} may be needed to undo the restore of {NamespacedName.Of(cluster)}: finish that";
         }
 
         foreach (var twin in uses.Doubtful)
@@ -175,7 +175,9 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         }
         catch (Exception error) when (source.Named is null && ErrorText.TryDescribe(error) is { } cause)
         {
-            if (!isForced && !IsLocal && error is not KubernetesConfigurationException { IsAbsent: true })
+            var hasNoKubeconfig = error is KubernetesConfigurationException { IsAbsent: true };
+            var maySkipCheck = isForced || IsLocal || hasNoKubeconfig;
+            if (!maySkipCheck)
             {
                 throw new UserErrorException($"{Unknown} ({cause}). To delete all the same, add --force", error);
             }

@@ -82,7 +82,8 @@ static class JobCommand
 
     static async Task<JobReport> BackUpAsync(JobTask task, IStore store, CancellationToken token)
     {
-        var (identity, took) = (ReadSecret(JobSecret.IdentityKey), Stopwatch.StartNew());
+        var identity = ReadSecret(JobSecret.IdentityKey);
+        var took = Stopwatch.StartNew();
         var servers = ServersOf(new(task.Namespace, task.Cluster), Credentials.BackupUser);
         var owner = BackupOwner.Of(task.Cluster, identity, task.ClusterCreatedAt);
         var orders = task.Spare is { } spare
@@ -249,5 +250,5 @@ static class JobCommand
     public static string ReadSecret(string key) =>
         $"{JobObjects.SecretDirectory}/{key}" is var path && File.Exists(path)
         ? File.ReadAllText(path)
-        : throw new TransferException(Failure.ClusterUnavailable, "the cluster admits this pod no more: see its spec");
+        : throw new TransferException(Failure.ClusterUnavailable, "this pod has lost access: check the cluster's spec");
 }

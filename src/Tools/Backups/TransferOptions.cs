@@ -40,10 +40,11 @@ sealed class TransferOptions
         DefaultValueFactory = _ => "text",
     }.AcceptOnlyFromAmong("text", "json");
 
-    /// <summary>Lists the servers with an application's login, reached directly or through the API server.</summary>
+    /// <summary>Lists the servers, with the applications' login and a direct or port-forwarded address.</summary>
     public static ServerList ServersOf(ClusterPictures cluster) => async token =>
     {
-        var (login, picture) = (await cluster.FindClientLoginAsync(token), await cluster.ReadAsync(token));
+        var login = await cluster.FindClientLoginAsync(token);
+        var picture = await cluster.ReadAsync(token);
         return
         [
             .. from pod in picture.Pods

@@ -84,7 +84,7 @@ sealed class CliCommand
             : words is [] && (choices[0] || choices[1] || pods.Length > 1)
                 ? "a prompt talks to one server: add a command after --, or give one --pod"
             : words is [var first, ..] && SingleCommand.NeverEnds(first)
-                ? $"{first}: has no last reply: leave the command out, and type it at the prompt"
+                ? $"{first}: never completes: leave the command out, and type it at the prompt"
             : null;
         if (mistake is not null)
         {

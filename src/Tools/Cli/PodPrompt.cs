@@ -43,7 +43,7 @@ static class PodPrompt
                 $"{named ?? cluster.Name} has no running server: slotwise status {cluster.Name} says why");
         var host = pods.ThenBy(IsMaster).ThenByDescending(RoomIn).FirstOrDefault(pod => RoomIn(pod) >= LeastMemory)
             ?? throw new UserErrorException(
-                $"no pod of {cluster.Name} has memory to spare for a prompt: give one command after --");
+                $"no pod of {cluster.Name} has enough free memory for a prompt: give one command after --");
         string[] command =
         [
             "sh", "-c", Script, $"{RoomIn(host) >> 10}", "-h", server.Endpoint!.Value.Host,

@@ -44,7 +44,9 @@ sealed class LoginOptions
     /// <exception cref="UserErrorException">A file is missing, or cannot be read.</exception>
     public async Task<RedisTls?> FindTlsAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var (roots, certificate, key) = (result.GetValue(_rootsFile), result.GetValue(_certificateFile), result.GetValue(_keyFile));
+        var roots = result.GetValue(_rootsFile);
+        var certificate = result.GetValue(_certificateFile);
+        var key = result.GetValue(_keyFile);
         if ((certificate is null) != (key is null) || (certificate is not null && roots is null))
         {
             throw new UserErrorException("--cert-file and --key-file belong together, and need --ca-file: name all three");

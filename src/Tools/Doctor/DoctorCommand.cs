@@ -11,7 +11,11 @@ static class DoctorCommand
     {
         var where = new LiveOptions();
         var name = new Argument<string>("NAME") { Description = "The name of the RedisCluster" };
-        var bundle = new Option<string?>("--bundle") { Description = "Also pack what a bug report needs into this .tar.gz, without secrets or keys", HelpName = "FILE" };
+        var bundle = new Option<string?>("--bundle")
+        {
+            Description = "Also write a .tar.gz for a bug report, without secrets or keys",
+            HelpName = "FILE",
+        };
         var command = new Command("doctor", "Finds what is wrong with a RedisCluster or soon will be. Exit code 0: nothing, 2: something, 1: could not examine it") { name, bundle };
         var monitor = TrafficWatch.NewMonitorOption();
         command.Add(monitor);

@@ -41,7 +41,9 @@ static class FindingsText
         var silent = seen.Pods.Where(pod => !exam.Facts.ContainsKey(pod.Name)).Select(pod => pod.Name).ToList();
         if (silent.Count > 0)
         {
-            yield return silent.Count == seen.Pods.Count ? "everything that only servers tell, as none answered" : $"{string.Join(", ", silent)}, which did not answer";
+            yield return silent.Count == seen.Pods.Count
+                ? "everything that only servers report, as none answered"
+                : $"{string.Join(", ", silent)}, which did not answer";
         }
 
         if (exam.Facts.Values.Any(facts => facts.Earlier is null))

@@ -39,7 +39,8 @@ sealed record Workload(ClusterTraffic Traffic)
         }
 
         await using var sessions = new ServerSessions(login, Patience);
-        var (servers, gaps) = (sessions.Of(view, live).FindAll(server => server.Endpoint is not null), new Gaps());
+        var servers = sessions.Of(view, live).FindAll(server => server.Endpoint is not null);
+        var gaps = new Gaps();
         var traffic = await new TrafficWatch(live.Api, live.Name.Namespace).LookAsync(servers, monitor, gaps, token);
         servers.RemoveAll(server => traffic.Servers.All(one => one.Pod != server.Pod));
         var growing = FindGrowthAsync(servers, traffic, gaps, token);
@@ -73,7 +74,8 @@ sealed record Workload(ClusterTraffic Traffic)
             return null;
         }
 
-        var (server, first) = (servers.First(one => one.Pod == pod), traffic.Servers.First(one => one.Pod == pod));
+        var server = servers.First(one => one.Pod == pod);
+        var first = traffic.Servers.First(one => one.Pod == pod);
         return await gaps.TryAsync(server, "new keys", () => KeyGrowth.ConfirmAsync(server, first, token));
     }
 }

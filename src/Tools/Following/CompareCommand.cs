@@ -86,7 +86,7 @@ static class CompareCommand
     static string Describe(ComparisonResult found, bool isSample) => string.Join('\n',
     [
         .. found.Differences.Select(one => $"{one.Key}: {one.What}"),
-        .. found.Unproven.Select(key => $"{key}: not proven, as it changed at every look"),
+        .. found.Unproven.Select(key => $"{key}: not proven, as it changed between all reads"),
         $"{Plural.Grouped(found.Keys, "key of the source was", "keys of the source were")} compared: "
         + (found is { Differences: [], Unproven: [] }
             ? "both sides have the same keys, values and TTLs"

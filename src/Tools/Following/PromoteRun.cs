@@ -37,8 +37,10 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         await TellPreflightAsync(before);
 
         // Findings for another promotion mode may not apply to this one.
-        if (way != Promotion.Force && accepted is [] && (before.Spec.Follow!.Promote ?? way) == way
-            && Find(before, Conditions.Promotable) is { Reason: Preflight.FindingsOpen })
+        var isSameMode = (before.Spec.Follow!.Promote ?? way) == way;
+        var hasOpenFindings = Find(before, Conditions.Promotable) is { Reason: Preflight.FindingsOpen };
+        var overridesFindings = way == Promotion.Force || accepted is not [];
+        if (hasOpenFindings && isSameMode && !overridesFindings)
         {
             throw new UserErrorException($"{_key.Name} is not promoted, because of the findings above");
         }
@@ -158,7 +160,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     /// <summary>Withdraws the request, so that the source does not become read-only unexpectedly later.</summary>
     async Task<(V1Condition? End, string Outcome)> TakeBackAsync(RedisCluster before, JsonObject order)
     {
-        await SayAsync($"Taking the order back, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
+        await SayAsync($"Withdrawing the request, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
         using var limit = new CancellationTokenSource(FindsOutWithin, time);
         var earlier = before.Spec.Follow!.Promote;
         var doubt = "spec.follow.promote may still be set";

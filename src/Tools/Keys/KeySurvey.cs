@@ -66,7 +66,7 @@ sealed class KeySurvey(Gaps gaps)
             }
         }
 
-        gaps.Add(null, $"the keys of shard {shard[0].Shard}, as neither its master nor a replica in sync has told");
+        gaps.Add(null, $"the keys of shard {shard[0].Shard}, as no master or replica in sync reported them");
     }
 
     void Add(AskedServer server, ShardSurvey survey)

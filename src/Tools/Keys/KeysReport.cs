@@ -24,7 +24,7 @@ sealed record KeysReport(
         var sources = string.Join(" and ", survey.Sources.CountBy(server => server.IsMaster)
             .OrderBy(role => role.Key)
             .Select(role => Plural.Of(role.Value, role.Key ? "master" : "replica")));
-        var method = survey.Sources is [] ? "No server has told of its keys."
+        var method = survey.Sources is [] ? "No server reported its keys."
             : survey.Tally.Total.Variance == 0
                 ? $"Measured every key, on {sources}. Servers estimate the size of large collections."
             : $"Estimated from {survey.Measured:N0} keys, on {sources}. A size is within its margin 19 times in 20, "

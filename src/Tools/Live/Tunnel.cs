@@ -67,7 +67,8 @@ sealed class Tunnel(WebSocket socket) : IDisposable
 
             await (_readingHeader ??= ReadExactlyAsync(_header, CancellationToken.None)).WaitAsync(cancellationToken);
             _readingHeader = null;
-            (_stream, _left) = (BinaryPrimitives.ReadInt32BigEndian(_header), BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF);
+            _stream = BinaryPrimitives.ReadInt32BigEndian(_header);
+            _left = BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF;
 
             // The data stream always closes before the error stream, even after an error.
             _isSpent = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0) || _stream == SpdyFrames.GoAway;

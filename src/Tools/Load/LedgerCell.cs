@@ -16,6 +16,7 @@ abstract class LedgerCell(string key)
     /// <summary>Records that the last write was acknowledged. The server is null if unknown.</summary>
     public abstract void Acknowledge(DateTimeOffset at, RedisEndpoint? server);
 
+    /// <summary>Records that the last write got no reply, so it may or may not have taken effect.</summary>
     public abstract void Doubt();
 
     /// <summary>

@@ -4,7 +4,7 @@ using Slotwise.Tools.Status;
 namespace Slotwise.Tools.Load;
 
 /// <summary>
-/// Runs a ledger and a pub/sub probe for the given length, or until Ctrl-C, then verifies all writes. The map
+/// Runs a ledger and a pub/sub probe for the given time, or until Ctrl-C, then verifies all writes. The map
 /// translates announced addresses to reachable ones. The credentials are null without a password.
 /// </summary>
 sealed class LoadRun(

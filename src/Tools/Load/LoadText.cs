@@ -57,7 +57,7 @@ static class LoadText
             .Concat(report.FirstErrors.Select(error => $"  {error.Key} {error.Value}\n"))
             .Concat(report.Findings.Select(finding => $"  {finding}\n")));
 
-    /// <summary>Whether all is well, in one line.</summary>
+    /// <summary>Summarizes in one line whether any write was lost, wrong or unreadable.</summary>
     public static string Verdict(LedgerReport report) => report.IsClean
         ? "every acknowledged write is there"
         : $"{Plural.Grouped(report.Lost, "acknowledged write is", "acknowledged writes are")} lost, "

@@ -63,9 +63,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
 
         var report = observation.Follower.Report is { Phase: < FollowPhase.Decided } current ? current : null;
         if (wanted.Spec.Follow is { Promote: not Promotion.Force } follow
-            && (present.Spec.Follow is not { } old || follow.SourceName != old.SourceName
-                || follow with { Resources = old.Resources, PodLabels = old.PodLabels, Scheduling = old.Scheduling }
-                    != old with { PodAnnotations = follow.PodAnnotations, Env = follow.Env, Keys = follow.Keys })
+            && NeedsSourceCheck(present.Spec.Follow, follow)
             && forecast.Refusals.All(refusal => refusal.Reason != Invalid))
         {
             forecast = await SourceOutlook.AddAsync(forecast, live, observation.Cluster, report, cancellationToken);
@@ -103,6 +101,13 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var refusals = causes.DefaultIfEmpty(error.Message).Select(message => new Refusal(Invalid, message));
         return new Forecast { Refusals = [.. refusals] };
     }
+
+    /// <summary>Whether spec.follow is new, or has changed in more than its keys and its pod's settings.</summary>
+    static bool NeedsSourceCheck(RedisClusterFollow? old, RedisClusterFollow follow) =>
+        old is null
+        || follow.SourceName != old.SourceName
+        || follow with { Resources = old.Resources, PodLabels = old.PodLabels, Scheduling = old.Scheduling }
+            != old with { PodAnnotations = follow.PodAnnotations, Env = follow.Env, Keys = follow.Keys };
 
     /// <summary>Whether the error is the user's RBAC, not an admission rule that would stop the operator too.</summary>
     static bool LacksRight(string message) => ((string[])["get", "create", "patch"])

@@ -20,7 +20,8 @@ public static class ModuleOutlook
         }
 
         var start = context.Time.GetTimestamp();
-        var (note, outcome) = (search.From, new StepOutcome(StepResult.Done, ""));
+        var note = search.From;
+        var outcome = new StepOutcome(StepResult.Done, "");
         try
         {
             while (!note.IsDone && outcome.Result == StepResult.Done && IsInTime())

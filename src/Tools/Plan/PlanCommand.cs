@@ -58,7 +58,8 @@ static class PlanCommand
             };
 
             await using var live = where.Open(result, read?.Name ?? result.GetValue(name)!, read?.Namespace);
-            var (forecast, cluster) = (await ForecastAsync(live, read, changes, cancellationToken), live.Name);
+            var forecast = await ForecastAsync(live, read, changes, cancellationToken);
+            var cluster = live.Name;
             await result.InvocationConfiguration.Output.WriteAsync(result.GetValue(output) == "json"
                 ? PlanJson.Of(cluster, forecast)
                 : TextLayout.Fit(PlanText.Of(cluster, forecast)));

@@ -66,7 +66,9 @@ static class PlanText
         var paces = new List<string>();
         if (forecast.Actions.Any(action => action.Pods.Count > 0))
         {
-            paces.Add(forecast.PodPace is { } pods ? $"a pod took {Describe(pods.Start + pods.End)}" : "no pod tells how long it took");
+            paces.Add(forecast.PodPace is { } pods
+                ? $"a pod took {Describe(pods.Start + pods.End)}"
+                : "no pod start was timed yet");
         }
 
         if (forecast.Actions.Any(action => action.Move is not null))

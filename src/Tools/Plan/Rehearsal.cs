@@ -92,7 +92,7 @@ public sealed class Rehearsal
         {
             var only = FirstPlan;
             Say(_first, only.Steps);
-            return Conclude(_first, only, "not every slot has exactly one master. Ask again when the cluster is whole");
+            return Conclude(_first, only, "not every slot has exactly one master. Try again when all are served");
         }
 
         var view = _first;

@@ -103,7 +103,7 @@ static class Remarks
 
         if (ServerVersion.Expect(spec.Image) is null && !Runs(first, spec.Image) && Runs(last, spec.Image))
         {
-            yield return $"The name {spec.Image} does not tell its version. "
+            yield return $"The name {spec.Image} does not show its version. "
                 + "The operator stops after the first pod if that is older or not supported.";
         }
 

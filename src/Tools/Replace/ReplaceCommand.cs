@@ -8,7 +8,7 @@ static class ReplaceCommand
     public static Command Build()
     {
         var name = new Argument<string>("NAME") { Description = "The name of the RedisCluster" };
-        var pod = new Argument<string>("POD") { Description = "The pod that is to be given up; a master hands over" };
+        var pod = new Argument<string>("POD") { Description = "The pod to replace; a master hands over first" };
         var where = new LiveOptions();
         var command = new Command("replace", "Replaces a pod and its volume, as on a lost or drained node")
         {

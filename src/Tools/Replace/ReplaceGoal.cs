@@ -17,12 +17,12 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
                 $"{key.Name} has no pod \"{podName}\": name one that slotwise status {cluster} lists");
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
         var renewal = new Renewal(pod, claim, DeletionCause.Request);
+        var isScaledAway = pod.Ordinal >= view.Spec.NodesPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady);
         var objection = view.Spec switch
         {
             { Paused: true } => $"{key.Name} is paused: set spec.paused to false first",
             { Update.Paused: true } when pod.IsReady => "updates are paused: set spec.update.paused to false first",
-            _ when pod.Ordinal >= view.Spec.NodesPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady) =>
-                $"{pod.Name} is being removed by scaling: wait for that",
+            _ when isScaledAway => $"{pod.Name} is being removed by scaling: wait for that",
             _ when view.LeaderOf(pod.Shard) is null || !view.ServedSlots.IsFull =>
                 $"{pod.Name} may have the last copy of keys that no master serves: see slotwise doctor {cluster}",
             { ReplicasPerShard: 0 } =>

@@ -52,7 +52,8 @@ sealed class ClusterArgument(bool isOptional = false)
     /// <summary>Creates the cluster reader, without sending a request.</summary>
     public async Task<ClusterPictures> OpenAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var (tls, login) = (await _login.FindTlsAsync(result, cancellationToken), await _login.FindAsync(result, cancellationToken));
+        var tls = await _login.FindTlsAsync(result, cancellationToken);
+        var login = await _login.FindAsync(result, cancellationToken);
         return new ClusterPictures(_where.Open(result, result.GetRequiredValue(_name))) { Tls = tls, Login = login };
     }
 }

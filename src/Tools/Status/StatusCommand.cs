@@ -8,7 +8,7 @@ static class StatusCommand
         var cluster = new ClusterArgument(isOptional: true);
         var all = new Option<bool>("--all-namespaces", "-A") { Description = "Without NAME: list the clusters of all namespaces" };
         var watch = new Option<bool>("--watch", "-w") { Description = "Keep showing it, until Ctrl-C" };
-        var untilReady = new Option<bool>("--until-ready") { Description = "End when the cluster is Ready" };
+        var untilReady = new Option<bool>("--until-ready") { Description = "Exit when the cluster is Ready" };
         var timeout = new Option<int>("--timeout")
         {
             Description = "With --until-ready: fail after that many seconds",

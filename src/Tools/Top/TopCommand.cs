@@ -81,7 +81,7 @@ sealed class TopCommand(ClusterPictures pictures, ServerSessions sessions)
         var traffic = await _watch.LookAsync(_servers, monitor, gaps, token);
         if (monitor is null && _monitored is null && traffic.Servers.Any(server => server.HotKeys is null))
         {
-            gaps.Add(null, "hot keys, which these servers tell only to MONITOR: add --monitor 1");
+            gaps.Add(null, "hot keys, which only MONITOR can find on these servers: add --monitor 1");
         }
 
         var clients = traffic.Servers.Select(server => server.Clients.Count).DefaultIfEmpty().Max();

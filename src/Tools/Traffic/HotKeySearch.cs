@@ -35,7 +35,7 @@ sealed class HotKeySearch(AskedServer server)
             : null;
     }
 
-    /// <summary>Uses HOTKEYS tracking, which stops by itself. Somebody else's is read and left running.</summary>
+    /// <summary>Uses HOTKEYS tracking, which stops by itself. If it is already running, only reads it.</summary>
     async Task<List<HotKey>> TrackAsync(RedisInfo info, TimeSpan window, CancellationToken token)
     {
         var ratio = Math.Max(1, info.Number("instantaneous_ops_per_sec") / Samples);
@@ -107,7 +107,7 @@ sealed class HotKeySearch(AskedServer server)
         var isPartial = info.KeyCount > ScansPerLook * AtOnce;
         if (isPartial)
         {
-            gaps.Add(server.Pod, $"hot keys beyond {ScansPerLook * AtOnce:N0} keys a look: add --monitor 1");
+            gaps.Add(server.Pod, $"hot keys beyond {ScansPerLook * AtOnce:N0} keys per poll: add --monitor 1");
         }
 
         var hot = uses.Where(use => use.Number >= HotFrequency)

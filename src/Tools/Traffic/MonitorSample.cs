@@ -41,7 +41,9 @@ static partial class MonitorSample
         await using var stream = connection.TakeStream();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
         end.CancelAfter(time);
-        var (buffer, lines, text) = (new byte[16 << 10], 0, new StringBuilder());
+        var buffer = new byte[16 << 10];
+        var lines = 0;
+        var text = new StringBuilder();
         try
         {
             await stream.WriteAsync("MONITOR\r\n"u8.ToArray(), end.Token);

@@ -54,7 +54,7 @@ static class AgreementCheck
             yield return new(
                 urgency,
                 Name,
-                $"servers that answer are taken for failed: {Describe(deaf, "does not hear")}",
+                $"responsive servers are flagged as failing: {Describe(deaf, "does not hear")}",
                 gossip);
         }
 

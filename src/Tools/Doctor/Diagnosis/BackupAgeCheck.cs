@@ -21,7 +21,7 @@ static class BackupAgeCheck
             yield return new Finding(
                 Urgency.Note,
                 Name,
-                $"backups lie on the PVC {claim}, which is deleted with its namespace",
+                $"backups are stored on the PVC {claim}, which is deleted with its namespace",
                 "give its volume the reclaim policy Retain, or use spec.backup.store.s3 or azure");
         }
     }

@@ -69,7 +69,7 @@ static class CoverageCheck
         if (failover.Steps is [] && masterless.Find(pod => pod is { IsMute: true, IsRunning: true }) is { } mute)
         {
             return $"{mute.Name} runs, and may be in a long command or script: run slotwise top {exam.Target}, and "
-                + "ask the doctor again; delete no pod, as it may hold the last copy of the keys";
+                + "run slotwise doctor again; delete no pod, as it may hold the last copy of the keys";
         }
 
         const string BringBack = "bring the shard's pods back; delete none, as it may hold the last copy of the keys";

@@ -30,7 +30,7 @@ static class CredentialCheck
             yield return new(
                 Urgency.Warning,
                 Name,
-                $"the certificate, or one of its issuers, ends on {used.Until:yyyy-MM-dd HH:mm} UTC",
+                $"the certificate, or one of its issuers, expires on {used.Until:yyyy-MM-dd HH:mm} UTC",
                 renew);
         }
 

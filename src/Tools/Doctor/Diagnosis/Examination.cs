@@ -92,6 +92,7 @@ public sealed class Examination
         : $"slotwise cli {$"{Target} {options}".TrimEnd()}{(key.Contains('\\') ? " --escaped" : "")} -- "
             + command.Replace("KEY", $"'{key}'", StringComparison.Ordinal);
 
+    /// <summary>Builds the kubectl command that sets a directive in spec.config.</summary>
     internal string Configure(string directive, string value) =>
         $"kubectl patch rediscluster.{RedisClusterLabels.Group} {Target} --type merge -p "
         + $$$$"""'{"spec":{"config":{"{{{{directive}}}}":"{{{{value}}}}"}}}'""";

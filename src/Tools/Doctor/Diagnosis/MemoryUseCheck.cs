@@ -25,7 +25,7 @@ static class MemoryUseCheck
                 continue;
             }
 
-            // Replicas ignore maxmemory, and hold what their master does.
+            // Replicas ignore maxmemory, and hold the same keys as their master.
             if (member.Server.IsMaster && facts.Info.MaxMemory > 0 && JudgeKeys(member, facts) is { } finding)
             {
                 yield return finding;

@@ -92,7 +92,7 @@ static class PersistenceCheck
                 : new(
                     Urgency.Note,
                     Name,
-                    "keys are in memory only: a shard loses them if all its pods end at once",
+                    "keys are in memory only: a shard loses them if all its pods stop at once",
                     "unless this is a cache, add spec.storage");
         }
         else if (!RedisConfig.IsAppendOnly(spec))

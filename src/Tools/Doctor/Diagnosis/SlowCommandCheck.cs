@@ -10,7 +10,7 @@ static class SlowCommandCheck
     const int MostFindings = 5;
     const int Repeats = 3;
 
-    /// <summary>The threshold for queues. Most of their calls use one key, so more are slow by chance.</summary>
+    /// <summary>The threshold for write or blocking commands: on a queue's one key, more are slow by chance.</summary>
     const int QueueRepeats = 20;
     const string UseScan = "KEYS reads every key of a server. Have the application use SCAN, as this command does";
 
@@ -51,7 +51,8 @@ static class SlowCommandCheck
     /// </summary>
     static bool IsSlowItself(ServerTraffic server, List<SlowEntry> same)
     {
-        var (call, field) = (same[0].Call, $"cmdstat_{same[0].Call.Name}");
+        var call = same[0].Call;
+        var field = $"cmdstat_{same[0].Call.Name}";
         var isSlowOnAverage = server.Info.Number(field, "usec") >= 1000 * server.Info.Number(field, "calls");
         var repeats = call.Flags.Contains("readonly") && !call.Flags.Contains("blocking") ? Repeats : QueueRepeats;
         var hasSlowKey = !call.Flags.Contains("fast")

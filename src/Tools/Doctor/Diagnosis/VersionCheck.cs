@@ -48,7 +48,7 @@ static class VersionCheck
                         Name,
                         $"{release.Key}: {fault.Effect} ({fault.Source})",
                         $"set spec.image to {fix} or later"
-                        + (fault.IsAdvisory ? ", unless the maker of your image has mended it" : ""));
+                        + (fault.IsAdvisory ? ", unless the vendor of your image has patched it" : ""));
                 }
             }
         }

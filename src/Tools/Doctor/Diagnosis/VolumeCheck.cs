@@ -58,7 +58,7 @@ static class VolumeCheck
                 yield return new(
                     Urgency.Warning,
                     Name,
-                    $"PVC {claim.Metadata.Name} was deleted: its data goes as soon as {pod.Name} does",
+                    $"PVC {claim.Metadata.Name} was deleted: its data is lost when {pod.Name} is deleted",
                     "set persistentVolumeReclaimPolicy: Retain on its PersistentVolume to keep the data; "
                     + "the operator gives the pod a new volume as soon as another pod has the shard's keys");
             }
