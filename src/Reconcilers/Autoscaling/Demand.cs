@@ -68,7 +68,7 @@ public sealed class Demand
         + (GrowthPerSecond > 0 ? $" and grow by {ByteText.Of((long)GrowthPerSecond)} a second" : "")
         + $", {ByteText.Of(_masters.Max(info => info.KeyMemory))} on the fullest shard"
         + (Samples is [.., { Cores: { } cores }] ? $"; the masters use {cores:0.00} cores" : "")
-        + $"; the targets leave a shard {ByteText.Of((long)_budget.Bytes)} and {_budget.Cores:0.00} cores";
+        + $"; the targets allow each shard {ByteText.Of((long)_budget.Bytes)} and {_budget.Cores:0.00} cores";
 
     int Shards => _view.Spec.Shards;
 

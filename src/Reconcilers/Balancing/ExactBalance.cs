@@ -43,7 +43,8 @@ sealed class ExactBalance(SlotLayout layout)
             var present = layout.MovableOf(shard).Intersect(movable);
             var cost = present.Sum(slot => layout.CostOf(slot, shard));
             _weights[shard] = (layout[shard] - weights.Of(present), weights.Of(slots.Intersect(movable)));
-            (_rooms[shard], bytes) = (Math.Max(0, layout.RoomOf(shard) + cost), bytes - cost);
+            _rooms[shard] = Math.Max(0, layout.RoomOf(shard) + cost);
+            bytes -= cost;
         }
 
         Place(0, weights.Of(movable), bytes);
@@ -74,9 +75,11 @@ sealed class ExactBalance(SlotLayout layout)
             var (cost, room, before) = (layout.CostOf(slot, shard), _rooms[shard], _weights[shard].Placed);
             if (cost <= room)
             {
-                (_rooms[shard], _weights[shard].Placed) = (room - cost, before + weight);
+                _rooms[shard] = room - cost;
+                _weights[shard].Placed = before + weight;
                 Place(index + 1, left - weight, bytes + cost);
-                (_rooms[shard], _weights[shard].Placed) = (room, before);
+                _rooms[shard] = room;
+                _weights[shard].Placed = before;
             }
         }
 

@@ -28,7 +28,7 @@ sealed class GreedyBalance(SlotLayout layout)
     double RankOf(int slot) => layout.IsHeavy(slot) ? WeightOf(slot) : 0;
 
     /// <summary>
-    /// Drains surplus shards. A slot that fits nowhere goes to the most headroom, and is refused later.
+    /// Drains surplus shards. A slot that fits nowhere goes to the shard with the most headroom, and is refused later.
     /// </summary>
     void Drain()
     {

@@ -28,7 +28,8 @@ sealed class SlotLayout
 
         Staying = [.. from shard in problem.Shards where shard.Stays select shard.Shard];
         Mean = _weights.Sum() / Staying.Length;
-        (Low, High) = (Mean * (1 - tolerance), Mean * (1 + tolerance));
+        Low = Mean * (1 - tolerance);
+        High = Mean * (1 + tolerance);
     }
 
     public BalanceProblem Problem { get; }

@@ -34,9 +34,9 @@ public static class AdoptEndingPods
         return (IsDeleted: set.DeletionTimestamp is not null, IsOwner: pod.IsControlledBy(set.Uid)) switch
         {
             (IsDeleted: true, IsOwner: true) =>
-                new(pod, others, $"have the deleted StatefulSet {set.Name} not wait for pod {pod.Name}"),
+                new(pod, others, $"detach pod {pod.Name} from the deleted StatefulSet {set.Name}"),
             (IsDeleted: false, IsOwner: false) =>
-                new(pod, [.. others, controller], $"give the ending pod {pod.Name} to the new StatefulSet {set.Name}"),
+                new(pod, [.. others, controller], $"let StatefulSet {set.Name} adopt the terminating pod {pod.Name}"),
             _ => null,
         };
     }

@@ -64,7 +64,7 @@ public sealed record ApplyCredentials(
         {
             if (clients.AwaitRestore != (ClientUsers.Read(live)?.AwaitRestore == true))
             {
-                return StepOutcome.Skipped($"Secret {metadata.Name} says more about the restore than the plan knew");
+                return StepOutcome.Skipped($"Secret {metadata.Name} has a newer restore state than the plan");
             }
 
             // The Secret has changed since planning, so the planned module and write stages are stale. Keep its own.
@@ -155,7 +155,9 @@ public sealed record ApplyCredentials(
         return desired with { Data = data };
     }
 
-    /// <summary>Removes retired users' edited passwords. Server-side apply keeps keys with another manager.</summary>
+    /// <summary>
+    /// Removes retired users' passwords by a patch, as server-side apply keeps keys that someone else has edited.
+    /// </summary>
     async Task<V1Secret> RemoveEditedLoginsAsync(V1Secret live, StepContext context, CancellationToken cancellation)
     {
         var keys = from login in OwnLogin.ReadAll(live)

@@ -202,7 +202,7 @@ public static class EnsureObjects
         // The StatefulSet controller cannot create a pod whose name is taken, and backs off after each try.
         if (pods.Find(observation.EarlierPods.Contains) is { } ending)
         {
-            return new Wait("EarlierPods", $"pod {ending} of an earlier cluster of this name is still ending", Slow);
+            return new Wait("EarlierPods", $"pod {ending} of an earlier cluster of this name is terminating", Slow);
         }
 
         // That Secret is about to be deleted, and with it the only login for servers that start with its passwords.

@@ -33,7 +33,7 @@ public static class KeepServersInService
         var waits =
             from pod in view.Observation.Pods
             where isLabelling && pod.IsReady && HasCrashedLately(view, pod)
-            let message = $"a sidecar of {pod.Name} was restarted a moment ago, and may end again"
+            let message = $"a sidecar of {pod.Name} was restarted a moment ago, and may crash again"
             select new Wait("WaitingForPods", message, Starting) { IsLocal = true };
         return new RuleResult([.. steps.Take(MaxSteps)], [.. waits], []);
     }

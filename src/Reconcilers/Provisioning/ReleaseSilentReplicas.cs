@@ -51,7 +51,7 @@ public sealed record ReleasePod(ObjectReference Pod, string Master) : IObjectSte
 {
     public StepLabel Label => new("release-pod", Pod.Name);
 
-    public string Description => $"make way for the successor of {Pod}, which is deleted and does not end";
+    public string Description => $"force-delete {Pod}, which is stuck terminating, so that it can be replaced";
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
@@ -59,7 +59,7 @@ public sealed record ReleasePod(ObjectReference Pod, string Master) : IObjectSte
         await api.DeleteAsync<V1Pod>(Pod.Namespace, Pod.Name, options, cancellationToken);
         return StepOutcome.Done(
             "Deleted",
-            $"removed the deleted pod {Pod}, whose server is silent: {Master} has the last copy of the shard's keys, "
+            $"force-deleted pod {Pod}, whose server is unresponsive: {Master} has the last copy of the shard's keys, "
             + "and needs a new replica before its grace period ends");
     }
 }

@@ -56,7 +56,7 @@ public static class ReportExporters
 
         return $"spec.metrics.image is {wanted.Image}, and the exporter of {pod} " + (end is null
             ? $"does not start ({waiting!.Reason}: {words}): correct the image or spec.imagePullSecrets"
-            : $"keeps ending with exit code {end.ExitCode}: "
+            : $"keeps exiting with code {end.ExitCode}: "
                 + $"see why with kubectl logs {pod} -c {exporter.Name} --previous and correct the image");
     }
 

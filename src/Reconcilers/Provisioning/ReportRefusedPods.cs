@@ -52,7 +52,7 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
         {
             // After rejections, Kubernetes backs off for up to 17 minutes. Any write to the StatefulSet ends that.
             return RefusedSince is null
-                ? StepOutcome.Skipped($"nothing refuses {Pod.Name}")
+                ? StepOutcome.Skipped($"the API server would admit {Pod.Name}")
                 : await Note(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);
         }
 

@@ -43,7 +43,7 @@ public static class UnreadyPods
         return causes.Count > 0 ? string.Join(", and ", causes)
             : view.Observation.Host(pod.Host) is { IsReady: false } ? $"its node {pod.Host} does not report"
             : ready is { Reason: "ReadinessGatesNotReady" } ? $"a readiness gate holds it back: {ready.Message}"
-            : ready?.Message ?? "its kubelet has not said so yet";
+            : ready?.Message ?? "its kubelet has not reported it as ready yet";
     }
 
     /// <summary>Describes the sidecars that cannot start or keep crashing. Init containers block the server.</summary>
@@ -68,7 +68,7 @@ public static class UnreadyPods
         };
         if (end is not null)
         {
-            var how = end.Reason == "OOMKilled" ? "running out of memory" : $"ending with exit code {end.ExitCode}";
+            var how = end.Reason == "OOMKilled" ? "running out of memory" : $"exiting with code {end.ExitCode}";
             return $"container {sidecar.Name} keeps {how} "
                 + $"(see kubectl logs {pod.Name} -n {pod.Pod.Metadata.NamespaceProperty} -c {sidecar.Name} --previous)";
         }
@@ -81,7 +81,7 @@ public static class UnreadyPods
 
     static string DelayOf(PodObservation pod, V1ContainerStatus sidecar) => sidecar switch
     {
-        { State.Terminated: { } end } => $"container {sidecar.Name} has ended with exit code {end.ExitCode}",
+        { State.Terminated: { } end } => $"container {sidecar.Name} has exited with code {end.ExitCode}",
         { State.Running: null } => $"container {sidecar.Name} has not started yet",
         { Started: false } => $"container {sidecar.Name} has not passed its startup probe ({SeeEvents(pod)})",
         _ => $"container {sidecar.Name} does not pass its readiness probe ({SeeEvents(pod)})",

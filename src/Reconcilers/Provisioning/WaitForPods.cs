@@ -141,12 +141,12 @@ public static class WaitForPods
             ? " Its volume can only be used in the zone or on the node where it was made. "
             + (view.MasterOf(pod.Shard) is { } master
                 ? $"{master} has the keys of the shard. {HowToReplace(view, pod)}"
-                : $"Bring that back, as PVC {claim} may hold the last copy of the shard's keys")
+                : $"Bring that zone or node back, as PVC {claim} may hold the last copy of the shard's keys")
             : "";
     }
 
     static string HowToReplace(ClusterView view, PodObservation pod) =>
-        $"To give up this pod{(view.HasVolume(pod) ? " and its volume" : "")}, run: "
+        $"To replace this pod{(view.HasVolume(pod) ? " and its volume" : "")}, run: "
         + PodNotes.ReplaceCommand(pod.Pod);
 
     static string HintOnSpread(ClusterView view, PodObservation pod)

@@ -30,7 +30,8 @@ public static class WindDownRestore
 
     static ApplyCredentials Store(ClusterView view, V1Secret secret, ClientUsers clients)
     {
-        // The typo may hide that servers have an AOF. Assume storage: an ACL file that can load one suits all servers.
+        // The invalid spec may omit storage that servers use. Assume storage, as that ACL file suits all servers: it
+        // lets them load an AOF.
         var spec = view.Spec with { Storage = new() { Size = "1Gi" } };
         var cluster = view.Observation.Cluster with { Spec = spec };
         return new(cluster, HasServers: true, clients, NeedsClientPassword: false, TlsFiles.Of(secret))

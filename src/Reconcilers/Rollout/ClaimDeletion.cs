@@ -54,24 +54,33 @@ public static class ClaimDeletion
     }
 
     /// <summary>Whether the PVC is the operator's own, and no server has written to it.</summary>
-    public static bool IsBlank(ClusterView view, V1PersistentVolumeClaim claim, PodObservation? pod) =>
-        !IsSupplied(view, claim) && (IsUnbound(claim) || (pod is { NeverStarted: true }
-            && pod.Pod.Metadata.CreationTimestamp <= claim.Metadata.CreationTimestamp?.AddSeconds(1)));
+    public static bool IsBlank(ClusterView view, V1PersistentVolumeClaim claim, PodObservation? pod)
+    {
+        var isFirstPodUnstarted = pod is { NeverStarted: true }
+            && pod.Pod.Metadata.CreationTimestamp <= claim.Metadata.CreationTimestamp?.AddSeconds(1);
+        return !IsSupplied(view, claim) && (IsUnbound(claim) || isFirstPodUnstarted);
+    }
 
     /// <summary>
     /// Whether the user supplied the PVC. A StatefulSet's own PVCs name no data source, selector or volume, and are not
     /// older than the cluster.
     /// </summary>
-    static bool IsSupplied(ClusterView view, V1PersistentVolumeClaim claim) =>
-        claim.Spec is { DataSource: not null } or { DataSourceRef: not null } or { Selector: not null }
-        || VolumeClaims.NamedItsVolume(claim)
-        || (IsUnbound(claim) && claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp);
+    static bool IsSupplied(ClusterView view, V1PersistentVolumeClaim claim)
+    {
+        var hasSourceOrSelector =
+            claim.Spec is { DataSource: not null } or { DataSourceRef: not null } or { Selector: not null };
+        var predatesCluster = claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp;
+        return hasSourceOrSelector || VolumeClaims.NamedItsVolume(claim) || (IsUnbound(claim) && predatesCluster);
+    }
 
     static bool IsUnbound(V1PersistentVolumeClaim claim) =>
         claim is { Status.Phase: "Pending", Spec.VolumeName: null or "" };
 
-    static bool IsEmpty(ClusterView view, V1PersistentVolumeClaim? claim, PodObservation pod) =>
-        (pod.NeverStarted && (claim is null || IsUnbound(claim))) || (view.IsFormed && IsEmptyMaster(pod));
+    static bool IsEmpty(ClusterView view, V1PersistentVolumeClaim? claim, PodObservation pod)
+    {
+        var wasNeverWritten = pod.NeverStarted && (claim is null || IsUnbound(claim));
+        return wasNeverWritten || (view.IsFormed && IsEmptyMaster(pod));
+    }
 
     static bool IsEmptyMaster(PodObservation pod) =>
         pod.Server is { IsMaster: true, Slots.IsEmpty: true, HoldsKeys: false };
@@ -81,11 +90,12 @@ public static class ClaimDeletion
     /// loss's slots, so any loss since the PVC's creation counts. A server that is in sync or owns slots is exempt, as
     /// it has exactly the keys of its shard.
     /// </summary>
-    static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod) =>
-        LossNote.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp
-        && pod.Server is not ({ IsInSync: true } or { IsMaster: true, Slots.IsEmpty: false })
-        && !IsEmptyMaster(pod)
-        && !IsBlank(view, claim, pod);
+    static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod)
+    {
+        var predatesLoss = LossNote.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp;
+        var hasCurrentKeys = pod.Server is { IsInSync: true } or { IsMaster: true, Slots.IsEmpty: false };
+        return predatesLoss && !hasCurrentKeys && !IsEmptyMaster(pod) && !IsBlank(view, claim, pod);
+    }
 }
 
 public enum DeletionCause

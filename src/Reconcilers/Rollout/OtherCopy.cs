@@ -12,16 +12,19 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server");
 
     /// <summary>Returns the master that has this pod's keys; null if the pod may have the only copy of some.</summary>
-    public static OtherCopy? Find(ClusterView view, PodObservation pod) =>
-        view.MastersAgree
-        && view.LeaderOf(pod.Shard) is { Pod.IsTerminating: false } master
-        && master.Pod.Name != pod.Name
-        && !view.IsShuttingDown(master.Pod)
-        && master.Server is { Cluster.IsOk: true, Info.IsLoading: false }
-        && !LostMaster.IsEmptied(view, master)
-        && !MayMoveSlots(view, pod.Shard)
+    public static OtherCopy? Find(ClusterView view, PodObservation pod)
+    {
+        if (!view.MastersAgree || view.LeaderOf(pod.Shard) is not { } master || master.Pod.Name == pod.Name)
+        {
+            return null;
+        }
+
+        var keepsRunning = !master.Pod.IsTerminating && !view.IsShuttingDown(master.Pod);
+        var isServing = master.Server is { Cluster.IsOk: true, Info.IsLoading: false };
+        return keepsRunning && isServing && !LostMaster.IsEmptied(view, master) && !MayMoveSlots(view, pod.Shard)
             ? new(master.Node, master.Server.Info.RunId)
             : null;
+    }
 
     /// <summary>Rechecks the master. Returns an objection if it has restarted or was demoted, else null.</summary>
     public Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken) =>

@@ -59,7 +59,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
         var former = Complete(PodTemplates.RedisOf(Former));
         return this switch
         {
-            { HasRestarted: true } => "its server has ended meanwhile",
+            { HasRestarted: true } => "its server has exited meanwhile",
             { Note: not null, HasArrived: true } => null,
             { Note.Failure: { } failure } => failure,
             { Pod.Container.Resources: null } => "the kubelet does not resize pods, as before Kubernetes 1.33",
@@ -68,10 +68,10 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
                 "a limit is added or removed",
             _ when Drops(former.Requests, Wanted.Requests) => "a request is removed",
             _ when Wanted.Requests!.Except(former.Requests!).Any(entry => !Resizable.Contains(entry.Key)) =>
-                "more than processor and memory changes",
+                "a resource other than CPU and memory changes",
             _ when WouldRestart(Pod) => "its resizePolicy would restart the server",
             { IsRequested: true } => null,
-            _ when Lowered("cpu") < LeastCores => "a processor limit below 100m has to prove itself on a new pod",
+            _ when Lowered("cpu") < LeastCores => "a CPU limit below 100m must be tested on a new pod first",
             { Shrinks: true, Pod.Server: null } => "its server does not answer",
             _ when Lowered("memory") is { } limit
                 && Pod.Server!.Info.ResidentMemory > Math.Min(limit * 0.9m, limit - LeastFreeBytes) =>

@@ -71,7 +71,7 @@ public static class RefuseVolumes
         select TooSmall(view, $"the new volume of {member} is at least 80 % full")).FirstOrDefault();
 
     /// <summary>
-    /// Estimates the disk space a server needs. Its AOF base may be compressed or old, so memory counts.
+    /// Estimates a server's disk space: at least its keys' size in memory, as the AOF base may be compressed or old.
     /// </summary>
     static long NeedOf(Member member) =>
         Math.Max(CopiesInRewrite * member.Server.Info.AofBaseSize, member.Server.Info.KeyMemory);

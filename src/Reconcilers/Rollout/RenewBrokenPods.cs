@@ -40,15 +40,24 @@ public static class RenewBrokenPods
     }
 
     /// <summary>Whether the pod is no usable copy of its shard, and is not already going away with its PVC.</summary>
-    static bool IsBroken(ClusterView view, Renewal renewal) => renewal.Pod switch
+    static bool IsBroken(ClusterView view, Renewal renewal)
     {
-        { IsBeingRestored: true } or { Server: { IsMaster: true } and not { Slots.IsEmpty: true, HoldsKeys: false } } =>
-            false,
-        { IsTerminating: true, Pod.Metadata.DeletionGracePeriodSeconds: var grace } =>
-            renewal.Claim is { Metadata.DeletionTimestamp: null }
-            || (grace > 0 && RollSteps.IsOnLostHost(view, renewal.Pod)),
-        var pod => !pod.IsReady && (pod.Server is not { IsInSync: true } || RollSteps.IsOnLostHost(view, pod)),
-    };
+        var pod = renewal.Pod;
+        var isMasterWithData = pod.Server is { IsMaster: true } and not { Slots.IsEmpty: true, HoldsKeys: false };
+        if (pod.IsBeingRestored || isMasterWithData)
+        {
+            return false;
+        }
+
+        if (pod.IsTerminating)
+        {
+            var isClaimLeftBehind = renewal.Claim is { Metadata.DeletionTimestamp: null };
+            var isDeletedGracefully = pod.Pod.Metadata.DeletionGracePeriodSeconds > 0;
+            return isClaimLeftBehind || (isDeletedGracefully && RollSteps.IsOnLostHost(view, pod));
+        }
+
+        return !pod.IsReady && (pod.Server is not { IsInSync: true } || RollSteps.IsOnLostHost(view, pod));
+    }
 
     /// <summary>
     /// Whether the pod may be the failed canary of a storage change. A pod that is only briefly down keeps its volume
@@ -56,11 +65,14 @@ public static class RenewBrokenPods
     /// </summary>
     static bool MayBeFailedTrial(ClusterView view, ShardRoll shard, Renewal renewal) =>
         ClaimDeletion.IsBlank(view, renewal.Claim!, renewal.Pod)
-        || (VolumeChange.HasBegun(view, shard.Shard)
-            && view.LeaderOf(shard.Shard) is { } master
-            && !LacksSoundFile(master.Server)
-            && !shard.LacksPods
-            && shard.Pods.All(pod => pod.IsReady || shard.RenewalOf(pod) is { Cause: DeletionCause.Storage }));
+        || (VolumeChange.HasBegun(view, shard.Shard) && IsOtherwiseHealthy(view, shard));
+
+    /// <summary>Whether the master's AOF is intact, and every pod is either ready or due for a new volume.</summary>
+    static bool IsOtherwiseHealthy(ClusterView view, ShardRoll shard) =>
+        view.LeaderOf(shard.Shard) is { } master
+        && !LacksSoundFile(master.Server)
+        && !shard.LacksPods
+        && shard.Pods.All(pod => pod.IsReady || shard.RenewalOf(pod) is { Cause: DeletionCause.Storage });
 
     static bool LacksSoundFile(ServerObservation master) => master
         is { Volume: VolumeLevel.Full }

@@ -18,7 +18,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
         DeletionCause.Deletion => $"PVC {Claim!.Metadata.Name} is being deleted",
         DeletionCause.Loss => $"no node is left that can mount PVC {Claim!.Metadata.Name}",
         DeletionCause.Move => MoveReplicas.Reason,
-        DeletionCause.RoleMismatch => $"{Pod.Name} takes itself for a master, but is a copy of another",
+        DeletionCause.RoleMismatch => $"{Pod.Name} reports itself as a master, but is a replica",
         _ => "spec.storage has changed",
     };
 
@@ -28,15 +28,19 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     public static Renewal? Of(ClusterView view, PodObservation pod)
     {
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
-        DeletionCause? cause = PodNotes.Replace.Read(pod.Pod) ? DeletionCause.Request
-            : claim is null ? null
-            : claim.Metadata.DeletionTimestamp is not null && (!pod.IsReady || MayActUnasked(view))
-                ? DeletionCause.Deletion
-            : IsLost(view.Observation, pod) ? DeletionCause.Loss
-            : VolumeChange.IsOutdated(view, pod.Shard, claim) ? DeletionCause.Storage
-            : null;
-        return cause is null ? null : new(pod, claim, cause.Value);
+        return FindCause(view, pod, claim) is { } cause ? new(pod, claim, cause) : null;
     }
+
+    static DeletionCause? FindCause(ClusterView view, PodObservation pod, V1PersistentVolumeClaim? claim) =>
+        claim switch
+        {
+            _ when PodNotes.Replace.Read(pod.Pod) => DeletionCause.Request,
+            null => null,
+            { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayActUnasked(view) => DeletionCause.Deletion,
+            _ when IsLost(view.Observation, pod) => DeletionCause.Loss,
+            _ when VolumeChange.IsOutdated(view, pod.Shard, claim) => DeletionCause.Storage,
+            _ => null,
+        };
 
     /// <summary>
     /// Whether the operator may replace pods unprompted, which it may once any pod was scheduled under this release. An

@@ -37,7 +37,7 @@ public static class ReplaceCopiedPods
         PodOrigin.Of(pod, view.Observation.Key) is { } origin
         && origin != new PodOrigin(view.Observation.ServersUid, IsFromHere: true);
 
-    /// <summary>Whether the pod may have keys only in memory. One from another namespace never got slots.</summary>
+    /// <summary>Whether the pod may have keys only in memory. A pod from another namespace has no slots.</summary>
     static bool MayHaveKeysInMemory(ClusterView view, PodObservation pod) =>
         pod.IsRunning
         && !(view.HasVolume(pod) && RedisConfig.IsAppendOnly(view.Spec))

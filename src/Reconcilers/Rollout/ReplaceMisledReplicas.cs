@@ -32,13 +32,13 @@ public static class ReplaceMisledReplicas
                 "UpdatePaused", $"{reason}. Its pod is replaced when spec.update.paused is false");
         }
 
-        var isDue = view is { IsFormed: true, AllAgreeOnRoles: true, Unreachable.Count: 0 }
+        var isClusterStable = view is { IsFormed: true, AllAgreeOnRoles: true, Unreachable.Count: 0 }
             && view.Members.All(member => !member.Pod.IsTerminating)
             && view.Members.All(member => member.Pod.IsServerReady || TlsState.CopiesFromWrongPort(member))
-            && view.ShortestUptime > Calm
-            && isOverdue
-            && !view.MembersOf(replica.Shard).Any(member => AofRepair.IsDue(view, member))
-            && (view.MasterOf(replica.Shard)?.Server.HoldsKeys == true || !replica.Server.HoldsKeys);
+            && view.ShortestUptime > Calm;
+        var mayHaveDamagedAof = view.MembersOf(replica.Shard).Any(member => AofRepair.IsDue(view, member));
+        var mayBeLastCopy = replica.Server.HoldsKeys && view.MasterOf(replica.Shard)?.Server.HoldsKeys != true;
+        var isDue = isClusterStable && isOverdue && !mayHaveDamagedAof && !mayBeLastCopy;
         return new RuleResult(
             isDue ? [RollSteps.Replace(view, shard, replica.Pod) with { Reason = reason }] : [],
             [new Wait("Encrypting", reason, TimeSpan.FromSeconds(1))],

@@ -281,7 +281,7 @@ public static class ReplaceOutdatedPods
     static RuleResult WaitForRoom(ClusterView view, Member full)
     {
         var why = $"no pod of shard {full.Shard} is replaced: " + (full.Server.Volume == VolumeLevel.Full
-            ? $"the volume of {full} is full to 95 % or cannot be written to; raise spec.storage.size"
+            ? $"the volume of {full} is at least 95 % full or cannot be written to; raise spec.storage.size"
             : $"the volume of {full} was full, and its append-only file has not been rewritten yet");
         return RuleResult.Of(new Wait("VolumeFull", why, view.GossipInterval) { IsLocal = true });
     }

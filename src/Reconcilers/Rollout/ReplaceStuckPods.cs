@@ -76,10 +76,9 @@ public static class ReplaceStuckPods
 
         // If another container is the one that fails, the server may be running unreachably with keys only in memory.
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
-        return (pod.StartProblem is not null && isHarmless)
-            || (pod is { NeverStarted: true, Host.Length: > 0 } && AgeOf(view, pod) > Creation)
-            || IsFailedTrial(view, shard, pod)
-            || IsLeavingMesh(view, shard, pod);
+        var failsToStart = pod.StartProblem is not null && isHarmless;
+        var isStuckCreating = pod is { NeverStarted: true, Host.Length: > 0 } && AgeOf(view, pod) > Creation;
+        return failsToStart || isStuckCreating || IsFailedTrial(view, shard, pod) || IsLeavingMesh(view, shard, pod);
     }
 
     /// <summary>
@@ -104,8 +103,10 @@ public static class ReplaceStuckPods
         || pod.NeverStarted
         || view.HasVolume(pod)
         || view.MasterOf(shard.Shard) is not null
-        || (shard.Pods.All(other => other.HasEnded || other.NeverStarted || other.Server is { HoldsKeys: false })
-            && !MayHaveFiles(view, shard, pod));
+        || (HasNoKeysInMemory(shard) && !MayHaveFiles(view, shard, pod));
+
+    static bool HasNoKeysInMemory(ShardRoll shard) =>
+        shard.Pods.All(pod => pod.HasEnded || pod.NeverStarted || pod.Server is { HoldsKeys: false });
 
     /// <summary>Whether a pod without a volume may have an AOF or RDB file, which its deletion would destroy.</summary>
     internal static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
@@ -168,7 +169,8 @@ public static class ReplaceStuckPods
     ];
 
     /// <summary>
-    /// Whether a pod was unschedulable for too long. No new node is awaited if anti-affinity was relaxed.
+    /// Whether a pod has been unschedulable for too long. If only the anti-affinity of old pods is in its way, the node
+    /// autoscaler gets no extra time.
     /// </summary>
     static bool HasWaitedForPlace(ClusterView view, ShardRoll shard, PodObservation pod) =>
         AgeOf(view, pod) > Provisioning

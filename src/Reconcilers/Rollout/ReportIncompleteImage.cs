@@ -11,7 +11,7 @@ public static class ReportIncompleteImage
 
     public static RuleResult ForVolumes(ClusterView view) => view.Spec.Storage is null
         ? RuleResult.Nothing
-        : Report(view, LackingPrograms.ForVolume, "its servers run without some guards of their volumes");
+        : Report(view, LackingPrograms.ForVolume, "its servers run without some volume safety checks");
 
     static RuleResult Report(ClusterView view, Func<PodObservation, string[]> findLacking, string consequence)
     {

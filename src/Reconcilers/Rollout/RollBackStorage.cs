@@ -38,15 +38,21 @@ public static class RollBackStorage
     internal static bool IsCanary(ClusterView view, ShardRoll shard, PodObservation pod) =>
         view.Spec.Storage is not null
         && pod is { Server: null, LacksVolume: false }
-        && StorageChoice.Former.IsOn(shard.Set)
-        && shard.SetChange is null
         && shard.RenewalOf(pod) is null
-        && VolumeChange.HasBegun(view, shard.Shard)
-        && !HasNewVolume(view)
+        && IsTestingNewStorage(view, shard)
         && view.MasterOf(shard.Shard) is { Pod: var master }
-        && (view.Observation.ClaimOf(pod.Name)?.Status?.Phase != "Bound"
-            || master.LacksVolume
-            || shard.Stamps.Of(master.Pod.Metadata) == shard.Stamps.Of(pod.Pod.Metadata));
+        && IsStorageToBlame(view, shard, pod, master);
+
+    static bool IsTestingNewStorage(ClusterView view, ShardRoll shard) =>
+        StorageChoice.Former.IsOn(shard.Set)
+        && shard.SetChange is null
+        && VolumeChange.HasBegun(view, shard.Shard)
+        && !HasNewVolume(view);
+
+    static bool IsStorageToBlame(ClusterView view, ShardRoll shard, PodObservation pod, PodObservation master) =>
+        view.Observation.ClaimOf(pod.Name)?.Status?.Phase != "Bound"
+        || master.LacksVolume
+        || shard.Stamps.Of(master.Pod.Metadata) == shard.Stamps.Of(pod.Pod.Metadata);
 
     /// <summary>
     /// Whether a shard has finished the storage change, or a server has ever run on a new volume. That server need not

@@ -96,8 +96,8 @@ public static class RollBackUpdate
     }
 
     /// <summary>
-    /// Returns a failed canary that is safe to roll back, or null. One that has run without an older master beside it
-    /// is exempt, as it may have rewritten the shard's only files in a newer format. So is one due for a new volume.
+    /// Returns a failed canary that is safe to roll back, or null. It skips a pod that is due for a new volume, and one
+    /// that has run while no master has the old template: it may have rewritten the only files in a newer format.
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRoll shard) => (
         from pod in shard.Pods

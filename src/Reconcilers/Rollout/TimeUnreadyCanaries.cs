@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 public static class TimeUnreadyCanaries
 {
-    /// <summary>How long a new pod may take to join its shard. It spares ordinary updates the annotation.</summary>
+    /// <summary>The time a new pod gets to join its shard, so that ordinary updates write no annotation.</summary>
     static readonly TimeSpan Joining = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
@@ -44,7 +44,7 @@ public static class TimeUnreadyCanaries
             || master?.Replicas.Any(replica => replica is { Port: not 0, State: not "online" }) == true;
     }
 
-    /// <summary>A cause outside the template, such as a sidecar's backend, affects the master too.</summary>
+    /// <summary>Whether only the updated pod is unready. An outside cause would affect the master too.</summary>
     static bool IsStuckWithNewTemplate(ClusterView view, ShardRoll shard, PodObservation pod) =>
         IsStuck(view, pod)
         && shard.IsCurrent(pod)

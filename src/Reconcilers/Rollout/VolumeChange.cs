@@ -59,8 +59,10 @@ public static class VolumeChange
         // Too small a size is also corrected with new volumes here, as their class may not allow expansion.
         var isTooSmall = size < storage.Size
             && (ClaimDeletion.IsBlank(view, claim, pod: null) || HasBegun(view, shard));
-        return (isListed && !NeedsNewSet(view, set) && VolumeClaims.RequestOf(template) == storage.Size)
-            || hasWrongClass || isTooLarge || isTooSmall;
+        var isListedForThisSpec = isListed
+            && !NeedsNewSet(view, set)
+            && VolumeClaims.RequestOf(template) == storage.Size;
+        return isListedForThisSpec || hasWrongClass || isTooLarge || isTooSmall;
     }
 
     /// <summary>Describes how a StatefulSet's claim template differs from <c>spec.storage</c>.</summary>

@@ -17,7 +17,7 @@ public static class WaitForNewGate
         && !RedisConfig.RedirectsToHostnames(ConfigState.Of(view).Wanted)
             ? RuleResult.Of(new Wait(
                 "AwaitingFiles",
-                "pods are replaced once they all have the gate of this release, 100 s after the operator's upgrade",
+                "pods are replaced once they all have this release's gate.sh, 100 s after the operator's upgrade",
                 TimeSpan.FromSeconds(5)))
             : RuleResult.Nothing;
 }

@@ -77,7 +77,7 @@ public static class MemoryCheck
     }
 
     /// <summary>
-    /// A server without headroom for the bytes (Need) that a slot holder, given by index, is to receive.
+    /// A server that lacks the memory for <c>Need</c> more bytes. <c>Holder</c> indexes <see cref="SlotPlan.Holders"/>.
     /// </summary>
     sealed record Shortage(int Holder, Member Server, long Need);
 }

@@ -34,7 +34,7 @@ public static class RemoveReplicas
             }
             else if (view.Observation.PodsOf(shard).FirstOrDefault(pod => IsSurplus(view, pod)) is { } ending)
             {
-                waits.Add(new Wait("FewerReplicas", $"{ending.Name} is ending", Slow));
+                waits.Add(new Wait("FewerReplicas", $"{ending.Name} is terminating", Slow));
                 disturbed++;
             }
             else

@@ -56,7 +56,7 @@ public static class RemoveShards
         }
 
         var ids = members.Select(member => member.Id).ToList();
-        var purpose = $"end the pods of the emptied shard {shard}";
+        var purpose = $"terminate the pods of the emptied shard {shard}";
         var change = Record(set, ShardNotes.RetiredNodes.To(ids), purpose) with
         {
             Replicas = 0,
@@ -74,7 +74,7 @@ public static class RemoveShards
     /// </summary>
     static RuleResult? FindRemains(ClusterView view, int shard, List<Member> members)
     {
-        // A Valkey replica keeps forever the marks of moves that completed while it restarted.
+        // Check only masters: a Valkey replica lists a slot as open forever if its move completed during a restart.
         if (members.Find(member => member.Server is { IsMaster: true, MarkedSlots.IsEmpty: false }) is { } open)
         {
             return RuleResult.Of(new Wait("ScalingIn", $"{open} has open slots", view.GossipInterval));
@@ -98,7 +98,7 @@ public static class RemoveShards
 
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard && MayRunUnseen(pod)) is { } silent)
         {
-            var message = $"shard {shard} is not removed while {silent.Name} does not say that it is empty";
+            var message = $"shard {shard} is not removed until {silent.Name} confirms that it is empty";
             return RuleResult.Of(new Wait("ScalingIn", $"{message}: {silent.WhyNoAnswer}", Slow));
         }
 
@@ -120,7 +120,7 @@ public static class RemoveShards
     {
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard) is { } pod)
         {
-            return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the emptied shard {shard} is ending", Slow));
+            return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", Slow));
         }
 
         var ids = ShardNotes.RetiredNodes.Read(set) ?? [];

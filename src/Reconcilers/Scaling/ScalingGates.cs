@@ -46,7 +46,7 @@ public static class ScalingGates
         select $"{ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal)} is not a member yet").FirstOrDefault();
 
     /// <summary>
-    /// Reports a master that is not serving, by its own state, which is newer than the others' view of it.
+    /// Reports a master that is not serving. Its own report is used, as the other servers' view of it may be stale.
     /// </summary>
     static string? FindUnavailableMaster(ClusterView view) => (
         from master in view.Masters

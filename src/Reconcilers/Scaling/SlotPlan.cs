@@ -170,7 +170,7 @@ public sealed class SlotPlan
     }
 
     /// <summary>
-    /// Whether the moves cause no eviction or stall. Nobody requested a skew correction, so it stops then.
+    /// Whether the moves still cause no eviction or stall. If not, a skew correction stops, as nobody requested it.
     /// </summary>
     bool IsStillHarmless(ClusterView view, IReadOnlyList<SlotTransfer> moves)
     {

@@ -86,7 +86,7 @@ public static class GrowVolumes
         && RollState.Of(view).Find(pod.Shard)?.RenewalOf(pod) is not null;
 
     /// <summary>
-    /// Returns the target size. With <c>maxSize</c>, all match the largest, which grows 50% when full.
+    /// Returns the size for all PVCs. With <c>maxSize</c>, it is that of the largest, plus 50% once that one is full.
     /// </summary>
     static Quantity FindSize(ClusterView view, RedisClusterStorage storage)
     {

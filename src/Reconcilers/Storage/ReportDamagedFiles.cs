@@ -38,7 +38,7 @@ public static class ReportDamagedFiles
 
         var silent = Siblings(view, pod)
             .Where(other => other.Server is null && ReleasedWords.DamageOf(other) is null)
-            .Select(other => $"Bring {other.Name} back if you can, as it may have a whole copy. ");
+            .Select(other => $"Bring {other.Name} back if you can, as it may have an intact copy. ");
         var effect = damage.IsOfTable ? "with all its keys"
             : IsSnapshot(damage) ? "with what can be read, which may be few keys, so that a backup may have more"
             : "with every write that can still be read";

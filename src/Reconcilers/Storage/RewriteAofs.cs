@@ -29,7 +29,7 @@ public static class RewriteAofs
             var note = AofRepair.Annotation.To(new(info.RunId, noted?.AskedAt, Counts: null));
             var what = $"record that the volume of {member} is full";
             var record = new WriteNote<V1Pod>(ObjectReference.Of(member.Pod.Pod), note, what);
-            return Await(member, "it is rewritten once there is room: raise spec.storage.size") with
+            return Await(member, "it is rewritten once there is free space: raise spec.storage.size") with
             {
                 Steps = note.Changes(member.Pod.Pod) ? [record] : [],
             };
@@ -53,7 +53,7 @@ public static class RewriteAofs
         if (now - noted?.AskedAt < BetweenAttempts)
         {
             var logs = $"kubectl logs {member} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
-            return Await(member, $"the last rewrite did not mend that, and is repeated within a minute: see {logs}");
+            return Await(member, $"the last rewrite did not repair it, and is repeated within a minute: see {logs}");
         }
 
         var repair = new AofRepair(info.RunId, now, (info.DiskRefusals, info.AofRewrites, info.AofBaseSize));

@@ -119,7 +119,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             : Pass(member);
     }
 
-    /// <summary>The run with its observation period reset. An interruption counts once across reconciles.</summary>
+    /// <summary>The run with its observation period reset. A continuing interruption is counted only once.</summary>
     TrialRun AfterLapse => Run.WatchedFrom is null ? Run : Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 };
 
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
