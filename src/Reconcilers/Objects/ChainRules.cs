@@ -38,11 +38,11 @@ static class ChainRules
         {
             not (Rsa or RsaPss or EllipticCurve or Ed25519) =>
                 $"its key has the algorithm {read.PublicKey.Oid.FriendlyName ?? read.GetKeyAlgorithm()}, "
-                + $"with which some servers finish no handshake: have one issued for {Kinds}",
+                + $"with which the TLS handshake fails on some servers: have one issued for {Kinds}",
             EllipticCurve when !Curves.Contains(curve) =>
-                $"its key is on no named curve with which TLS 1.3 signs: have one issued for {Kinds}",
+                $"its key is on no named curve that TLS 1.3 supports: have one issued for {Kinds}",
             _ when (usage & Signing) == 0 =>
-                "its key may not sign, which servers do as clients of each other: "
+                "its key usage does not allow signing, which servers need to connect to each other: "
                 + "have one issued with the usage \"digital signature\"",
             _ => FindProblem(leaf, "it"),
         };
@@ -68,7 +68,7 @@ static class ChainRules
         var uses = read.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
         return uses is null || (uses[ServerUse] is not null && uses[ClientUse] is not null)
             ? null
-            : $"{which} may not be used by servers and by clients, and servers are both to each other: "
+            : $"{which} may not be used by both TLS servers and TLS clients, but Redis servers act as both: "
                 + "have one issued with the usages \"server auth\" and \"client auth\"";
     }
 

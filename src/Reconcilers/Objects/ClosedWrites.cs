@@ -3,6 +3,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Revokes write permissions from client users. The operator's own users can still migrate keys.</summary>
 public static class ClosedWrites
 {
+    /// <summary>An ACL selector that marks a user as read-only. All markers lack their closing bracket.</summary>
     const string Mark = WriteBar.ReadOnlyMark;
 
     /// <summary>An ACL selector that marks a user for whom modules' write commands are denied by name.</summary>

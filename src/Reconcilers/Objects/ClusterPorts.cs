@@ -20,7 +20,7 @@ public static class ClusterPorts
     public const int ArchiveReport = 6382;
 
     /// <summary>
-    /// The archiver's readiness port. It opens once a second of writes is stored; then the old pod stops.
+    /// The archiver's readiness port. It opens after the first writes are archived, so that the old pod can stop.
     /// </summary>
     public const int ArchiverReady = 6383;
 

@@ -12,6 +12,7 @@ public static class Fence
     /// </summary>
     public const int Raised = 1;
 
+    /// <summary>The value of the <see cref="Periods"/> with fencing, in seconds.</summary>
     public const string Period = "1";
     public const string DefaultPeriod = "10";
 

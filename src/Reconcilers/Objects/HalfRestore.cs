@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
@@ -8,7 +9,10 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="UndoBackup">
 /// The backup that has all client writes from before the restore; null if none is known.
 /// </param>
-public sealed record HalfRestore(string Acceptance, string Choice, string? UndoBackup)
+public sealed record HalfRestore(
+    [property: JsonPropertyName("acceptance")] string Acceptance,
+    [property: JsonPropertyName("choice")] string Choice,
+    string? UndoBackup)
 {
     /// <summary>
     /// Whether a <see cref="HalfMark"/> was seen on a server. From then on, a missing marker proves nothing: servers

@@ -17,8 +17,10 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
     /// <summary>
     /// Used instead of <see cref="Keep"/>, so that an image unaware of pinned backups deletes nothing.
     /// </summary>
+    [JsonPropertyName("keepBesidePins")]
     public BackupsToKeep? KeepBesidePins { get; init; }
 
+    [JsonPropertyName("spare")]
     public BackupsToSpare? Spare { get; init; }
 
     public bool IsPinned { get; init; }
@@ -123,6 +125,7 @@ public sealed record JobReport(string Reason, string Message)
         new("slotwise.dev/result", Carrier.RedisBackup, Lasts.WithObject, Codec);
 
     /// <summary>Whether the failure may be transient, so that the Job's next pod may succeed.</summary>
+    [JsonPropertyName("mayPass")]
     public bool MayPass { get; init; }
 
     public StoredBackup? Backup { get; init; }
@@ -134,12 +137,14 @@ public sealed record JobReport(string Reason, string Message)
     public KeptBackups? Kept { get; init; }
 
     /// <summary>For a restore: a warning that an earlier backup has many more keys.</summary>
+    [JsonPropertyName("fuller")]
     public string? Fuller { get; init; }
 
     /// <summary>For a restore: a warning that the store has newer writes than the restored keys.</summary>
     public string? NewerHistory { get; init; }
 
     /// <summary>For a restore: whether an ID or time was specified. The spec may have changed since.</summary>
+    [JsonPropertyName("wasNamed")]
     public bool? WasNamed { get; init; }
 
     /// <summary>For a restore from a specified ID or time: a warning about the writes of a later cluster.</summary>
@@ -194,6 +199,7 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
     const int MostPrints = 150;
 
     /// <summary>Short hashes of the older backups whose IDs do not fit into the report.</summary>
+    [JsonPropertyName("prints")]
     public string? Prints { get; init; }
 
     public IReadOnlyList<HeldBackup>? Held { get; init; }
@@ -209,9 +215,13 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
     public static string SeriesOf(string identity, BackupStore store) =>
         ContentHash.Of($"{identity} {StoreSeries.TextOf(store)}");
 
+    /// <summary>Whether retention has deleted the backup: it is of this series, but is not among those kept.</summary>
     public bool Lack(StoredBackup backup) =>
-        backup.TakenAt < Since && !Older.Contains(backup.Id) && Series == SeriesOf(backup.Identity, backup.Store)
-        && Prints?.Contains(PrintOf(backup.Id), StringComparison.Ordinal) != true;
+        backup.TakenAt < Since && !Older.Contains(backup.Id) && IsInSeries(backup) && !IsListedByHash(backup);
+
+    bool IsInSeries(StoredBackup backup) => Series == SeriesOf(backup.Identity, backup.Store);
+
+    bool IsListedByHash(StoredBackup backup) => Prints?.Contains(PrintOf(backup.Id), StringComparison.Ordinal) == true;
 
     static string PrintOf(string id) => ContentHash.Of(id)[..6];
 }

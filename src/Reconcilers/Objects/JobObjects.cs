@@ -254,7 +254,8 @@ public static class JobObjects
     /// </summary>
     internal static (string, V1Volume) FileOf(string path, string secret, string key)
     {
-        var (parts, items) = (path.Split('/'), new[] { new V1KeyToPath { Key = key, Path = Path.GetFileName(path) } });
+        var parts = path.Split('/');
+        var items = new[] { new V1KeyToPath { Key = key, Path = Path.GetFileName(path) } };
         return (string.Join('/', parts[..^1]), new() { Name = parts[^2], Secret = new(secret, null, true, items) });
     }
 

@@ -12,7 +12,8 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="Order">A hash of the RedisRestore's spec; see <see cref="OrderOf"/>.</param>
 /// <param name="Id">An ID that is unique even among the runs of the same resource.</param>
 /// <param name="Since">When the current stage began.</param>
-public sealed record RestoreRun(string Name, string Uid, string Order, string Id, DateTimeOffset Since)
+public sealed record RestoreRun(
+    string Name, string Uid, [property: JsonPropertyName("order")] string Order, string Id, DateTimeOffset Since)
 {
     public static readonly Annotation<RestoreRun> Annotation = new(
         "slotwise.dev/restore-result",
@@ -21,6 +22,7 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
         new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
 
     /// <summary>The spec's hash as release 4 computes it; null unless the spec has fields that it ignores.</summary>
+    [JsonPropertyName("releasedOrder")]
     public string? ReleasedOrder { get; init; }
 
     public RestoreStage Stage { get; init; }
@@ -40,12 +42,14 @@ public sealed record RestoreRun(string Name, string Uid, string Order, string Id
     public RestorePreview? Preview { get; init; }
 
     /// <summary>Why a run in the mode Missing may be a repetition, so that it needs an approval.</summary>
+    [JsonPropertyName("doubt")]
     public string? Doubt { get; init; }
 
     /// <summary>
-    /// Whether the run awaits approval without a Job. It blocks nothing, so it rechecks once approved.
+    /// Whether the run awaits approval without a Job. It blocks nothing, so its checks are repeated after approval.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonPropertyName("isResting")]
     public bool IsResting { get; init; }
 
     public string? UndoBackup { get; init; }

@@ -32,12 +32,14 @@ public sealed record WriteRecord
     public bool WasForced { get; init; }
 
     /// <summary>After the promotion: the follower's last message that the source was, or may be, writable.</summary>
+    [JsonPropertyName("foundOpen")]
     public string? FoundOpen { get; init; }
 
     /// <summary>The switchover token with which this cluster made its source read-only.</summary>
     public int? SourceToken { get; init; }
 
     /// <summary>The former source RedisCluster, which must stay read-only if it is recreated.</summary>
+    [JsonPropertyName("former")]
     public SourceCluster? Former { get; init; }
 
     /// <summary>The switchover token with which a follower last made this cluster read-only.</summary>
@@ -52,16 +54,19 @@ public sealed record WriteRecord
     /// <summary>The running RedisRestore, or else the last one.</summary>
     public RestoreRun? Restore { get; init; }
 
+    [JsonPropertyName("half")]
     public HalfRestore? Half { get; init; }
 
     public CatchUp? CatchUp { get; init; }
 
+    [JsonPropertyName("done")]
     public DoneRestores? Done { get; init; }
 
     /// <summary>
     /// Whether the record only tracks restores that never blocked writes, so ACL users are untouched.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonPropertyName("wasAlwaysOpen")]
     public bool WasAlwaysOpen { get; init; }
 
     /// <summary>Whether clients may not even read.</summary>

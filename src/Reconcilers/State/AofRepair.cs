@@ -33,13 +33,17 @@ public sealed record AofRepair(
         return member.Server.Volume == VolumeLevel.Full || Of(member) switch
         {
             null => info.DiskRefusals > 0,
-            { Counts: var (refusals, rewrites, baseSize) } => info.DiskRefusals != refusals
-                || info.AofRewrites <= rewrites
-                || (info.AofBaseSize == baseSize && info.AofSize > baseSize)
-                || info.IsAofBehind
-                || !info.IsAofRewriteOk,
+            { Counts: var (refusals, rewrites, baseSize) } =>
+                WasFullAgain(refusals) || !HasRewritten(rewrites, baseSize),
             _ => true,
         };
+
+        bool WasFullAgain(long refusals) => info.DiskRefusals != refusals;
+
+        bool HasRewritten(long rewrites, long baseSize) =>
+            info.AofRewrites > rewrites && !WasKilled(baseSize) && !info.IsAofBehind && info.IsAofRewriteOk;
+
+        bool WasKilled(long baseSize) => info.AofBaseSize == baseSize && info.AofSize > baseSize;
     }
 
     public override string ToString() => string.Create(

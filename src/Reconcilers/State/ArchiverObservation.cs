@@ -33,7 +33,7 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
             { Reason: "OOMKilled" } => "it ran out of memory: raise spec.backup.job.resources.limits.memory",
             { Message: { } log } when log.Contains($"'{ArchiverObjects.Command}'", StringComparison.Ordinal) =>
                 "its image is too old for spec.backup.continuous: remove spec.backup.job.image, or name a newer one",
-            { } end => $"it ended with exit code {end.ExitCode} {end.Message?.Trim().Split('\n')[^1]}".Trim(),
+            { } end => $"it terminated with exit code {end.ExitCode} {end.Message?.Trim().Split('\n')[^1]}".Trim(),
             null => FollowerObservation.TroubleOf(pod),
         };
     }

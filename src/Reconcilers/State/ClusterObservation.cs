@@ -199,7 +199,7 @@ public sealed record ClusterObservation
     /// </summary>
     public bool HadAllSlotsAssigned => WasFormed || OwnedSlots.IsFull;
 
-    // ---- look-ups
+    // ---- lookups
 
     /// <summary>Returns this observation with another version of the RedisCluster resource.</summary>
     public ClusterObservation Under(RedisCluster resource) => this with

@@ -191,7 +191,7 @@ public sealed class ClusterView
     public static TimeSpan Backoff(TimeSpan elapsed) =>
         TimeSpan.FromMilliseconds(Math.Clamp(elapsed.TotalMilliseconds / 20, 50, 1000));
 
-    // ---- look-ups
+    // ---- lookups
 
     /// <summary>Returns the member with this node ID; null if no server answered with that ID.</summary>
     public Member? Find(NodeId id) => _byId.TryGetValue(id, out var member) ? member : null;

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Finds servers that crash right after each start. No command reaches them: only a file can help.</summary>
+/// <summary>Finds servers that crash right after each start. Only a change of their files can fix them.</summary>
 public static class FailedStarts
 {
     /// <summary>A server that ran for at least this long was able to read its files.</summary>

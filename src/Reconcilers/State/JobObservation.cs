@@ -75,7 +75,8 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
             $"its image is too old for {quoted.Split('\'')[0]}: remove job.image, or name a newer one",
         { Terminated.Message: { } log } when log.Contains($"'{JobObjects.InPlaceOption}'", StringComparison.Ordinal) =>
             "its image is too old for a RedisRestore: name a newer one in spec.from.job.image",
-        { Terminated: { } end } => $"its pod ended with exit code {end.ExitCode} {end.Message?.Split('\n')[0]}".Trim(),
+        { Terminated: { } end } =>
+            $"its pod terminated with exit code {end.ExitCode} {end.Message?.Split('\n')[0]}".Trim(),
         { Waiting: { } wait } => wait.Message ?? "its pod is still being created: check the pod's events and volumes",
         _ => End?.Message
             ?? Pods.SelectMany(pod => pod.Status?.Conditions ?? []).LastOrDefault(one => one.Status == "False")?.Message

@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.State;
 /// that is that this node has stopped.
 /// </summary>
 /// <remarks>
-/// The format is <c>POD POD-UID HOST NODE-ID [master] [in-sync] [older] [ended] [restarts=N]
+/// The format is <c>POD POD-UID NODE-NAME NODE-ID [master] [in-sync] [older] [ended] [restarts=N]
 /// [stood=VOTE-REQUESTS@TIME]</c>.
 /// </remarks>
 /// <param name="Host">The name of the pod's Kubernetes node.</param>

@@ -39,6 +39,7 @@ public enum SlowCause
 /// <param name="ToCompact">The pods to replace, so that their servers reload the keys without fragmentation.</param>
 public sealed record PressuredShard(int Shard, PressureCause Pressure, IReadOnlyList<string> ToCompact);
 
+/// <summary>What uses up a shard's memory headroom.</summary>
 /// <param name="Consumer">The largest consumer of memory other than keys.</param>
 /// <param name="IsLimiting">Whether the master's maxmemory has been lowered to make up for that consumer.</param>
 public sealed record PressureCause(MemoryConsumer Consumer, bool IsLimiting);

@@ -38,7 +38,7 @@ public static class Preflight
 
     /// <summary>Says how many keys are not copied. They are counted once, to keep the status stable.</summary>
     public static string? DescribeLeftBehind(FollowReport? report) => report?.LeftBehind is { } left
-        ? $"{Plural.Grouped(left, "key stays", "keys stay")} behind, as counted when the choice was made"
+        ? $"{Plural.Grouped(left, "key stays", "keys stay")} behind (counted when the key selection was set)"
         : null;
 
     public static IEnumerable<string> Remark(SourceTraits? source, RedisCluster cluster) =>
@@ -104,7 +104,7 @@ public static class Preflight
             && spec.Tls?.ClientCertificates != ClientCertificates.Required)
         {
             yield return (
-                "the source gets a client certificate, and the copy demands none",
+                "the source is accessed with a client certificate, but the copy does not require one",
                 "set spec.tls.clientCertificates to Required");
         }
     }
@@ -124,7 +124,7 @@ public static class Preflight
         ];
         if (traits.Where(trait => trait.Value is null).Select(trait => trait.Name).ToList() is [_, ..] unknown)
         {
-            yield return $"the source has not told its {string.Join(", ", unknown)}: compare them yourself";
+            yield return $"the source did not report its {string.Join(", ", unknown)}: compare them yourself";
         }
     }
 

@@ -48,7 +48,7 @@ public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
     public JobReport? RefuseHalf(HalfRestore? half, RedisCluster cluster) =>
         half is null || Spec.DryRun == true || half.IsReplacedBy(Spec) ? null : new JobReport(
             "HalfRestored",
-            "the cluster holds half a restore, which needs the mode Exact with the same keys or with all. "
+            "the cluster is only partly restored, so a restore needs mode Exact, for the same keys or all keys. "
             + half.DescribeWaysOut(NamespacedName.Of(cluster)));
 
     FieldError? CheckSlots()

@@ -59,11 +59,19 @@ public sealed class RestoreState
 
         // A master gets its marker before its first restored key, so no markers means no partial restore.
         var mayRun = Runs.Count > 0 || (seen.Jobs?.HasLivePod(seen.At) ?? view.Spec.RestoreFrom is not null);
-        return seen.RestoreMarks is not [] || mayRun ? null
-            : view.Masters.Any(master => master.Server.HoldsKeys)
-                ? new JobReport("KeysFound", "the cluster has keys and no unfinished restore, so it is left as it is")
-            : view is { Spec.RestoreFrom: null, IsFormed: true }
-                ? new JobReport("Cancelled", "spec.restoreFrom was removed before any key was written")
+        var mayBePartial = seen.RestoreMarks is not [];
+        if (mayBePartial || mayRun)
+        {
+            return null;
+        }
+
+        if (view.Masters.Any(master => master.Server.HoldsKeys))
+        {
+            return new JobReport("KeysFound", "the cluster has keys and no unfinished restore, so it is left as it is");
+        }
+
+        return view is { Spec.RestoreFrom: null, IsFormed: true }
+            ? new JobReport("Cancelled", "spec.restoreFrom was removed before any key was written")
             : null;
     }
 }

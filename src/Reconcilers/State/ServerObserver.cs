@@ -80,7 +80,7 @@ sealed class ServerObserver(
         { Address: null or "" } => WhyWaiting(pod) ?? "the pod has no address yet",
         { HasEnded: true, RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
         { Container.State.Terminated: { } end } =>
-            $"its container ended: {end.Reason ?? $"exit code {end.ExitCode}"}",
+            $"its container terminated: {end.Reason ?? $"exit code {end.ExitCode}"}",
         { Container.State.Waiting: not null } => WhyWaiting(pod),
         _ when credentials is null => "the Secret with the operator's password does not exist yet",
         _ => null,

@@ -29,7 +29,8 @@ public sealed class ServiceChecks
     {
         var byPod = PodServices.Find(seen.Cluster, seen.Cluster.Spec.AnnouncesServices ? services : []);
         var members = Member.Of(seen.Pods.Where(pod => byPod.ContainsKey(pod.Name)));
-        var (before, now) = (Forget(seen.Key), new SortedDictionary<string, Try>(StringComparer.Ordinal));
+        var before = Forget(seen.Key);
+        var now = new SortedDictionary<string, Try>(StringComparer.Ordinal);
         var unreached = new SortedDictionary<NodeId, string>();
         foreach (var (member, result) in members.Zip(await Task.WhenAll(members.Select(TryAsync))))
         {
@@ -50,7 +51,8 @@ public sealed class ServiceChecks
         async Task<Try> TryAsync(Member member)
         {
             var address = byPod[member.Pod.Name].Spec!.ClusterIP!;
-            var (isSettled, last) = (member.IsSettledAt(address), before?.GetValueOrDefault(member.Server.Info.RunId));
+            var isSettled = member.IsSettledAt(address);
+            var last = before?.GetValueOrDefault(member.Server.Info.RunId);
             if (isSettled && last is not null && (seen.At - last.At).Duration() < Interval)
             {
                 return last;

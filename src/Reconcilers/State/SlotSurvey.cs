@@ -46,7 +46,8 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
             var scripts = samplers.Where(_ => readings is not null).Select(sampler => sampler.ReadScriptTimeAsync());
             var spent = (await Task.WhenAll(scripts)).Sum();
             _scripts = [.. _scripts.TakeLast(LoadRates.Readings), (time.GetUtcNow(), spent)];
-            (Figures, Failure) = (Combine([.. masters.Zip(samplers)], readings), null);
+            Figures = Combine([.. masters.Zip(samplers)], readings);
+            Failure = null;
         }
         catch (Exception error) when (error is RedisException or FormatException)
         {
@@ -54,7 +55,8 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
         }
 
         // If this survey ran early, the remainder of the previous pause is added to the next one.
-        var (now, rest) = (time.GetUtcNow(), Failure is null ? RestFactor * time.GetElapsedTime(start) : TimeSpan.Zero);
+        var now = time.GetUtcNow();
+        var rest = Failure is null ? RestFactor * time.GetElapsedTime(start) : TimeSpan.Zero;
         _owesRestUntil = (_owesRestUntil > now ? _owesRestUntil : now) + rest;
         RestsUntil = _owesRestUntil > now + ShortestRest ? _owesRestUntil : now + ShortestRest;
     }

@@ -28,8 +28,10 @@ sealed class StrayKeySearch(TimeProvider time)
         }
 
         var moving = masters.Aggregate(SlotSet.Empty, (slots, master) => slots.Union(MovingAt(master.Server)));
-        var (before, found) = (Recall(seen.Key), new SortedDictionary<string, Result>(StringComparer.Ordinal));
-        var (strays, unsearched) = (new SortedDictionary<NodeId, SlotSet>(), new List<NodeId>());
+        var before = Recall(seen.Key);
+        var found = new SortedDictionary<string, Result>(StringComparer.Ordinal);
+        var strays = new SortedDictionary<NodeId, SlotSet>();
+        var unsearched = new List<NodeId>();
         var start = time.GetTimestamp();
         foreach (var master in masters.Where(master => master.Server.Info["master_replid2"]?.Trim('0').Length > 0))
         {

@@ -25,7 +25,7 @@ public sealed record TrialNotes(IReadOnlyList<Trial> Trials)
 
     /// <summary>The text of the annotation; null if there are no canary tests.</summary>
     public string? Text =>
-        Trials.Count == 0 ? null : JsonSerializer.Serialize(Trials, TrialJson.Default.IReadOnlyListTrial);
+        Trials.Count == 0 ? null : JsonSerializer.Serialize(Trials, TrialJson.Default.List);
 
     public static string FieldOf(string directive) => DirectivePrefix + directive;
 
@@ -38,7 +38,7 @@ public sealed record TrialNotes(IReadOnlyList<Trial> Trials)
     {
         try
         {
-            var trials = JsonSerializer.Deserialize(text, TrialJson.Default.IReadOnlyListTrial) ?? [];
+            var trials = JsonSerializer.Deserialize(text, TrialJson.Default.List) ?? [];
             return new TrialNotes([.. trials.OfType<Trial>()]);
         }
         catch (JsonException)
@@ -68,7 +68,7 @@ public sealed record Trial(
     IReadOnlyList<string> PassedOn,
     TrialRun? Run = null,
     TrialFailure? Failure = null,
-    DateTimeOffset? UntakenSince = null);
+    [property: JsonPropertyName("untakenSince")] DateTimeOffset? UntakenSince = null);
 
 /// <summary>The canary server that tests a value, with its state from before it got the value.</summary>
 /// <param name="Process">The server's run_id, which every restart changes.</param>
@@ -85,13 +85,13 @@ public sealed record Trial(
 public sealed record TrialRun(
     string Pod,
     string PodUid,
-    string Process,
+    [property: JsonPropertyName("process")] string Process,
     int Restarts,
     bool WasInSync,
     DateTimeOffset Since,
-    DateTimeOffset? HostReadySince = null,
-    long? WatchedFrom = null,
-    bool IsUnanswered = false,
+    [property: JsonPropertyName("hostReadySince")] DateTimeOffset? HostReadySince = null,
+    [property: JsonPropertyName("watchedFrom")] long? WatchedFrom = null,
+    [property: JsonPropertyName("isUnanswered")] bool IsUnanswered = false,
     int Lapses = 0);
 
 /// <summary>A failed canary test: the value harmed the server, or the server rejected the value.</summary>
@@ -114,5 +114,5 @@ public sealed record TrialFailure(string Reason, string Message, string? Refused
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(IReadOnlyList<Trial>))]
+[JsonSerializable(typeof(IReadOnlyList<Trial>), TypeInfoPropertyName = "List")]
 sealed partial class TrialJson : JsonSerializerContext;

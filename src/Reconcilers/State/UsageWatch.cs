@@ -47,7 +47,8 @@ public sealed class UsageWatch(TimeProvider time)
     {
         var full = VolumeReport.FindLargestFull(seen);
         var since = full is null ? null : full == _fullVolume ? _usage.VolumesFullSince : seen.At;
-        (_usage, _fullVolume) = (_usage with { VolumesFullSince = since }, full);
+        _usage = _usage with { VolumesFullSince = since };
+        _fullVolume = full;
         if (FindMasters(seen) is not { } masters)
         {
             return _usage;

@@ -1,5 +1,6 @@
 namespace Slotwise.Reconcilers.State;
 
+/// <summary>The node affinity of a pod's PersistentVolume.</summary>
 /// <param name="Required">Selects the nodes that can mount the volume; null for all nodes.</param>
 /// <param name="HasNoHostSince">Since when this operator has seen no matching node; null while one exists.</param>
 public sealed record VolumePlace(V1NodeSelector? Required, DateTimeOffset? HasNoHostSince);

@@ -42,7 +42,7 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
         {
             V1Service => PodServices.PodOf(view.Observation.Key.Name, Name) is null ? "spec.access" : "spec.announce",
             V1NetworkPolicy => "spec.networkPolicy.enabled is false",
-            V1PersistentVolumeClaim when view.Spec.Storage is null => "spec.storage is taken back",
+            V1PersistentVolumeClaim when view.Spec.Storage is null => "spec.storage was removed",
             V1PersistentVolumeClaim => "spec.storage.whenScaled is Delete",
             var live => Phrases.ShapeOf(view, live),
         };

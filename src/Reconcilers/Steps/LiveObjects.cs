@@ -80,7 +80,7 @@ static class LiveObjects
 
         var remedy = live is V1Secret && live.Metadata.Name == ClusterNames.AuthSecret(cluster?.Name ?? "")
             ? "to use its password or that of another Secret, name the Secret in spec.auth.passwordSecret"
-            : "give the cluster another name (metadata.name), or that object";
+            : "give the cluster another name (metadata.name), or rename that object";
         owner ??= live.Metadata.OwnerReferences is [var first, ..] ? first : null;
         return StepOutcome.Refused(owner is null
             ? $"{name} exists and has no owner, but the operator did not make it for this cluster: {remedy}"

@@ -42,7 +42,7 @@ public sealed record NewPods(ObjectReference Set, string Name)
                 && ExceededQuota.Read(refusal) is null
                     ? refusal
                     : await AskAboutPodAsync(set, context.Kubernetes, token),
-            $"no pod is replaced, as the API server would refuse the successor of {Name}",
+            $"no pod is replaced, as the API server would refuse the replacement of {Name}",
             "Correct the spec or that rule, or revert the change",
             context.Time);
 

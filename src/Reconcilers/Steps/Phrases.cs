@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Steps;
 static class Phrases
 {
     public static ForecastAction Repairs(this IStep step) =>
-        new(step, ActionKind.Repair, step.Description, "the cluster is not whole");
+        new(step, ActionKind.Repair, step.Description, "the cluster needs a repair");
 
     public static ForecastAction Configures(this IStep step, string reason, string? text = null) =>
         new(step, ActionKind.Configure, text ?? step.Description, reason);
