@@ -19,7 +19,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
 
     public IReadOnlyList<string> Patterns { get; } = patterns ?? [];
 
-    /// <summary>Null for all. Only a restore in place chooses slots.</summary>
+    /// <summary>The slots to copy; null for all. Only a restore in place sets it.</summary>
     public SlotSet? Slots { get; init; }
 
     /// <summary>Exclusion patterns, which take precedence. Only a restore in place has them.</summary>

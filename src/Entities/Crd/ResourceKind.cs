@@ -4,10 +4,10 @@ using Slotwise.Kubernetes.Stored;
 
 namespace Slotwise.Entities.Crd;
 
-/// <summary>A custom resource of Slotwise. The CRDs, the roles and the reference follow <see cref="All"/>.</summary>
+/// <summary>A custom resource kind. The CRDs, RBAC roles and reference docs follow <see cref="All"/>.</summary>
 public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string ShortName)
 {
-    /// <summary>The release that has made a CRD.</summary>
+    /// <summary>The Slotwise release that generated a CRD.</summary>
     public static readonly Annotation<Version> Release = new(
         "slotwise.dev/version",
         Carrier.Definition,
@@ -68,7 +68,7 @@ public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string
 
     public string Name => $"{Kind.Plural}.{Kind.Group}";
 
-    /// <summary>Its file in <c>config/crd</c>, as it was when the program was built.</summary>
+    /// <summary>Reads the kind's CRD from <c>config/crd</c>, which is embedded at build time.</summary>
     public string ReadDefinition()
     {
         using var reader = new StreamReader(typeof(ResourceKind).Assembly.GetManifestResourceStream(Name)!);

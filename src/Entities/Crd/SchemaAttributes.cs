@@ -1,28 +1,28 @@
 namespace Slotwise.Entities;
 
-/// <summary>The list is a map: its items are told apart by these fields, so that several managers may apply items of their own.</summary>
+/// <summary>Makes a list a map with these keys, so that several field managers can each own items.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class ListMapAttribute(params string[] keys) : Attribute
 {
     public IReadOnlyList<string> Keys { get; } = keys;
 }
 
-/// <summary>The list is one value: who applies it replaces it whole.</summary>
+/// <summary>Makes a list atomic, so that an apply replaces the entire list.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class AtomicListAttribute : Attribute;
 
-/// <summary>The list or map has at most so many entries.</summary>
+/// <summary>Limits the number of entries in a list or map.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MaxEntriesAttribute(int count) : ValidationAttribute
 {
     public int Count { get; } = count;
 }
 
-/// <summary>An object of any shape, kept as it was given.</summary>
+/// <summary>Allows an object of any shape, which the API server stores without pruning.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class PreserveUnknownFieldsAttribute : Attribute;
 
-/// <summary>What every value of a map must be like, as text.</summary>
+/// <summary>Limits the length and format of each value in a map, read as a string.</summary>
 /// <param name="maximumLength">In characters.</param>
 /// <param name="pattern">A regular expression that RE2 and .NET read alike.</param>
 [AttributeUsage(AttributeTargets.Property)]

@@ -2,47 +2,52 @@ using Slotwise.Kubernetes.Stored;
 
 namespace Slotwise.Entities;
 
-/// <summary>Annotations with which a user tells the operator what a spec is not for: a decision about one situation.</summary>
+/// <summary>Annotations for a user's one-time decisions, which do not belong in the spec.</summary>
 public static class RedisClusterAnnotations
 {
-    /// <summary><c>true</c> lets slots move to servers that are too small for them: these will evict keys or refuse writes.</summary>
+    /// <summary>
+    /// <c>true</c> lets slots move to servers that are too small, and so will evict keys or refuse writes.
+    /// </summary>
     public static readonly Annotation<bool> AllowEviction = new(
         "slotwise.dev/allow-eviction",
         Carrier.RedisCluster,
         Lasts.UntilUserRemoves,
         new(text => text == "true", isAllowed => isAllowed ? "true" : null));
 
-    /// <summary>With <c>rebalance.mode: Manual</c>, the id of the plan that may be carried out; it approves no other one.</summary>
+    /// <summary>With <c>rebalance.mode: Manual</c>, the ID of the one plan that the user approves.</summary>
     public static readonly Annotation<string> ApproveRebalance =
         new("slotwise.dev/approve-rebalance", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>The word from the condition Following lets the follower replace the cluster's keys, once.</summary>
+    /// <summary>Lets the follower replace the cluster's keys once. The condition Following gives the value.</summary>
     public static readonly Annotation<string> ReplaceKeys =
         new("slotwise.dev/replace-keys", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>The word from the reason HalfRestored opens a cluster with the keys that it has.</summary>
+    /// <summary>Opens a partly restored cluster to clients. The HalfRestored message gives the value.</summary>
     public static readonly Annotation<string> AcceptHalfRestore =
         new("slotwise.dev/accept-half-restore", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>Ids of backups, with commas, that retention is to hold no more.</summary>
+    /// <summary>The comma-separated IDs of held backups that retention may now delete.</summary>
     public static readonly Annotation<IReadOnlyList<string>> ReleaseBackups = new(
         "slotwise.dev/release-backups",
         Carrier.RedisCluster,
         Lasts.UntilUserRemoves,
         Codecs.List<string>(",", new(id => id.Trim(), id => id)));
 
-    /// <summary>A time: the archiver takes a new base of each shard whose base is older.</summary>
+    /// <summary>Makes the archiver take a new base of each shard whose base is older than this time.</summary>
     public static readonly Annotation<DateTimeOffset?> BasesAfter =
         new("slotwise.dev/bases-after", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.RoundedTime);
 
-    /// <summary>The word from the condition ReadOnly opens a cluster that a switch-over has closed.</summary>
+    /// <summary>Makes a cluster writable again after a switchover. The condition ReadOnly gives the value.</summary>
     public static readonly Annotation<int?> Reopen = new(
         "slotwise.dev/reopen",
         Carrier.RedisCluster,
         Lasts.UntilUserRemoves,
         new(ParseConsent, token => $"yes-{token}"));
 
-    /// <summary>Any new value has every pod replaced, one shard at a time: <c>kubectl annotate rediscluster.redis.slotwise.dev orders --overwrite slotwise.dev/restart="$(date)"</c>.</summary>
+    /// <summary>
+    /// Any new value replaces all pods, one shard at a time: <c>kubectl annotate rediscluster.redis.slotwise.dev orders
+    /// --overwrite slotwise.dev/restart="$(date)"</c>.
+    /// </summary>
     public static readonly Annotation<string> Restart =
         new("slotwise.dev/restart", Carrier.RedisCluster | Carrier.PodTemplate, Lasts.UntilUserRemoves, Codecs.Text);
 

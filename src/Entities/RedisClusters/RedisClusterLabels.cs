@@ -1,6 +1,6 @@
 namespace Slotwise.Entities;
 
-/// <summary>The labels by which the objects of a RedisCluster are found, and the field manager that owns their fields.</summary>
+/// <summary>The labels that identify a RedisCluster's objects, and the operator's field manager.</summary>
 public static class RedisClusterLabels
 {
     /// <summary>The API group of the custom resource.</summary>
@@ -9,24 +9,26 @@ public static class RedisClusterLabels
     /// <summary>The field manager of everything that the operator applies.</summary>
     public const string FieldManager = "slotwise";
 
-    /// <summary>On every object of a cluster: the cluster's name. What does not carry it is never cached.</summary>
+    /// <summary>On every object of a cluster: the cluster's name. Objects without it are never cached.</summary>
     public const string Cluster = "slotwise.dev/cluster";
 
     /// <summary>On every object of a shard: its index, from 0.</summary>
     public const string Shard = "slotwise.dev/shard";
 
-    /// <summary>On the objects of spec.access: the cluster's name. The gateway's pods have it instead of <see cref="Cluster"/>.</summary>
+    /// <summary>
+    /// On the objects of spec.access: the cluster's name. Gateway pods have it instead of <see cref="Cluster"/>.
+    /// </summary>
     public const string Gateway = "slotwise.dev/gateway";
 
     /// <summary>On Jobs and their pods, instead of <see cref="Cluster"/>: the cluster's name.</summary>
     public const string Job = "slotwise.dev/job";
 
-    /// <summary>Beside <see cref="Job"/>, on a pod that lends a store to <c>slotwise backup</c>.</summary>
+    /// <summary>With <see cref="Job"/>, on a pod that gives <c>slotwise backup</c> access to a store.</summary>
     public const string Relay = "slotwise.dev/relay";
 
     /// <summary>On the binding Secret of a user of <c>spec.users</c>: that user's name.</summary>
     public const string User = "slotwise.dev/user";
-    /// <summary>Beside <see cref="Job"/>, on the pods of spec.backup.continuous: the cluster's name.</summary>
+    /// <summary>With <see cref="Job"/>, on the pods of spec.backup.continuous: the cluster's name.</summary>
     public const string Archiver = "slotwise.dev/archiver";
 
     /// <summary>On pods that share a node because of a PVC with backups: a hash of the PVC's name.</summary>
@@ -35,7 +37,7 @@ public static class RedisClusterLabels
     /// <summary>On the pods of spec.follow, instead of <see cref="Cluster"/>: the cluster's name.</summary>
     public const string Follower = "slotwise.dev/follower";
 
-    /// <summary>On the same pods: the RedisCluster that they follow, whose network policy admits them.</summary>
+    /// <summary>On follower pods: the source RedisCluster, whose network policy admits them.</summary>
     public const string Follows = "slotwise.dev/follows";
 
     /// <summary>On each RedisBackup that a schedule has made: the cluster's name.</summary>
@@ -58,8 +60,8 @@ public static class RedisClusterLabels
     public const string PodIndex = "apps.kubernetes.io/pod-index";
 
     /// <summary>
-    /// The selector of <c>status.selector</c>: exactly one pod of each shard, because a HorizontalPodAutoscaler multiplies the wanted number of shards
-    /// by what the selected pods use.
+    /// The value of <c>status.selector</c>. It selects exactly one pod per shard, because a HorizontalPodAutoscaler
+    /// computes the number of shards from the usage of the selected pods.
     /// </summary>
     public static string ScaleSelector(string clusterName) => $"{Cluster}={clusterName},{PodIndex}=0";
 }

@@ -1,6 +1,6 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>The rules of a RedisRestore. Its source has those of <c>spec.restoreFrom</c>.</summary>
+/// <summary>Validates a RedisRestore. Its source follows the rules of <c>spec.restoreFrom</c>.</summary>
 public static class RedisRestoreRules
 {
     /// <param name="own">The cluster's store.</param>
@@ -36,7 +36,7 @@ public static class RedisRestoreRules
         }
     }
 
-    /// <summary>Gives the fields of <c>spec.restoreFrom</c> in a text their names in a RedisRestore.</summary>
+    /// <summary>Replaces the field paths of <c>spec.restoreFrom</c> with those of a RedisRestore.</summary>
     public static string Rename(string text) => text
         .Replace("spec.restoreFrom.keys", "spec.keys", StringComparison.Ordinal)
         .Replace("spec.restoreFrom", "spec.from", StringComparison.Ordinal);

@@ -266,7 +266,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         await _backoff.WaitAsync(cancellationToken);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot follow {Kind}, will try again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot watch {Kind}, will try again: {Reason}")]
     static partial void LogTrouble(ILogger logger, string kind, string reason);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Listing {Kind} again: {Reason}")]

@@ -107,7 +107,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     {
         if (exception is OperationCanceledException or TimeoutException)
         {
-            return ("no answer in time", "check that the server is up and that nothing between drops packets");
+            return ("no answer in time", "check that the server is up and that no firewall drops packets");
         }
 
         var inner = exception;

@@ -26,7 +26,7 @@ static class RequestUri
             ("fieldSelector", options.FieldSelector),
             ("limit", options.Limit?.ToString(CultureInfo.InvariantCulture)),
             ("continue", options.Continue),
-            ("resourceVersion", options.Continue is null ? options.ResourceVersion : null)); // A token has a version.
+            ("resourceVersion", options.Continue is null ? options.ResourceVersion : null)); // The token has its own.
 
     public static string Watch<T>(string? ns, WatchOptions options)
         where T : class, IKubernetesObject<T> =>

@@ -27,7 +27,7 @@ sealed class ResponseHandler(Uri server, TimeProvider time) : DelegatingHandler
         {
             if (response.IsSuccessStatusCode)
             {
-                throw new IOException("something on the way does not let a WebSocket through");
+                throw new IOException("the WebSocket upgrade was ignored, probably by a proxy");
             }
 
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);

@@ -55,7 +55,7 @@ sealed record ExecPlugin
             var end = Task.WhenAll(output, errors, process.WaitForExitAsync(timeout.Token));
             if (Terminal.IsAttended && await Task.WhenAny(end, Task.Delay(Patience, time, timeout.Token)) != end)
             {
-                await Terminal.Messages.WriteLineAsync($"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C gives up.");
+                await Terminal.Messages.WriteLineAsync($"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");
             }
 
             await end;

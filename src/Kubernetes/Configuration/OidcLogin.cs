@@ -147,7 +147,7 @@ sealed class OidcLogin
     {
         var claims = idToken.Split('.') is [_, var payload, _] && Base64Url.IsValid(payload) ? TryParse(Encoding.UTF8.GetString(Base64Url.DecodeFromChars(payload))) : null;
         return claims is null
-            ? throw _config.Wrong("id-token", "is no JSON web token; log in again")
+            ? throw _config.Wrong("id-token", "is not a JSON Web Token; log in again")
             : DateTimeOffset.FromUnixTimeSeconds(claims["exp"]?.GetValueKind() == JsonValueKind.Number ? (long)claims["exp"]!.GetValue<double>() : 0) - ClockDifference;
     }
 

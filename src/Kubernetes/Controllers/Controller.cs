@@ -171,10 +171,10 @@ public sealed partial class Controller<T>(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: {Reason}; looking again")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: {Reason}; requeued")]
     static partial void LogOutrun(ILogger logger, NamespacedName key, string reason);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: the reconcile was abandoned, as this process ends")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "{Key}: the reconcile was abandoned, as this process is exiting")]
     static partial void LogAbandoned(ILogger logger, NamespacedName key);
 
     [LoggerMessage(

@@ -21,8 +21,8 @@ public enum EventType
 }
 
 /// <summary>
-/// Writes events from a background loop, so that a slow API server never delays a reconcile. A repeat after the quiet
-/// time turns the first event into a series.
+/// Writes events from a background loop, so that a slow API server never delays a reconcile. A repeat after
+/// <see cref="QuietTime"/> turns the first event into a series.
 /// </summary>
 public sealed partial class EventRecorder(IKubernetesApi api, string controller, string instance, TimeProvider time, ILogger logger) : IEventRecorder
 {
@@ -138,7 +138,8 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         DateTimeOffset last;
         lock (_lock)
         {
-            (count, last) = (occurrence.Count, occurrence.LastSeen);
+            count = occurrence.Count;
+            last = occurrence.LastSeen;
         }
 
         if (count > 1 && occurrence.Written is { } written)

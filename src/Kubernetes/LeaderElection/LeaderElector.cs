@@ -252,10 +252,10 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         exception is KubernetesApiException or KubernetesUnreachableException
         || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Identity} leads: it holds lease {Namespace}/{Name}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Identity} is the leader with lease {Namespace}/{Name}")]
     static partial void LogLeading(ILogger logger, string identity, string @namespace, string name);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Gave lease {Namespace}/{Name} back")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Released lease {Namespace}/{Name}")]
     static partial void LogReleased(ILogger logger, string @namespace, string name);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Lease {Namespace}/{Name}: {Reason}; will try again")]

@@ -19,7 +19,7 @@ static class CrdCommand
         var kubernetes = new KubernetesOptions();
         var apply = new Option<bool>("--apply")
         {
-            Description = "Apply them instead, unless newer ones are installed. Or by SLOTWISE_CRD_APPLY=true",
+            Description = "Apply them instead, unless newer ones are installed. Or set SLOTWISE_CRD_APPLY=true",
             DefaultValueFactory = _ => Environment.GetEnvironmentVariable("SLOTWISE_CRD_APPLY") == "true",
         };
         var command = new Command("crd", "Prints the CRDs") { apply };

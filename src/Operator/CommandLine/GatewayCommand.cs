@@ -14,7 +14,7 @@ static class GatewayCommand
     {
         var settings = new Option<string>("--settings")
         {
-            Description = "The file that the operator writes",
+            Description = "The settings file, which the operator writes",
             HelpName = "FILE",
             DefaultValueFactory = _ => new GatewayOptions().SettingsFile,
         };
@@ -32,12 +32,12 @@ static class GatewayCommand
         }.Within(0, 65535);
         var shutdownDelay = new Option<int>("--shutdown-delay")
         {
-            Description = "How long it still takes new clients after SIGTERM",
+            Description = "How long to keep accepting new clients after SIGTERM",
             HelpName = "SECONDS",
             DefaultValueFactory = _ => (int)new GatewayOptions().ShutdownDelay.TotalSeconds,
         }.Within(0, (int)LongestDelay.TotalSeconds);
 
-        var command = new Command("gateway", "Leads clients from outside to the servers of one cluster. The operator runs it for spec.access") { settings, seeds, healthPort, shutdownDelay };
+        var command = new Command("gateway", "Proxies external clients to the servers of one cluster. The operator runs it for spec.access") { settings, seeds, healthPort, shutdownDelay };
         command.SetAction((result, cancellationToken) => GatewayHost.RunAsync(
             new GatewayOptions
             {

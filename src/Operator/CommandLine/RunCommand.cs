@@ -21,14 +21,14 @@ static class RunCommand
         var kubernetes = new KubernetesOptions();
         var namespaces = new Option<string[]>("--namespace", "-n")
         {
-            Description = "Look after the clusters of this namespace only; may be given several times [default: all namespaces]",
+            Description = "Manage only the clusters in this namespace; may be given several times [default: all namespaces]",
             HelpName = "NAMESPACE",
             DefaultValueFactory = _ => [],
         };
-        var leaderElect = new Option<bool>("--leader-elect") { Description = "Work only while holding a lease, so that several may run" };
+        var leaderElect = new Option<bool>("--leader-elect") { Description = "Enable leader election, so that several replicas can run" };
         var leaseNamespace = new Option<string?>("--leader-election-namespace")
         {
-            Description = "Where the lease is [default: the namespace of the pod, or of the kubeconfig's context]",
+            Description = "The Lease's namespace [default: the namespace of the pod, or of the kubeconfig's context]",
             HelpName = "NAMESPACE",
         };
         var healthPort = new Option<int>("--health-port")
@@ -39,17 +39,17 @@ static class RunCommand
         }.Within(0, 65535);
         var metricsPort = new Option<int>("--metrics-port")
         {
-            Description = $"The port of /metrics; 0 for none, which is the default. Or by the variable {MetricsPortVariable}",
+            Description = $"The port of /metrics; 0 for none, which is the default. Or set {MetricsPortVariable}",
             HelpName = "PORT",
         }.Within(0, 65535);
         var metricsAuthentication = new Option<bool?>("--metrics-authentication")
         {
-            Description = $"true, the default: HTTPS, for tokens that the API server allows. false: plain HTTP, for everybody. Or by the variable {MetricsAuthenticationVariable}",
+            Description = $"true (default): HTTPS, with a token that the API server authorizes. false: plain HTTP, no authentication. Or set {MetricsAuthenticationVariable}",
             HelpName = "true|false",
         };
         var logLevel = new Option<string>("--log-level")
         {
-            Description = $"Or by the variable {LogLevelVariable}",
+            Description = $"The minimum level of log messages. Or set {LogLevelVariable}",
             DefaultValueFactory = _ => Environment.GetEnvironmentVariable(LogLevelVariable) is { Length: > 0 } level ? level.ToLowerInvariant() : "information",
         };
         logLevel.AcceptOnlyFromAmong(LogLevels);

@@ -29,6 +29,6 @@ sealed class OperatorHealth
     /// unreachable, because a restart would not help.
     /// </summary>
     public string? NotReady => _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
-        ? $"the first list of {behind.Name} is not in yet{(behind.Trouble is { } trouble ? $": {trouble}" : "")}"
+        ? $"the cache of {behind.Name} has not synced yet{(behind.Trouble is { } trouble ? $": {trouble}" : "")}"
         : null);
 }

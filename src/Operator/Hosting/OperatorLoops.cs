@@ -54,7 +54,7 @@ sealed class OperatorLoops(
         if (!stoppingToken.IsCancellationRequested)
         {
             await running;
-            throw new InvalidOperationException("a loop ended though nobody asked it to");
+            throw new InvalidOperationException("a controller or informer stopped unexpectedly");
         }
 
         await DrainAsync(running, kinds);

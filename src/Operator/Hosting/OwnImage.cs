@@ -54,7 +54,9 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
         List<NamespacedName> waiting;
         lock (_lock)
         {
-            (_image, _answeredAt, waiting) = (image, time.GetTimestamp(), [.. _waiting]);
+            _image = image;
+            _answeredAt = time.GetTimestamp();
+            waiting = [.. _waiting];
             _waiting.Clear();
         }
 

@@ -140,7 +140,7 @@ public sealed class RedisInfo
         double Increase(string name) => Fraction(this[name]) - Fraction(earlier[name]);
     }
 
-    /// <summary>Since Redis 7.0.</summary>
+    /// <summary>The number of loaded function libraries (Redis 7.0).</summary>
     public int FunctionLibraries => (int)Number("number_of_libraries");
 
     /// <summary>The names of the loaded modules. Requires the INFO section modules.</summary>

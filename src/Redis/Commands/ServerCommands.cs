@@ -18,7 +18,7 @@ public static class ServerCommands
     /// <summary>Returns one line per user, in ACL file format.</summary>
     public static RedisCommand<IReadOnlyList<string>> AclList { get; } = new(Replies.Texts, "ACL", "LIST");
 
-    /// <summary>For <see cref="FunctionRestore"/>.</summary>
+    /// <summary>Serializes all function libraries, for <see cref="FunctionRestore"/>.</summary>
     public static RedisCommand<byte[]> FunctionDump { get; } = new(reply => Replies.Bytes(reply).ToArray(), "FUNCTION", "DUMP");
 
     public static RedisCommand<int> FunctionLibraryCount { get; } = new(reply => reply.Items.Length, "FUNCTION", "LIST");
@@ -44,7 +44,7 @@ public static class ServerCommands
     public static RedisCommand<string> ConfigSet(IEnumerable<KeyValuePair<string, string>> directives) =>
         new(Replies.Done, ["CONFIG", "SET", .. Arguments(directives.SelectMany(directive => new[] { directive.Key, directive.Value }))]);
 
-    /// <summary>Refused if a library of the same name exists.</summary>
+    /// <summary>Loads the libraries of a dump. Fails if a library of the same name exists.</summary>
     public static RedisCommand<string> FunctionRestore(byte[] dump) => new(Replies.Done, "FUNCTION", "RESTORE", dump);
 
     /// <summary>An estimate in bytes; null if there is no such key.</summary>

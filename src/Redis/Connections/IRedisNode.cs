@@ -13,7 +13,7 @@ public interface IRedisNode
     Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sends the commands only if the replies to the questions satisfy the predicate, and otherwise returns null. Both
+    /// Sends the commands only if the replies to the queries satisfy the predicate, and otherwise returns null. Both
     /// use one connection and so reach the same process, even if the address has been reassigned.
     /// </summary>
     /// <exception cref="RedisConnectionException">The server is unreachable, disconnected or timed out.</exception>

@@ -78,7 +78,7 @@ static class RedisDialer
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, endpoint, "no answer to the greeting", wasSent: false, wasGreeting: true);
+            throw deadline.Explain(e, endpoint, "no answer to the handshake", wasSent: false, wasGreeting: true);
         }
     }
 

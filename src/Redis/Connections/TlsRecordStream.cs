@@ -28,7 +28,8 @@ sealed class TlsRecordStream(Socket socket) : NetworkStream(socket, ownsSocket: 
         _headerRead += read;
         if (_headerRead == _header.Length)
         {
-            (_headerRead, _bodyLeft) = (0, BinaryPrimitives.ReadUInt16BigEndian(_header.AsSpan(3)));
+            _headerRead = 0;
+            _bodyLeft = BinaryPrimitives.ReadUInt16BigEndian(_header.AsSpan(3));
         }
 
         return read;

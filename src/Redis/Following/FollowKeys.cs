@@ -17,7 +17,7 @@ public static class FollowKeys
     /// <summary>The key that lists the slot's keys that must be re-read from the source.</summary>
     public static string Owed(int slot) => Mark(slot) + ":owed";
 
-    /// <summary>The key with the offset up to which idle slots of the same master have had no write.</summary>
+    /// <summary>The checkpoint key: idle slots of the same master had no write up to its offset.</summary>
     public static string Idle(int slot) => Mark(slot) + ":idle";
 
     /// <summary>All persistent keys that a follower may have in the slot, except its report.</summary>

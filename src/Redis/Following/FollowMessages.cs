@@ -24,6 +24,7 @@ public sealed record FollowOrders
     public int? HandedOver { get; init; }
 
     /// <summary>Whether the cluster was promoted, so only the follower's own keys are left to remove.</summary>
+    [JsonPropertyName("isOver")]
     public bool IsOver { get; init; }
 
     /// <summary>The switchover token with which the source must stay read-only.</summary>
@@ -36,6 +37,7 @@ public sealed record FollowOrders
     public bool WatchesSource { get; init; }
 
     /// <summary>The <see cref="FollowReport.CatchesUpSince"/> for which the operator has blocked reads.</summary>
+    [JsonPropertyName("hiddenFor")]
     public DateTimeOffset? HiddenFor { get; init; }
 }
 
@@ -69,6 +71,7 @@ public sealed record FollowReport(string Run)
     public string? Choice { get; init; }
 
     /// <summary>The number of keys that the filter excluded when it was set; null without a filter.</summary>
+    [JsonPropertyName("leftBehind")]
     public long? LeftBehind { get; init; }
 
     /// <summary>Whether other applications may use the source: there are patterns, or other databases in use.</summary>
@@ -79,9 +82,11 @@ public sealed record FollowReport(string Run)
     public string? Problem { get; init; }
 
     /// <summary>The value that the user must put into the approval annotation before keys are replaced.</summary>
+    [JsonPropertyName("question")]
     public string? Question { get; init; }
 
     /// <summary>The reasons for <see cref="Question"/>, and the reasons that were approved earlier.</summary>
+    [JsonPropertyName("doubts")]
     public IReadOnlyList<Doubt>? Doubts { get; init; }
 
     /// <summary>The generation of the current orders. Attempts under earlier orders can no longer succeed.</summary>
@@ -95,6 +100,7 @@ public sealed record FollowReport(string Run)
     public SourceWrites LastWrites { get; init; }
 
     /// <summary>Names a read-only source server that could not save its configuration file, and the fix.</summary>
+    [JsonPropertyName("unsaved")]
     public string? Unsaved { get; init; }
 
     /// <summary>The cluster has every write from before this time; null until the first full copy completes.</summary>
@@ -134,6 +140,7 @@ public sealed record FollowReport(string Run)
     public IReadOnlyList<string>? Warnings { get; init; }
 
     /// <summary>Identifies the cluster's master processes when its slot marks were last trusted.</summary>
+    [JsonPropertyName("lineup")]
     public string? Lineup { get; init; }
 
     /// <summary>The slots of each of those masters.</summary>
@@ -155,9 +162,11 @@ public sealed record FollowReport(string Run)
     public IReadOnlyList<string>? ClosedServers { get; init; }
 
     /// <summary>On Redis 6, each user's ACL command rules from before the source was made read-only.</summary>
+    [JsonPropertyName("sourceRights")]
     public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
 
     /// <summary>After the promotion: the last message that the source was, or may be, writable.</summary>
+    [JsonPropertyName("foundOpen")]
     public string? FoundOpen { get; init; }
 
     /// <param name="closesSource">Whether the switchover is to make the whole source read-only.</param>

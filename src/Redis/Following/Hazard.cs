@@ -30,7 +30,7 @@ public sealed record Hazard(string Kind, string Text)
 
     public static Hazard LateOpening { get; } = new(
         "late-opening",
-        "an interrupted attempt may still make the source writable, as the source refuses CLIENT: end the "
+        "an interrupted attempt may still make the source writable, as the source refuses CLIENT: close the "
         + "connections of spec.follow.user there with CLIENT KILL");
 
     public DateTimeOffset SeenAt { get; init; }

@@ -40,7 +40,7 @@ public sealed record ArchiveReport(DateTimeOffset At, HistoryOutline History)
     /// <summary>The fork time of the oldest among the shards' latest base snapshots.</summary>
     public DateTimeOffset? OldestBaseAt { get; init; }
 
-    /// <summary>Why base snapshots keep failing. Like the next two, it can be set while archiving works.</summary>
+    /// <summary>Why base snapshots keep failing. It and the next two can be set while archiving works.</summary>
     public string? FailingBases { get; init; }
 
     public string? MissingFiles { get; init; }

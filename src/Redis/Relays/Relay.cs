@@ -156,7 +156,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
                 _conversation.Send(RequestKind.Uncountable, 0);
             }
 
-            (mayBlock, hasGivenUp) = (_conversation.OwesBlockingReply, _conversation.HasGivenUp);
+            mayBlock = _conversation.OwesBlockingReply;
+            hasGivenUp = _conversation.HasGivenUp;
             Note(ref _clientHasEnded, true);
         }
 

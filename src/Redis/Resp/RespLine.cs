@@ -89,8 +89,8 @@ public readonly ref struct RespLine
     {
         not [_, .., (byte)'\r', (byte)'\n'] => "a line is empty or does not end with CR LF",
         [var first, ..] when !HasCount((RespType)first) && !IsSimple((RespType)first) =>
-            $"a reply begins with byte 0x{first:x2}, which no RESP type does",
-        _ => $"a number or length has {Content.Length - 1} bytes that are none",
+            $"a reply begins with byte 0x{first:x2}, which is not a RESP type",
+        _ => $"a number or length of {Content.Length - 1} bytes is malformed",
     });
 
     // Most lines have a few digits, so reading them is the quickest way to find the end.

@@ -186,7 +186,7 @@ public sealed class RespReader(RespLimits? limits = null)
         buffer.Slice(0, RespLine.EndLength).CopyTo(end);
         if (!end.SequenceEqual("\r\n"u8))
         {
-            throw new RedisProtocolException("a text is longer than its length says");
+            throw new RedisProtocolException("a string is longer than its declared length");
         }
 
         if (blob.Kind == RespKind.VerbatimString && (blob.Length < 4 || blob.Bytes[3] != (byte)':'))

@@ -9,7 +9,7 @@ public readonly record struct MemoryLevels
     /// <summary>The server's binary and its startup allocations.</summary>
     const long Program = 8 << 20;
 
-    /// <summary>Less than this is noise in any server.</summary>
+    /// <summary>The smallest size worth reporting. Less than this is noise in any server.</summary>
     const long LeastNotable = 8 << 20;
 
     /// <summary>With less headroom, normal growth could cross all thresholds between two samples.</summary>
@@ -34,10 +34,10 @@ public readonly record struct MemoryLevels
     /// <summary>The configured maxmemory, or nine tenths of the limit if there is none.</summary>
     public long MaxMemory { get; }
 
-    /// <summary>What a server takes at its maxmemory without fragmentation.</summary>
+    /// <summary>The resident memory of a server that is at its maxmemory, without fragmentation.</summary>
     public long Full { get; }
 
-    /// <summary>The free memory of such a server.</summary>
+    /// <summary>The free memory of a server that uses <see cref="Full"/>.</summary>
     public long Headroom { get; }
 
     /// <summary>The fragmentation in bytes at which a server starts to defragment.</summary>

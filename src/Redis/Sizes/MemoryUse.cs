@@ -42,6 +42,6 @@ public sealed record MemoryUse(RedisInfo Info, long Sockets)
     /// </remarks>
     public long Overhead => Info.Number("mem_fragmentation_bytes") - Releasable + Sockets;
 
-    /// <summary>What remains when all buffers have drained: keys, connections and the overhead.</summary>
+    /// <summary>The memory in use once all buffers have drained: keys, connections and overhead.</summary>
     public long Lasting => Info.UsedMemory - WriteBuffers - (Info.ClientMemory - FixedClientBuffers) + Overhead;
 }

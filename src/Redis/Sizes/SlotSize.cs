@@ -16,7 +16,7 @@ public sealed class SlotSize(SlotStats stats)
 
     public int Sampled { get; private set; }
 
-    /// <summary>Up to three, the largest first.</summary>
+    /// <summary>The sizes of up to three sampled keys, the largest first.</summary>
     public IReadOnlyList<long> LargestKeys { get; private set; } = [];
 
     public long LargestKey => LargestKeys is [var first, ..] ? first : 0;
@@ -33,7 +33,8 @@ public sealed class SlotSize(SlotStats stats)
     internal void Note(List<(byte[] Name, long Bytes)> keys)
     {
         keys.Sort((one, other) => other.Bytes.CompareTo(one.Bytes));
-        (Sampled, _sampledBytes) = (keys.Count, keys.Sum(key => key.Bytes));
+        Sampled = keys.Count;
+        _sampledBytes = keys.Sum(key => key.Bytes);
         LargestKeys = keys.Take(3).Select(key => key.Bytes).ToArray();
         Tag = keys is [var first, ..] ? TagOf(first.Name) : null;
     }

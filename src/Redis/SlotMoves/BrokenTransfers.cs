@@ -23,7 +23,8 @@ public sealed class BrokenTransfers
     {
         lock (_lock)
         {
-            (Opened, _broken) = (Opened.Except(slots), _broken.Except(slots));
+            Opened = Opened.Except(slots);
+            _broken = _broken.Except(slots);
         }
     }
 
@@ -52,12 +53,14 @@ public sealed class BrokenTransfers
     /// </summary>
     internal void Observe(RedisInfo source)
     {
-        if (source.ReplicationId != _history
-            && (source.FormerReplicationId != _history || source.FormerReplicationEnd <= _offset))
+        var isSameStream = source.ReplicationId == _history;
+        var wasPromotedInSync = source.FormerReplicationId == _history && source.FormerReplicationEnd > _offset;
+        if (!isSameStream && !wasPromotedInSync)
         {
             Forget(SlotSet.Full);
         }
 
-        (_history, _offset) = (source.ReplicationId, source.MasterOffset);
+        _history = source.ReplicationId;
+        _offset = source.MasterOffset;
     }
 }

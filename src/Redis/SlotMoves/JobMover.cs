@@ -70,7 +70,7 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
             await AskAsync(target, SlotJobCommands.CancelRedisTask(start.Read(replies[0])), token);
         }
 
-        return RespValue.Error($"it has {WriteBar.Directive}, and could drop their keys");
+        return RespValue.Error($"it has {WriteBar.Directive} set, and could drop the migrated keys");
     }
 
     static async Task<RespValue> AskAsync(IRedisSession server, RedisCommand command, CancellationToken token) =>

@@ -20,7 +20,8 @@ sealed class KeyCopies(SlotMove move)
         var different = new List<SizedKey>();
         foreach (var key in keys)
         {
-            (key.Bytes <= MaxBytes && await AreSameAsync(key.Name, cancellationToken) ? same : different).Add(key);
+            var isSame = key.Bytes <= MaxBytes && await AreSameAsync(key.Name, cancellationToken);
+            (isSame ? same : different).Add(key);
         }
 
         return (same, different);

@@ -75,7 +75,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
         obstacles.Block(new SlotMoveObstacle(
             SlotMoveObstacleKind.LargeKey,
             SlotSet.Of(slot),
-            string.Create(CultureInfo.InvariantCulture, $"slot {slot} has a key of {ByteText.Of(largest)}, for which {move.Source.Session.Endpoint} and {move.Target.Session.Endpoint} would stand still for about {stall.TotalSeconds:0.#} s"))
+            string.Create(CultureInfo.InvariantCulture, $"slot {slot} has a key of {ByteText.Of(largest)}, which would block {move.Source.Session.Endpoint} and {move.Target.Session.Endpoint} for about {stall.TotalSeconds:0.#} s"))
         {
             Stall = stall,
         });

@@ -123,7 +123,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
                 obstacles.Block(new SlotMoveObstacle(
                     SlotMoveObstacleKind.KeyConflict,
                     SlotSet.Of(batch.Slot),
-                    string.Create(CultureInfo.InvariantCulture, $"slot {batch.Slot} stays open: {different.Count} of its keys have other values at {move.Target.Session.Endpoint} than at {move.Source.Session.Endpoint}, which answers for them; compare them (CLUSTER GETKEYSINSLOT {batch.Slot} lists the keys) and delete what is not wanted")));
+                    string.Create(CultureInfo.InvariantCulture, $"slot {batch.Slot} stays open: {different.Count} of its keys have other values at {move.Target.Session.Endpoint} than at {move.Source.Session.Endpoint}, which serves them; compare them (CLUSTER GETKEYSINSLOT {batch.Slot} lists the keys) and delete the unwanted copies")));
             }
 
             batch = batch with { Keys = same };

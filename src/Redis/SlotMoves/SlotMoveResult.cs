@@ -9,7 +9,7 @@ public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<Slot
     /// <summary>The slots for which a server began a job.</summary>
     public SlotSet Started { get; init; } = SlotSet.Empty;
 
-    /// <summary>Nothing was done, because the plan does not fit what the servers say.</summary>
+    /// <summary>The result when nothing was done, because the plan does not match the servers' state.</summary>
     internal static SlotMoveResult NotReady(string reason) =>
         new(SlotSet.Empty, 0, [new SlotMoveObstacle(SlotMoveObstacleKind.NotReady, SlotSet.Empty, reason)]);
 }
@@ -21,7 +21,7 @@ public sealed record SlotMoveObstacle(SlotMoveObstacleKind Kind, SlotSet Slots, 
     public TimeSpan Stall { get; init; }
 }
 
-/// <summary>The kinds that need intervention come first.</summary>
+/// <summary>Why slots cannot move. The kinds that need intervention come first.</summary>
 public enum SlotMoveObstacleKind
 {
     /// <summary>A key would block both servers for longer than allowed.</summary>

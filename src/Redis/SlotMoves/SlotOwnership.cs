@@ -21,10 +21,19 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     public async Task<string?> FindChangeAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         var answers = await Task.WhenAll(AskAsync(move.Source, [ClusterCommands.Nodes], cancellationToken), AskAsync(move.Target, [ClusterCommands.Nodes], cancellationToken));
-        var (source, target) = (ClusterCommands.Nodes.Read(answers[0][0]).Myself, ClusterCommands.Nodes.Read(answers[1][0]).Myself);
-        return source is not { IsMaster: true } || !slots.IsSubsetOf(source.Slots) ? $"{move.Source.Session.Endpoint} does not own slots {slots} any more"
-            : target is not { IsMaster: true } || !slots.IsSubsetOf(SlotSet.Of([.. target.Importing.Where(open => open.Peer == move.Source.Id).Select(open => open.Slot)])) ? $"{move.Target.Session.Endpoint} does not import slots {slots} any more"
-            : null;
+        var source = ClusterCommands.Nodes.Read(answers[0][0]).Myself;
+        var target = ClusterCommands.Nodes.Read(answers[1][0]).Myself;
+        var sourceOwnsAll = source is { IsMaster: true } && slots.IsSubsetOf(source.Slots);
+        if (!sourceOwnsAll)
+        {
+            return $"{move.Source.Session.Endpoint} does not own slots {slots} any more";
+        }
+
+        var targetImportsAll = target is { IsMaster: true } && slots.IsSubsetOf(ImportedFromSource(target));
+        return targetImportsAll ? null : $"{move.Target.Session.Endpoint} does not import slots {slots} any more";
+
+        SlotSet ImportedFromSource(ClusterNode node) =>
+            SlotSet.Of([.. node.Importing.Where(open => open.Peer == move.Source.Id).Select(open => open.Slot)]);
     }
 
     /// <summary>

@@ -18,7 +18,8 @@ sealed class SlotSituation
         Elsewhere = move.Slots.Intersect(All(source.Migrating)).Except(_migrating);
 
         // Redis up to 8.0 shows a slot as migrating until it gets SETSLOT, even if it knows the new owner by gossip.
-        var ours = move.Slots.Intersect(source.Slots.Union(_migrating.Intersect(target.Slots))).Except(Elsewhere);
+        var unconfirmed = _migrating.Intersect(target.Slots);
+        var ours = move.Slots.Intersect(source.Slots.Union(unconfirmed)).Except(Elsewhere);
         Moved = move.Slots.Intersect(target.Slots).Except(ours).Except(Elsewhere);
         Open = ours.Intersect(_migrating.Union(_importing).Union(target.Slots));
         Closed = ours.Except(Open);
@@ -34,13 +35,13 @@ sealed class SlotSituation
     /// <summary>Slots without an owner in the target's view. It rejects their keys until an owner is set.</summary>
     public SlotSet UnknownToTarget { get; }
 
-    /// <summary>The target owns them and the source no longer claims them.</summary>
+    /// <summary>Slots that the target owns and the source no longer claims.</summary>
     public SlotSet Moved { get; }
 
     /// <summary>Slots whose migration has started on either side, or only awaits the source's confirmation.</summary>
     public SlotSet Open { get; }
 
-    /// <summary>Slots of the source that nobody has begun to move.</summary>
+    /// <summary>Slots of the source whose migration has not started.</summary>
     public SlotSet Closed { get; }
 
     /// <summary>Slots that the source is migrating to a third server, which may already have some keys.</summary>
@@ -52,7 +53,7 @@ sealed class SlotSituation
     public IReadOnlyList<SlotMoveObstacle> Obstacles => Array.FindAll<SlotMoveObstacle>(
         [
             new(SlotMoveObstacleKind.NotReady, Elsewhere, $"slots {Elsewhere} are being moved to another server"),
-            new(SlotMoveObstacleKind.NotReady, Strange, $"slots {Strange} are owned by neither"),
+            new(SlotMoveObstacleKind.NotReady, Strange, $"slots {Strange} belong to neither server"),
         ],
         obstacle => !obstacle.Slots.IsEmpty);
 
@@ -80,7 +81,7 @@ sealed class SlotSituation
     {
         if (view.Nodes.Myself is not { } myself || myself.Id != id)
         {
-            return $"the server is not server {id}";
+            return $"the server does not have the expected node ID {id}";
         }
 
         if (!myself.IsMaster)
@@ -91,10 +92,10 @@ sealed class SlotSituation
         // If the target does not serve queries, the slot would stay open and clients would bounce between the two.
         if (!view.Cluster.IsOk)
         {
-            return $"{view.Endpoint} does not serve: its cluster_state is not ok";
+            return $"{view.Endpoint} does not serve queries: its cluster_state is not ok";
         }
 
-        return view.Nodes.Find(other) is { IsMaster: true, HasFailed: false } ? null : $"{view.Endpoint} does not know {other} as a living master";
+        return view.Nodes.Find(other) is { IsMaster: true, HasFailed: false } ? null : $"{view.Endpoint} does not know {other} as a healthy master";
     }
 
     // The target raises its epoch above all that it knows. If that does not exceed the source's, an older message from
@@ -105,10 +106,10 @@ sealed class SlotSituation
         var epoch = source.Nodes.Myself!.ConfigEpoch;
         if (target.Nodes.Find(source.Nodes.Myself.Id)!.ConfigEpoch < epoch)
         {
-            return $"{target.Endpoint} has not heard yet of the newest epoch of {source.Endpoint}";
+            return $"{target.Endpoint} has not yet received the latest config epoch of {source.Endpoint}";
         }
 
-        return target.Nodes.Myself!.ConfigEpoch == epoch ? $"{source.Endpoint} and {target.Endpoint} have the same epoch and have not settled yet who raises it" : null;
+        return target.Nodes.Myself!.ConfigEpoch == epoch ? $"{source.Endpoint} and {target.Endpoint} have the same config epoch, and have not resolved the collision yet" : null;
     }
 
     static SlotSet Towards(IReadOnlyList<OpenSlot> open, NodeId peer) => SlotSet.Of([.. open.Where(slot => slot.Peer == peer).Select(slot => slot.Slot)]);

@@ -3,7 +3,9 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Keeps a tenth of the target's maxmemory free, because keys that it evicts are lost.</summary>
 sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
 {
-    /// <summary>Batches of smaller keys have this size at most, which fits the limit of the smallest server.</summary>
+    /// <summary>
+    /// Batches of smaller keys stay within this size, and so within the smallest server's client limit.
+    /// </summary>
     const long LargeKey = 4 << 20;
 
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
@@ -12,8 +14,8 @@ sealed class TargetRoom(SlotMove move, SlotMoveObstacles obstacles)
 
     /// <summary>
     /// Lifts <c>maxmemory-clients</c> on the target before a large key, as the source is an ordinary client there and
-    /// MIGRATE cannot exempt itself. The next reconcile restores a user's limit. The memory guard restores its own at
-    /// once, but that one admits every key that fits into the target's memory.
+    /// MIGRATE cannot exempt itself. The next reconcile restores a limit that the user set. The memory guard restores
+    /// its own limit at once, but that limit admits every key that fits into the target's memory.
     /// </summary>
     public async Task AdmitAsync(IReadOnlyList<ListedSlot> batches, CancellationToken cancellationToken)
     {

@@ -21,7 +21,7 @@ public readonly record struct NodeId : IComparable<NodeId>
 
     public static NodeId Parse(string text) => TryParse(text, out var id)
         ? id
-        : throw new FormatException($"'{text}' is no node id: it must be {TextLength} hexadecimal digits.");
+        : throw new FormatException($"'{text}' is not a node id: it must be {TextLength} hexadecimal digits.");
 
     public static bool TryParse([NotNullWhen(true)] string? text, out NodeId id)
     {

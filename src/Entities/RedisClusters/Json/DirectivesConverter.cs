@@ -4,8 +4,9 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Entities.Json;
 
 /// <summary>
-/// Reads the directives of <c>spec.config</c> as people type them: <c>99.9</c> is a number to YAML, <c>no</c> is false, and nothing at all is null, which leaves the directive at its default.
-/// What no directive can be is passed on as text, so that the server says what is wrong with it.
+/// Reads the directives of <c>spec.config</c>, to which YAML gives various types: <c>99.9</c> is a number, and
+/// <c>no</c> is false. An empty value is null, which leaves the directive at its default. Any other value is passed on
+/// as text, so that the server reports the error.
 /// </summary>
 public sealed class DirectivesConverter : JsonConverter<IReadOnlyDictionary<string, IntOrString>>
 {

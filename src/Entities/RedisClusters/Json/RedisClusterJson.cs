@@ -3,7 +3,7 @@ using Slotwise.Kubernetes.Json;
 
 namespace Slotwise.Entities.Json;
 
-/// <summary>How a <see cref="RedisCluster"/> is written and read: as <see cref="KubernetesJson"/> does, and enums by name.</summary>
+/// <summary>Serializes the custom resources like <see cref="KubernetesJson"/>, with enums as names.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

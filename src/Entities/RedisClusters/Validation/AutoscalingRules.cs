@@ -1,6 +1,6 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>The rules of <c>spec.autoscaling</c> and of volumes that grow by themselves.</summary>
+/// <summary>Validates <c>spec.autoscaling</c> and automatic volume growth.</summary>
 static class AutoscalingRules
 {
     public static IEnumerable<FieldError> Check(RedisClusterSpec spec)

@@ -21,7 +21,7 @@ static class BackupRules
         const string Field = "spec.backup.schedule";
         if (backup.TimeZone is { } zone && !TimeZoneInfo.TryFindSystemTimeZoneById(zone, out _))
         {
-            yield return new("spec.backup.timeZone", zone, "is no time zone: write it as Europe/Berlin, or UTC");
+            yield return new("spec.backup.timeZone", zone, "is not a time zone: use one such as Europe/Berlin or UTC");
         }
         else if (backup.Schedule is { } schedule)
         {
@@ -33,7 +33,7 @@ static class BackupRules
             else if (schedule.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                 is [_, _, [not ('*' or '?'), ..], _, [not ('*' or '?'), ..]])
             {
-                yield return new(Field, schedule, "names days and weekdays, which crons read differently: name one");
+                yield return new(Field, schedule, "sets both day and weekday, which is ambiguous: set only one");
             }
             else if (backup.NextAfter(DateTimeOffset.UnixEpoch) is null)
             {
@@ -81,7 +81,7 @@ static class BackupRules
         if ((store.S3?.Bucket ?? store.Azure?.Container) is { } name && name.AsSpan().ContainsAny("/: "))
         {
             var place = store.S3 is null ? "azure.container" : "s3.bucket";
-            yield return new($"{field}.{place}", name, "must be a name alone: put a folder into prefix");
+            yield return new($"{field}.{place}", name, "must be a plain name: put the folder into prefix");
         }
 
         foreach (var error in CheckBucket($"{field}.s3", store.S3).Concat(CheckAzure($"{field}.azure", store.Azure)))
@@ -125,7 +125,7 @@ static class BackupRules
     static string? SchemeOf(string url) =>
         Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri is { UserInfo: "", Query: "" } ? uri.Scheme : null;
 
-    /// <summary>Without what may be a credential.</summary>
+    /// <summary>Reports an invalid URL, omitting the parts that may be credentials.</summary>
     static FieldError RefuseUrl(string field, string url, string example) => new(
         $"{field}.endpoint",
         url.Split('@')[^1].Split('?', '=')[0],

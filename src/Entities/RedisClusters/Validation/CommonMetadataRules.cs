@@ -6,7 +6,7 @@ static class CommonMetadataRules
     const string Labels = "spec.commonLabels";
     const string Annotations = "spec.commonAnnotations";
 
-    /// <summary>The operator keeps a copy for every object.</summary>
+    /// <summary>The size limit of each map, because the operator caches a copy for every object.</summary>
     const int MostCharacters = 4096;
 
     static readonly string[] OwnPrefixes =

@@ -4,8 +4,9 @@ using System.Text.RegularExpressions;
 namespace Slotwise.Entities.Validation;
 
 /// <summary>
-/// Checks the limits that stand at the fields as attributes, from which the schema has them too. <c>tools/RangeGenerator</c> writes the other half of this
-/// class during the build: a <c>Check</c> for each type of the spec, which calls the method here that is named as the attribute.
+/// Checks the validation attributes on the spec's fields, which also generate the CRD schema. During the build,
+/// <c>tools/RangeGenerator</c> adds a <c>Check</c> for each type of the spec. For each attribute, it calls the method
+/// here that has the attribute's name.
 /// </summary>
 static partial class FieldRanges
 {

@@ -3,11 +3,11 @@ using System.Text.RegularExpressions;
 
 namespace Slotwise.Entities.Validation;
 
-/// <summary>What <c>spec.follow.address</c> says, as HOST:PORT or as a URL.</summary>
+/// <summary>The parsed <c>spec.follow.address</c>, which is HOST:PORT or a URL.</summary>
 /// <param name="Server">The host and the port as they were written.</param>
 public sealed partial record FollowAddress(string Server, string Host, int Port, bool HasTls, int? Database)
 {
-    /// <summary>Null for anything else, such as an address with credentials or options.</summary>
+    /// <summary>Returns null for an invalid address, or one with credentials or options.</summary>
     public static FollowAddress? Parse(string? address)
     {
         var url = Url().Match(address ?? "");
@@ -25,7 +25,7 @@ public sealed partial record FollowAddress(string Server, string Host, int Port,
         return new(server, host, port.Value, url.Groups["tls"].Success, Number(url.Groups["database"].Value));
     }
 
-    /// <summary>A password may have any character, so no part of such an address can be shown.</summary>
+    /// <summary>Whether an address must be hidden entirely, as a password in it may have any character.</summary>
     public static bool MayHoldPassword(string address) => Parse(address) is null && !Harmless().IsMatch(address);
 
     static int? Number(string text) =>

@@ -27,7 +27,7 @@ static class FollowRules
         }
         else if (follow.Cluster == cluster.Metadata.Name)
         {
-            yield return new("spec.follow.cluster", follow.Cluster!, "is this very cluster: name another one");
+            yield return new("spec.follow.cluster", follow.Cluster!, "is this cluster itself: name another one");
         }
 
         if (FollowAddress.Parse(follow.Address)?.Database is { } named && named != follow.ChosenDatabase)

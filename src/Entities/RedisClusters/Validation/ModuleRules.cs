@@ -1,6 +1,6 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>Admits only paths and arguments that the kubelet, a shell and a server all read as they stand.</summary>
+/// <summary>Allows only paths and arguments that the kubelet, a shell and a server all read literally.</summary>
 static class ModuleRules
 {
     const int LongestArguments = 1024;
@@ -24,7 +24,7 @@ static class ModuleRules
             yield return new($"{field}.path", module.Path, "has the file name of an earlier entry: remove one of them");
         }
 
-        // An argument is not repeated, as it may be a password.
+        // The error omits the argument, as it may be a password.
         foreach (var (index, _) in module.Args.Index().Where(argument => !IsWord(argument.Item)))
         {
             yield return new(

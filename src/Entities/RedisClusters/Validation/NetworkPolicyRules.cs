@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Slotwise.Entities.Validation;
 
-/// <summary>What Kubernetes demands of a policy's peers. Its own refusal would name no field of the spec.</summary>
+/// <summary>Validates policy peers as Kubernetes does, whose own error would name no field of the spec.</summary>
 static class NetworkPolicyRules
 {
-    /// <summary>Labels, values and ranges of one peer.</summary>
+    /// <summary>The maximum number of labels, values and IP ranges in one peer.</summary>
     const int MostTerms = 256;
 
     const string Name = "[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?";
@@ -25,10 +25,10 @@ static class NetworkPolicyRules
         _ when CountTerms(peer) is > MostTerms and var terms =>
             [new(path, $"{terms} terms", $"may have {MostTerms}: put the others into a NetworkPolicy of your own")],
         { PodSelector: null, NamespaceSelector: null, IpBlock: null } =>
-            [new(path, "{}", "names nobody: give it a podSelector, a namespaceSelector or an ipBlock")],
+            [new(path, "{}", "selects nothing: give it a podSelector, a namespaceSelector or an ipBlock")],
         { PodSelector: null, NamespaceSelector: null, IpBlock: { } block } => CheckBlock($"{path}.ipBlock", block),
         { IpBlock: { } block } =>
-            [new($"{path}.ipBlock", block.Cidr, "cannot stand beside a selector: give it an entry of its own")],
+            [new($"{path}.ipBlock", block.Cidr, "cannot be combined with a selector: give it an entry of its own")],
         _ => CheckSelector($"{path}.podSelector", peer.PodSelector)
             .Concat(CheckSelector($"{path}.namespaceSelector", peer.NamespaceSelector)),
     };
@@ -41,7 +41,7 @@ static class NetworkPolicyRules
 
     static IEnumerable<FieldError> CheckBlock(string path, V1IPBlock block) =>
         !IPNetwork.TryParse(block.Cidr, out var all)
-            ? [new($"{path}.cidr", block.Cidr, "is no range of addresses: write it like 192.0.2.0/24")]
+            ? [new($"{path}.cidr", block.Cidr, "is not a CIDR range: write it like 192.0.2.0/24")]
             : from text in block.Except ?? []
               where !IPNetwork.TryParse(text, out var part)
                   || !all.Contains(part.BaseAddress)
@@ -68,8 +68,8 @@ static class NetworkPolicyRules
 
     public static IEnumerable<FieldError> CheckLabel(string path, string key, IReadOnlyList<string> values) =>
         !FieldRanges.Matches(key, $"^({Domain}/)?{Name}$")
-            ? [new(path, key, $"is no name of a label: after an optional DOMAIN/, write {Spelling}")]
+            ? [new(path, key, $"is not a valid label key: after an optional DOMAIN/, write {Spelling}")]
             : from value in values
               where !FieldRanges.Matches(value, $"^({Name})?$")
-              select new FieldError(path, value, $"is no value of a label: write {Spelling}");
+              select new FieldError(path, value, $"is not a valid label value: write {Spelling}");
 }

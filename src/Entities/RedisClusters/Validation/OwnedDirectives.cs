@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace Slotwise.Entities.Validation;
 
 /// <summary>
-/// The directives of redis.conf that the operator sets, or that would take the server out of its hands. Aliases with <c>slave</c> are refused by a rule
-/// of their own; those with <c>primary</c> are Valkey's names.
+/// The redis.conf directives that the operator sets, or that would break its control of the server. A separate rule
+/// rejects aliases with <c>slave</c>. Those with <c>primary</c> are Valkey's names.
 /// </summary>
 public static class OwnedDirectives
 {
@@ -51,7 +51,7 @@ public static class OwnedDirectives
 
     static readonly FrozenSet<string> Set = Names.ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>All that servers know today.</summary>
+    /// <summary>All owned directives that current servers have, with the prefixes expanded.</summary>
     public static IReadOnlyList<string> Known { get; } =
     [
         .. Names,
@@ -66,7 +66,7 @@ public static class OwnedDirectives
            select $"tls-{name}",
     ];
 
-    /// <summary>All of them, for people.</summary>
+    /// <summary>The names and prefixes as a list for error messages.</summary>
     public static string Text { get; } = string.Join(", ", Names.Concat(Prefixes.Select(prefix => $"{prefix}*")));
 
     /// <param name="directive">In lower case.</param>

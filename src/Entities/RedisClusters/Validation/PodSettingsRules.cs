@@ -1,6 +1,6 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>The rules of what a user adds to the pod of a Job or of a follower.</summary>
+/// <summary>Validates the user's settings for the pod of a Job or a follower.</summary>
 static class PodSettingsRules
 {
     public static IEnumerable<FieldError> Check(string field, IPodSettings? pod) =>
@@ -29,7 +29,7 @@ static class PodSettingsRules
     public static IEnumerable<FieldError> CheckAnnotations(string field, IReadOnlyDictionary<string, string>? given) =>
         from key in given?.Keys ?? []
         where NetworkPolicyRules.CheckLabel(field, key.ToLowerInvariant(), []).Any()
-        select new FieldError(field, key, "is no name of an annotation: write [DOMAIN/]NAME");
+        select new FieldError(field, key, "is not a valid annotation key: write [DOMAIN/]NAME");
 
     static IEnumerable<FieldError> CheckScratch(string field, JobScratch? scratch, BackupStore?[] stores)
     {
@@ -52,7 +52,7 @@ static class PodSettingsRules
     {
         { Name: "SLOTWISE_TASK" } => "the operator sets this variable: remove it",
         _ when !FieldRanges.Matches(variable.Name, "^[-._a-zA-Z][-._a-zA-Z0-9]*$") =>
-            "is no name of a variable: write letters, digits and _",
+            "is not a valid variable name: write letters, digits and _",
         { ValueFrom: null } => null,
         { Value: null, ValueFrom: { SecretKeyRef.Name: not null, ConfigMapKeyRef: null } } => null,
         { Value: null, ValueFrom: { SecretKeyRef: null, ConfigMapKeyRef.Name: not null } } => null,

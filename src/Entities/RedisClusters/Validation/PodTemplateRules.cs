@@ -5,8 +5,9 @@ using Slotwise.Kubernetes.Json;
 namespace Slotwise.Entities.Validation;
 
 /// <summary>
-/// What <c>spec.podTemplate</c> must not hold: what would take the pod out of the restricted Pod Security Standard, and what the operator sets itself.
-/// Its schema keeps unknown fields, into which CEL cannot look, so these rules stand here alone.
+/// Validates <c>spec.podTemplate</c>. It must not violate the restricted Pod Security Standard, or set what the
+/// operator sets. These rules exist only in C#, because CEL cannot inspect the unknown fields that its schema
+/// preserves.
 /// </summary>
 static class PodTemplateRules
 {
@@ -24,7 +25,7 @@ static class PodTemplateRules
 
     static readonly string[] RedisContainerFields = ["name", "env", "volumeMounts"];
 
-    /// <summary>What the container of the server is made with; held in step with the template by a test.</summary>
+    /// <summary>The volumes of the server's container. A test keeps these lists in sync with the template.</summary>
     static readonly string[] OwnedVolumes = ["data", "config", "credentials", "pod", "run", "tmp", "slotwise-scripts"];
 
     static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG", "ONLY_TLS", "SLOTWISE_MODULES"];
@@ -63,7 +64,10 @@ static class PodTemplateRules
         ];
     }
 
-    /// <summary>The names and the port that the exporter takes. Without <c>spec.metrics</c> they are free, as for an exporter of the user's own.</summary>
+    /// <summary>
+    /// Rejects the names and the port that the exporter uses. Without <c>spec.metrics</c> they are free, for example
+    /// for the user's own exporter.
+    /// </summary>
     public static IEnumerable<FieldError> CheckBesideExporter(JsonElement? template, RedisClusterMetrics metrics)
     {
         if (template is not { } root || Member(root, "spec") is not { } spec)
@@ -89,7 +93,7 @@ static class PodTemplateRules
             select new FieldError($"{item.Path}.name", name, $"spec.metrics adds a {kind} of this name: choose another one, or set spec.metrics.enabled to false");
     }
 
-    /// <summary>What is of another type than a pod's, or lacks what it must have, cannot be merged into one.</summary>
+    /// <summary>Rejects wrong types and missing required fields, which could not be merged into a pod.</summary>
     static IEnumerable<FieldError> CheckTypes<T>(JsonElement root, string part, JsonTypeInfo<T> type)
     {
         if (Member(root, part) is not { } value)
@@ -104,11 +108,11 @@ static class PodTemplateRules
         }
         catch (JsonException e)
         {
-            return [new FieldError($"{Root}.{part}{e.Path?.TrimStart('$')}", "set", $"a pod has something else there, or it lacks what it must have: write it as kubectl explain pod.{part} says")];
+            return [new FieldError($"{Root}.{part}{e.Path?.TrimStart('$')}", "set", $"has the wrong type, or lacks a required field: write it as kubectl explain pod.{part} says")];
         }
     }
 
-    /// <summary>YAML reads a dash with nothing behind it as null. Only an argument may be empty.</summary>
+    /// <summary>Finds null list items, which a bare dash gives in YAML. Only arguments may be empty.</summary>
     static IEnumerable<FieldError> FindEmptyItems(JsonElement value, string path) =>
         Properties(value).Where(field => field.Name is not ("args" or "command")).SelectMany(field =>
             Items(value, field.Name, path)
@@ -127,15 +131,15 @@ static class PodTemplateRules
            select new FieldError($"{Root}.metadata.labels[{label.Name}]", Shown(label.Value), "the operator finds its pods by this label: remove it"),
         .. from annotation in Properties(Member(metadata, "annotations"))
            where annotation.Name.StartsWith(OwnedAnnotations, StringComparison.Ordinal)
-           select new FieldError($"{Root}.metadata.annotations[{annotation.Name}]", Shown(annotation.Value), "the operator's own annotations begin so: remove it"),
+           select new FieldError($"{Root}.metadata.annotations[{annotation.Name}]", Shown(annotation.Value), "this prefix is reserved for the operator: remove it"),
     ];
 
     static IEnumerable<FieldError> CheckPod(JsonElement spec) =>
     [
         .. from field in Properties(spec)
            let remedy = HostFields.Contains(field.Name) && field.Value.ValueKind != JsonValueKind.False
-               ? "a server must not share what belongs to its node: remove it"
-               : OwnedPodFields.Contains(field.Name) ? "the operator sets it, or its field of the same meaning in spec does: remove it"
+               ? "a server must not share its node's namespaces: remove it"
+               : OwnedPodFields.Contains(field.Name) ? "is set by the operator, or through another field of spec: remove it"
                : null
            where remedy is not null
            select new FieldError($"{PodPath}.{field.Name}", Shown(field.Value), remedy),
@@ -159,7 +163,7 @@ static class PodTemplateRules
             yield return new FieldError(
                 $"{path}.hostPath",
                 Shown(hostPath),
-                "a server must not reach into its node: use another kind of volume");
+                "a server must not mount its node's files: use another kind of volume");
         }
     }
 
@@ -178,7 +182,7 @@ static class PodTemplateRules
         ],
     };
 
-    /// <summary>The server's container may add variables and mounts, but none that it is started with already.</summary>
+    /// <summary>The server's container may only add variables and mounts that the operator does not set.</summary>
     static IEnumerable<FieldError> CheckServer(JsonElement container, string path) =>
     [
         .. from field in Properties(container)
@@ -222,7 +226,7 @@ static class PodTemplateRules
             ? array.EnumerateArray().Select((item, index) => (item, $"{path}.{name}[{index}]"))
             : [];
 
-    // what a sidecar is given may be a secret: only plain flags and numbers are shown
+    // A sidecar's settings may be secrets, so errors show only booleans and numbers.
     static string Shown(JsonElement value) =>
         value.ValueKind is JsonValueKind.True or JsonValueKind.False or JsonValueKind.Number ? value.GetRawText() : "set";
 }

@@ -2,7 +2,7 @@ namespace Slotwise.Entities.Validation;
 
 public static partial class RedisClusterRules
 {
-    /// <summary>Old names, of which each is another one's.</summary>
+    /// <summary>Deprecated aliases of other directives.</summary>
     static string[] Aliases =>
     [
         "cluster-slave-no-failover", "cluster-slave-validity-factor", "lua-time-limit", "min-slaves-max-lag", "min-slaves-to-write", "repl-ping-slave-period", "slave-announce-ip",
@@ -10,8 +10,8 @@ public static partial class RedisClusterRules
     ];
 
     /// <summary>
-    /// The directives that rules speak of, and what users are told of them. They stand in the schema one by one: a value may be of any simple type, and of a map of such values a rule
-    /// sees nothing but the fields that the schema names.
+    /// The directives that validation rules mention, with their descriptions. The schema lists each one, because values
+    /// may have any scalar type, and in such a map CEL sees only the fields that the schema names.
     /// </summary>
     public static IReadOnlyDictionary<string, string> KnownDirectives => new SortedDictionary<string, string>(
         OwnedDirectives.Known.ToDictionary(name => name, _ => "Set by the operator: leave it out.").Concat(Aliases.ToDictionary(name => name, _ => "An old name: write the new one."))
@@ -24,7 +24,7 @@ public static partial class RedisClusterRules
 
     static string Has(IEnumerable<string> names) => string.Join(" || ", names.Select(name => $"has({Field(name)})"));
 
-    /// <summary>A directive as CEL has to name it.</summary>
+    /// <summary>Escapes a directive's name for CEL.</summary>
     static string Field(string name) => $"self.{name.Replace("-", "__dash__", StringComparison.Ordinal)}";
 
     static IEnumerable<ValidationRule> Config() =>
@@ -35,7 +35,7 @@ public static partial class RedisClusterRules
             Path = "spec.config",
             Cel = null,
             Message = "config takes settings in lower case and of up to 100 characters, such as maxmemory-policy: "
-                + "write the name so",
+                + "correct the name",
             Check = cluster => Keys(cluster, key => !FieldRanges.Matches(key, "^[a-z][a-z0-9._-]{0,99}$")),
         },
         new()
@@ -91,7 +91,7 @@ public static partial class RedisClusterRules
         Check = cluster => Directive(cluster, directive, text => FieldRanges.Matches(text, pattern)),
     };
 
-    // a value is not repeated, since what is refused may be a password
+    // The error omits the value, as it may be a password.
     static IEnumerable<Violation> Keys(RedisCluster cluster, Func<string, bool> isRefused) =>
         cluster.Spec.Config.Keys.Where(isRefused).Order(StringComparer.Ordinal)
             .Select(key => new Violation($"spec.config.{(key.Length > 100 ? $"{key[..100]}..." : key)}", "set"));

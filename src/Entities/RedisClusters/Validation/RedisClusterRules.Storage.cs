@@ -8,7 +8,7 @@ public static partial class RedisClusterRules
         {
             Id = "storage-presence",
 
-            // At the root, as only the status tells whether volumes are still being added, which can be taken back.
+            // At the root, as only the status shows whether volumes are still being added, which can be reverted.
             Path = "",
             Cel = "has(self.spec.storage) || !has(oldSelf.spec.storage) "
                 + "|| (has(self.status) && !has(self.status.volumeSize))",

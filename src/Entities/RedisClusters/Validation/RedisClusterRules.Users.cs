@@ -2,7 +2,7 @@ namespace Slotwise.Entities.Validation;
 
 public static partial class RedisClusterRules
 {
-    /// <summary>Words of an ACL that are not about what a user may do.</summary>
+    /// <summary>ACL keywords that affect the login, and not the permissions.</summary>
     static string[] NoRules => ["on", "off", "nopass", "reset", "resetpass"];
 
     static IEnumerable<ValidationRule> Users() =>
@@ -36,7 +36,7 @@ public static partial class RedisClusterRules
         },
     ];
 
-    // what stands there is not repeated, since it may be a password
+    // The error omits the value, as it may be a password.
     static IEnumerable<Violation> Wrong(RedisCluster cluster, string field, Func<RedisClusterUser, bool> isWrong) =>
         cluster.Spec.Users.Index().Where(user => isWrong(user.Item)).Select(user => new Violation($"spec.users[{user.Index}].{field}", "set"));
 }

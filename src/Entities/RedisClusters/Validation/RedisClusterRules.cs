@@ -1,16 +1,18 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>The rules between fields of a RedisCluster. Ranges of single fields stand at the fields.</summary>
+/// <summary>The cross-field rules of a RedisCluster. Limits of single fields are attributes on them.</summary>
 public static partial class RedisClusterRules
 {
-    /// <summary>Leaves room for the index of a shard, the ordinal of a pod and the hash of a revision in the 63 characters of a label.</summary>
+    /// <summary>
+    /// A label value has 63 characters, and must also fit a shard index, pod ordinal and revision hash.
+    /// </summary>
     const int MaxNameLength = 40;
 
     internal const int MaxNodes = 1000;
 
     const string ServiceName = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 
-    /// <summary>Every rule, in the order in which they stand in the schema.</summary>
+    /// <summary>All rules, in the order of the CRD schema.</summary>
     public static IReadOnlyList<ValidationRule> All { get; } =
     [
         .. Identity(), .. Size(), .. Storage(), .. Config(), .. Users(), .. Tls(), .. Metrics(), .. Access(),

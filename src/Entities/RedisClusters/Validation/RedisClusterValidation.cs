@@ -1,16 +1,17 @@
 namespace Slotwise.Entities.Validation;
 
 /// <summary>
-/// What the schema of the resource demands, checked again: ranges, rules between fields, and the inside of <c>podTemplate</c>, which no schema can see.
+/// Repeats the CRD's validation of ranges and cross-field rules, and also checks the contents of <c>podTemplate</c>,
+/// which the schema does not describe.
 /// </summary>
 public static class RedisClusterValidation
 {
-    /// <summary>Whether a resource can be carried out.</summary>
+    /// <summary>Checks whether a resource is valid.</summary>
     /// <param name="resource">As read from the API server.</param>
     /// <param name="errors">Every field at fault; empty if there is none.</param>
     public static bool TryValidate(RedisCluster resource, out IReadOnlyList<FieldError> errors)
     {
-        // First and alone, as the other checks would take long and find much in so much.
+        // Check the size first: on a huge spec, the other checks would be slow and report too many errors.
         var most = Math.Max(resource.Spec.Shards, resource.Spec.Autoscaling?.MaxShards ?? 0);
         errors = [.. RepeatedSize.Check(resource.Spec with { Shards = most })];
         if (errors.Count > 0)
@@ -20,7 +21,7 @@ public static class RedisClusterValidation
 
         errors =
         [
-            // zero shards have a rule of their own, with a better remedy
+            // Zero shards have their own rule, with a better message.
             .. FieldRanges.Check("spec", resource.Spec).Where(error => error is not { Field: "spec.shards", Value: "0" }),
             .. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.Check?.Invoke(resource))),
             .. ResourceRules.Check("spec.resources", resource.Spec.Resources),
@@ -37,8 +38,8 @@ public static class RedisClusterValidation
         return errors.Count == 0;
     }
 
-    /// <summary>Whether a spec can be reached from what exists.</summary>
-    /// <param name="spec">What is wanted.</param>
+    /// <summary>Checks whether the existing cluster may be changed to this spec.</summary>
+    /// <param name="spec">The desired spec.</param>
     /// <param name="hasVolumes">Whether the cluster has servers, all of them with a volume.</param>
     /// <param name="errors">Every field at fault; empty if there is none.</param>
     public static bool TryValidateChange(RedisClusterSpec spec, bool hasVolumes, out IReadOnlyList<FieldError> errors)

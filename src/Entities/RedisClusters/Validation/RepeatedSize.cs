@@ -4,24 +4,24 @@ using Slotwise.Entities.Json;
 namespace Slotwise.Entities.Validation;
 
 /// <summary>
-/// How much of a spec comes back to the operator many times over: the pod template in every StatefulSet, its labels and
-/// annotations in every pod, and users and directives in the answer of every server. The limits keep one cluster from
-/// taking the memory that all others need.
+/// Limits the parts of a spec that the operator reads many copies of: the pod template in every StatefulSet, its labels
+/// and annotations in every pod, and users and directives in every server's replies. This keeps one cluster from using
+/// the memory that all others need.
 /// </summary>
 public static class RepeatedSize
 {
     const int MostBytes = 16 << 20;
 
-    /// <summary>A template is compared and merged as a tree, with an object for each value.</summary>
+    /// <summary>Limits the JSON values, as a template is compared and merged as a tree of objects.</summary>
     const int MostValues = 20_000;
 
-    /// <summary>What an object, a list, a text or a number takes in memory besides its characters.</summary>
+    /// <summary>The memory overhead of one JSON value, excluding its characters.</summary>
     const int BytesOfValue = 64;
 
-    /// <summary>Each pod reports on each of its containers.</summary>
+    /// <summary>The size of one container's entry in a pod's status.</summary>
     const int BytesOfStatus = 512;
 
-    /// <summary>How many StatefulSets one pass may write: each is in memory several times meanwhile.</summary>
+    /// <summary>How many StatefulSets one reconcile may write. Each write keeps several copies in memory.</summary>
     public static int StatefulSetsAtOnce(RedisClusterSpec spec) =>
         (int)Math.Max(1, (1 << 20) / (SizeOf(spec.PodTemplate) + SizeOf(SchedulingOf(spec))));
 

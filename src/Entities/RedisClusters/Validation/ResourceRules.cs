@@ -1,6 +1,9 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>A limit that Kubernetes takes and no server can run with. A schema cannot tell memory from the other entries of its map.</summary>
+/// <summary>
+/// Rejects a memory limit that Kubernetes accepts, but that is too small for any server. The schema cannot do that,
+/// because it treats all entries of the map alike.
+/// </summary>
 static class ResourceRules
 {
     const long LeastMemory = 1 << 20;

@@ -1,6 +1,6 @@
 namespace Slotwise.Entities.Validation;
 
-/// <summary>The rules for what <c>spec.restoreFrom</c> takes of its source.</summary>
+/// <summary>Validates the fields of <c>spec.restoreFrom</c> that select the data to restore.</summary>
 static class RestoreRules
 {
     const int MaxPatternLength = 256;

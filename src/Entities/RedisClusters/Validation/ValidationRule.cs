@@ -1,8 +1,8 @@
 namespace Slotwise.Entities.Validation;
 
 /// <summary>
-/// A rule between fields, twice: in CEL for the API server and in C# for the reconciler, which checks again, because an API server without CEL or an object
-/// stored before the rule existed must not get past it.
+/// A cross-field rule, in CEL for the API server and in C# for the reconciler. The reconciler checks again, because an
+/// API server may lack CEL, or an object may be older than the rule.
 /// </summary>
 public sealed record ValidationRule
 {
@@ -13,21 +13,24 @@ public sealed record ValidationRule
     public required string Path { get; init; }
 
     /// <summary>
-    /// True for what is allowed. Only functions that Kubernetes 1.27 has: an API server takes in a new resource only what its predecessor knew too,
-    /// so that it can be rolled back. On 1.28 that rules out <c>quantity()</c>. Null for what no rule can see, as the names of unknown fields: that is checked in C# alone.
+    /// The CEL expression, which is true for valid objects. Use only functions of Kubernetes 1.27: to allow a rollback,
+    /// an API server accepts in a new CRD only what its previous version knew. On 1.28 that excludes <c>quantity()</c>.
+    /// Null if only C# can check the rule, as for the names of unknown fields.
     /// </summary>
     public required string? Cel { get; init; }
 
     /// <summary>
-    /// What the user reads: the field, what is wrong and what to do about it. Not an expression that would name the key of a map at fault:
-    /// an API server cannot bound what that costs, since keys have no greatest length, and would refuse the whole definition.
+    /// The error message: the field, the problem and the fix. It is not a CEL expression that names the invalid map
+    /// key. Keys have no maximum length, so the API server could not bound the cost, and would reject the CRD.
     /// </summary>
     public required string Message { get; init; }
 
-    /// <summary>The field at fault relative to <see cref="Path"/>, such as <c>.tls</c>; empty where it is <see cref="Path"/> itself.</summary>
+    /// <summary>
+    /// The invalid field relative to <see cref="Path"/>, such as <c>.tls</c>; empty for that path itself.
+    /// </summary>
     public string FieldPath { get; init; } = "";
 
-    /// <summary>The rule for one object by itself: the fields at fault. Null for a rule about a change.</summary>
+    /// <summary>Returns the invalid fields of one object. Null for a rule about a change.</summary>
     public Func<RedisCluster, IEnumerable<Violation>>? Check { get; init; }
 
     /// <summary>The rule for a change, given whether all servers have volumes. Null for other rules.</summary>
@@ -36,5 +39,5 @@ public sealed record ValidationRule
 
 /// <summary>A field that breaks a rule.</summary>
 /// <param name="Field">Its path, such as <c>spec.config.port</c>.</param>
-/// <param name="Value">What stands there, as text.</param>
+/// <param name="Value">The field's value, as text.</param>
 public readonly record struct Violation(string Field, string Value);
