@@ -23,14 +23,26 @@ using Slotwise.Reconcilers.Users;
 namespace Slotwise.Reconcilers;
 
 /// <summary>
-/// The ordered list of all rules that plan a reconcile. Each rule reads the same view of the cluster and returns steps
-/// that can succeed now, waits, or nothing. The order matters for safety: if several rules have a step for the same
-/// server (<c>IStep.Servers</c>), the first one wins.
+/// All rules that plan a reconcile, in the order in which they run. Each rule reads the same view of the cluster and
+/// returns steps that can succeed now, waits, refusals, or nothing. The order matters for safety: if several rules have
+/// a step for the same server (<c>IStep.Servers</c>), the first one wins.
 /// </summary>
 public static class Rules
 {
+    delegate RuleResult Rule(ClusterView view);
+
+    /// <summary>A rule that may also depend on what the rules before it have planned.</summary>
+    delegate RuleResult LateRule(ClusterView view, PlanBuilder plan);
+
+    /// <summary>The rules that adopt existing objects. While one of them waits, no other rule runs.</summary>
+    static readonly Rule[] Adopting =
+    [
+        // Until orphans are adopted, the rules would not see the cluster's passwords, directives and annotations.
+        TakeOverOrphans.Plan,
+    ];
+
     /// <summary>The rules that create and repair. All run in every reconcile, and none waits for another.</summary>
-    static readonly Func<ClusterView, RuleResult>[] Healing =
+    static readonly Rule[] Healing =
     [
         // First, because everything else needs the Kubernetes objects.
         EnsureObjects.Plan,
@@ -166,11 +178,40 @@ public static class Rules
         MarkHandover.Plan,
     ];
 
+    /// <summary>The rules that record what the <see cref="Healing"/> rules are about to do.</summary>
+    static readonly LateRule[] Recording =
+    [
+        (view, plan) => NoteLoss.Plan(view, plan.Build().Steps),
+    ];
+
+    /// <summary>
+    /// The rules that run in place of all lists below while the spec is invalid, because such a spec is never applied
+    /// partially. Only restores, catch-ups and AOF repairs continue.
+    /// </summary>
+    static readonly Rule[] DespiteInvalidSpec =
+    [
+        WindDownRestore.Plan,
+        RestoreInPlace.Plan,
+        MarkCatchUp.Await,
+        RewriteAofs.Plan,
+    ];
+
+    /// <summary>
+    /// The rules that postpone <see cref="Changing"/> and <see cref="Improving"/>. Only the first wait is reported, and
+    /// only if it blocks a change: a restarted operator also waits for its first address checks.
+    /// </summary>
+    static readonly Rule[] Postponing =
+    [
+        view => WaitFor(ServeJobs.FindHold(view)),
+        view => WaitFor(KeepFollower.FindHold(view)),
+        WaitForAddresses.Plan,
+    ];
+
     /// <summary>
     /// The rules that disrupt a working cluster. They run only if no <see cref="Healing"/> rule changes a server or
     /// waits for one. If several have a step for the same server, the first one wins.
     /// </summary>
-    static readonly Func<ClusterView, RuleResult>[] Changing =
+    static readonly Rule[] Changing =
     [
         // Before slots move, so that they do not move to a pod that is about to be replaced.
         ReplaceOutdatedPods.Plan,
@@ -184,7 +225,7 @@ public static class Rules
     ];
 
     /// <summary>The rules that optimize an otherwise settled cluster. Only the first one with work runs.</summary>
-    static readonly Func<ClusterView, RuleResult>[] Improving =
+    static readonly Rule[] Improving =
     [
         // A StatefulSet cannot be annotated while it is being recreated, so nothing else may be in progress.
         RecreateStatefulSets.Plan,
@@ -201,6 +242,29 @@ public static class Rules
         MoveReplicas.Plan,
     ];
 
+    /// <summary>The rules that run after all others, so that their refusals and waits block none of those.</summary>
+    static readonly LateRule[] Finishing =
+    [
+        (view, _) => RestoreCluster.NoteOnClaims(view),
+        (view, plan) => RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }),
+        (view, _) => RestoreInPlace.Plan(view),
+        (view, _) => ServeJobs.Plan(view),
+        (view, _) => MarkCatchUp.Await(view),
+        (view, _) => KeepFollower.Plan(view),
+        (view, _) => ReportFollower.Plan(view),
+        (view, _) => ReportIncompleteImage.ForVolumes(view),
+        (view, _) => LabelClaims.Plan(view),
+        (view, _) => PublishBinding.Plan(view),
+        (view, _) => ProvideServices.Plan(view),
+        (view, _) => ExposeServers.Plan(view),
+        (view, plan) => Autoscale.Plan(view, plan.Build().IsSettled),
+        (view, _) => ReportFullServers.Plan(view),
+        (view, _) => RewriteAofs.Plan(view),
+
+        // Last, so that not even autoscaling waits for an archiver.
+        (view, _) => KeepArchiver.Plan(view),
+    ];
+
     /// <summary>Plans one reconcile. It is pure and never throws: the same view always gives the same plan.</summary>
     public static Plan Plan(ClusterView view)
     {
@@ -209,55 +273,25 @@ public static class Rules
             return Planning.Plan.Empty;
         }
 
-        // Until orphans are adopted, the rules would not see the cluster's passwords, directives and annotations.
-        var orphans = TakeOverOrphans.Plan(view);
-        if (orphans.Waits.Count > 0)
+        var adoption = RuleResult.Join(Adopting.Select(rule => rule(view)));
+        if (adoption.Waits.Count > 0)
         {
-            return new Plan(orphans.Steps, orphans.Waits, []);
+            return new Plan(adoption.Steps, adoption.Waits, []);
         }
 
         var plan = NewPlan(view);
-        plan.Add(orphans);
-        foreach (var rule in Healing)
-        {
-            plan.Add(rule(view));
-        }
-
-        plan.Add(NoteLoss.Plan(view, plan.Build().Steps));
-
-        // An invalid spec is never applied partially. Besides the repairs above, only restores, catch-ups and AOF
-        // repairs continue.
+        plan.Add(adoption);
+        Run(Healing, view, plan);
+        Run(Recording, view, plan);
         if (InvalidSpec.Of(view).Count > 0)
         {
-            plan.Add(WindDownRestore.Plan(view));
-            plan.Add(RestoreInPlace.Plan(view));
-            plan.Add(MarkCatchUp.Await(view));
-            plan.Add(RewriteAofs.Plan(view));
+            Run(DespiteInvalidSpec, view, plan);
             return plan.Build();
         }
 
         var healing = plan.Build();
-        Change(view, plan);
-
-        // These come after all other rules, so that their refusals and waits block none of those.
-        plan.Add(RestoreCluster.NoteOnClaims(view));
-        plan.Add(RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }));
-        plan.Add(RestoreInPlace.Plan(view));
-        plan.Add(ServeJobs.Plan(view));
-        plan.Add(MarkCatchUp.Await(view));
-        plan.Add(KeepFollower.Plan(view));
-        plan.Add(ReportFollower.Plan(view));
-        plan.Add(ReportIncompleteImage.ForVolumes(view));
-        plan.Add(LabelClaims.Plan(view));
-        plan.Add(PublishBinding.Plan(view));
-        plan.Add(ProvideServices.Plan(view));
-        plan.Add(ExposeServers.Plan(view));
-        plan.Add(Autoscale.Plan(view, plan.Build().IsSettled));
-        plan.Add(ReportFullServers.Plan(view));
-        plan.Add(RewriteAofs.Plan(view));
-
-        // Last, so that not even autoscaling waits for an archiver.
-        plan.Add(KeepArchiver.Plan(view));
+        RunChanges(view, plan);
+        Run(Finishing, view, plan);
         return plan.Build() with { Healing = healing };
     }
 
@@ -280,17 +314,31 @@ public static class Rules
         .. NewCertificate.Of(view),
     ];
 
-    static void Change(ClusterView view, PlanBuilder plan)
-    {
-        var transfer = ServeJobs.FindHold(view) ?? KeepFollower.FindHold(view);
+    static RuleResult WaitFor(Wait? wait) => wait is null ? RuleResult.Nothing : RuleResult.Of(wait);
 
-        // Report this wait only if it blocks a change: a restarted operator also waits for its first address checks.
+    static void Run(Rule[] rules, ClusterView view, PlanBuilder plan)
+    {
+        foreach (var rule in rules)
+        {
+            plan.Add(rule(view));
+        }
+    }
+
+    static void Run(LateRule[] rules, ClusterView view, PlanBuilder plan)
+    {
+        foreach (var rule in rules)
+        {
+            plan.Add(rule(view, plan));
+        }
+    }
+
+    static void RunChanges(ClusterView view, PlanBuilder plan)
+    {
         if (plan.Hold is null
-            && (transfer is null ? WaitForAddresses.Plan(view) : RuleResult.Of(transfer))
-                is { Waits.Count: > 0 } awaited
+            && Postponing.Select(rule => rule(view)).FirstOrDefault(result => result.Waits.Count > 0) is { } postponed
             && Changing.Concat(Improving).Any(rule => rule(view) is not { Steps: [], Waits: [] }))
         {
-            plan.Add(awaited);
+            plan.Add(postponed);
         }
 
         if (plan.Hold is { } hold)
