@@ -122,7 +122,7 @@ public sealed class CutTests : IDisposable
     [Theory]
     [InlineData("redis 7.0", "a replica needs a copy")]
     [InlineData("valkey 9", "a replica needs a copy")]
-    [InlineData("redis 7.0", "is ending")]
+    [InlineData("redis 7.0", "is shutting down")]
     public async Task A_slow_backup_gives_way(string server, string cause)
     {
         await using var cluster = await LocalCluster.StartAsync(server, 1, 0, "--rdb-key-save-delay", "100000");
@@ -135,7 +135,7 @@ public sealed class CutTests : IDisposable
         await cluster.RunOnAsync(0, "CONFIG", "SET", "rdb-key-save-delay", 0);
 
         await using var other = await cluster.Nodes[0].Server.ConnectAsync();
-        var command = cause == "is ending" ? "SHUTDOWN NOSAVE\r\n"u8.ToArray() : "PSYNC ? -1\r\n"u8.ToArray();
+        var command = cause == "is shutting down" ? "SHUTDOWN NOSAVE\r\n"u8.ToArray() : "PSYNC ? -1\r\n"u8.ToArray();
         await other.ExecuteAsync(new RedisCommand("REPLCONF", "listening-port", 6379));
         await other.TakeStream().WriteAsync(command);
 

@@ -48,7 +48,7 @@ public sealed class NewerCopyTests : FilesTest
         await AssertChoiceAsync(cluster, 98, "by its keys and its time");
 
         PutLog("b", Sets(98, "new"), seconds: 61);
-        await RefusesAsync(cluster, "all", "Nothing tells which is newer");
+        await RefusesAsync(cluster, "all", "It is unknown which is newer");
 
         PutLog("b", Sets(9, "new"), seconds: 90);
         await AssertChoiceAsync(cluster, 100, "share keys");

@@ -28,7 +28,7 @@ public sealed class SafeguardTests
 
         await AssertAsync(standby.Source.Endpoint, null, Failure.SourceUnreachable, "spec.follow.address");
         await AssertAsync(secured, "wrong", Failure.SourceRefused, "spec.follow.passwordSecret");
-        await AssertAsync(standby.Cluster.Endpoint, null, Failure.SourceIsTarget, "this very cluster");
+        await AssertAsync(standby.Cluster.Endpoint, null, Failure.SourceIsTarget, "this cluster itself");
         var distrusted = secured with { Tls = tls with { Authorities = other.Root } };
         await AssertAsync(distrusted, "right", Failure.SourceRefused, "spec.follow.tls");
         await AssertAsync(secured, "right", Failure.DoesNotFit, "spec.shards");

@@ -48,7 +48,7 @@ public sealed class LongHistoryTests : IDisposable
 
         _archive.Sweep.Sweep();
 
-        Assert.Contains("listed no more", _archive.Context.Troubles.Worst!.Message);
+        Assert.Contains("no longer listed", _archive.Context.Troubles.Worst!.Message);
         Assert.Equal(new(HistoryTime.Of(Start + Hour + 1), HistoryTime.Of(Start + (2 * Hour) + 80)), Outline.Ranges[0]);
         Assert.True(Outline.Ranges[1].From > deletedAt);
         Assert.Equal("files were missing from the store", Assert.Single(Outline.Gaps).Cause);

@@ -112,7 +112,7 @@ public sealed class ReplayedValueTests
         var warnings = (await new Import(rig.Cluster.ListAsync).RunAsync(replayed.Files, default)).Warnings;
 
         Assert.Equal(["100", "200", "1"], await SendAsync(rig, "TALLY.GET early", "TALLY.GET late", "GET {f}other"));
-        const string Doubt = "may have other values than then, as";
+        const string Doubt = "may differ from their original values, as";
         Assert.Contains($"1 key (namely \"{{f}}ilter\") {Doubt} TALLY.FULL has failed in the replay", warnings);
         Assert.Contains($"1 key (namely \"untimed\\x0a\") {Doubt} TS.INCRBY is replicated without its time", warnings);
     }

@@ -46,7 +46,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
             await cluster.WaitForConditionAsync("CertificateExpiring", "Expiring");
             Assert.Equal("PONG", await connection.ExecuteAsync(ServerCommands.Ping));
 
-            await RefuseAsync(second.Issue(cluster.Names, daysAgo: 9, daysLeft: -1), "it ended on");
+            await RefuseAsync(second.Issue(cluster.Names, daysAgo: 9, daysLeft: -1), "it expired on");
             await RefuseAsync(first.Issue(cluster.Names), "no CA certificate in ca.crt signed it");
             await RefuseAsync(second.Issue(cluster.Names) with { Key = renewed.Key }, "tls.key is not the key");
             await RefuseAsync(second.Issue([cluster.Host]), "it is not valid for vault-0-0");
@@ -79,7 +79,7 @@ public sealed class TlsTests(KubernetesFixture kubernetes) : EndToEndTest(kubern
         await plain.WriteKeysAsync(500);
 
         await secured.ApplyAsync(2, 1);
-        await secured.WaitForConditionAsync("Reconciling", "Encrypting", "kubelets tell all pods");
+        await secured.WaitForConditionAsync("Reconciling", "Encrypting", "kubelets update the pods");
         await using (var load = await FullLoad.StartAsync(secured, keys: 2000, rate: 300))
         {
             await secured.WaitForConditionAsync("Encrypted", "Pending", "3 servers still have a plain-text port");

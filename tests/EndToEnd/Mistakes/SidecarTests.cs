@@ -9,7 +9,7 @@ public sealed class SidecarTests(KubernetesFixture kubernetes) : EndToEndTest(ku
     const string Stay = "trap exit TERM; sleep 3600 & wait";
 
     [Theory]
-    [InlineData($"containers: [{{{Side}, command: [sh, -c, 'exit 3']}}]", "Stalled", "SidecarFailing", "container side keeps ending with exit code 3")]
+    [InlineData($"containers: [{{{Side}, command: [sh, -c, 'exit 3']}}]", "Stalled", "SidecarFailing", "container side keeps exiting with code 3")]
     [InlineData("containers: [{name: side, image: 'redis:99'}]", "Stalled", "SidecarFailing", "container side does not start")]
     [InlineData(
         $"initContainers: [{{{Side}, restartPolicy: Always, command: [sh, -c, '{Stay}'], readinessProbe: {{exec: {{command: [sh, -c, 'test $POD = orders-0-0']}}}}}}]",

@@ -101,7 +101,7 @@ public sealed class WebSocketTests
 
         var error = await Assert.ThrowsAsync<KubernetesUnreachableException>(() => OpenAsync(client, kind));
 
-        Assert.Contains("does not let a WebSocket through", error.Message);
+        Assert.Contains("WebSocket upgrade was ignored", error.Message);
     }
 
     [Theory]

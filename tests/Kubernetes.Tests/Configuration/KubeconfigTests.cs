@@ -302,7 +302,7 @@ public sealed class KubeconfigTests : IDisposable
         Assert.Equal(isInteractive, streams[0] == new FileInfo("/proc/self/fd/0").LinkTarget);
         Assert.Equal(new FileInfo("/proc/self/fd/2").LinkTarget, streams[1]);
         Assert.Contains($"\"interactive\":{(isInteractive ? "true" : "false")}", File.ReadAllText(File_("info")));
-        Assert.Equal($"Waiting for the login of \"{File_("plugin")}\" (kubeconfig {File_("config")}: users[me].user.exec). Ctrl-C gives up.\n", messages.ToString());
+        Assert.Equal($"Waiting for the login of \"{File_("plugin")}\" (kubeconfig {File_("config")}: users[me].user.exec). Ctrl-C cancels.\n", messages.ToString());
     }
 
     [Fact]

@@ -104,8 +104,8 @@ public sealed class OidcTests : IAsyncLifetime
 
     [Theory]
     [InlineData("id-token: EXPIRED", "id-token has expired, and there is no refresh-token to renew it; log in again")]
-    [InlineData("id-token: secret", "id-token is no JSON web token; log in again")]
-    [InlineData("id-token: a.secret.c", "id-token is no JSON web token; log in again")]
+    [InlineData("id-token: secret", "id-token is not a JSON Web Token; log in again")]
+    [InlineData("id-token: a.secret.c", "id-token is not a JSON Web Token; log in again")]
     [InlineData("refresh-token: secret", "refresh-token was refused by ISSUERtoken (400 invalid_grant it was used before); log in again")]
     public async Task A_login_that_fails_is_one_clear_line(string tokens, string message)
     {

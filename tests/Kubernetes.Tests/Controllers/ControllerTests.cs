@@ -78,7 +78,7 @@ public sealed class ControllerTests
         await Task.Delay(TimeSpan.FromSeconds(5), time);
 
         Assert.Equal(["a@0", "a@0.2"], world.Passes);
-        Assert.Equal(["Debug shop/a: changed; looking again"], world.Lines);
+        Assert.Equal(["Debug shop/a: changed; requeued"], world.Lines);
     });
 
     [Fact]

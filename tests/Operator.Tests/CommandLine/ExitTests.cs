@@ -57,7 +57,7 @@ public sealed class ExitTests
 
         var result = await process.EndAsync().WaitAsync(Promptly);
         Assert.Equal((1, ""), (result.ExitCode, result.Errors));
-        Assert.Contains("Ending: lease default/slotwise is held by another", result.Output);
+        Assert.Contains("Exiting: lease default/slotwise is held by another", result.Output);
     }
 
     [Fact]

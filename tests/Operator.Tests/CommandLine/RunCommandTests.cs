@@ -106,7 +106,7 @@ public sealed class RunCommandTests
         var last = JsonDocument.Parse(result.Output.TrimEnd().Split('\n')[^1]).RootElement;
         Assert.Equal("critical", last.GetProperty("level").GetString());
         Assert.Equal(
-            "Ending: the API server does not allow it: User \"slotwise\" cannot list resource \"redisclusters\"",
+            "Exiting: the API server does not allow it: User \"slotwise\" cannot list resource \"redisclusters\"",
             last.GetProperty("message").GetString());
         Assert.False(last.TryGetProperty("error", out _));
     }

@@ -68,7 +68,7 @@ public sealed class GatewaySettingsTests
     }
 
     [Theory]
-    [InlineData("}]}", "}", "it is no JSON")]
+    [InlineData("}]}", "}", "it is not JSON")]
     [InlineData("\"routes\":[", "\"routes\":[null,", "each route needs its own")]
     [InlineData("\"routes\":[", "\"routes\":[{\"listenPort\":70000},", "listenPort is 70000")]
     [InlineData("}]}", """}],"tls":{"certificate":"a","key":"b","authorities":"c","mode":"Required","clientCertificates":"None"}}""", "its certificate cannot be used")]

@@ -83,7 +83,7 @@ public sealed class RouteTests
         Assert.Null(await Caller.AskAsync(port, "ECHO hello"));
         Assert.Null(await Caller.AskAsync(port, "ECHO hello"));
         Assert.Equal(0, await other.CountAsync("cmdstat_echo:calls="));
-        Assert.Single(gateway.Warnings, line => line.Contains("pod orders-1-0 are turned away", StringComparison.Ordinal));
+        Assert.Single(gateway.Warnings, line => line.Contains("pod orders-1-0 are rejected", StringComparison.Ordinal));
     }
 
     [Fact]

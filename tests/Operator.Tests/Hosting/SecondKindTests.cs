@@ -42,7 +42,7 @@ public sealed class SecondKindTests : ILoggerProvider, ILogger, IEntityControlle
         await host.StartAsync();
 
         await SeeAsync("/redisclusters/orders/status");
-        await SeeAsync("No Certificate is looked after", words, "helm upgrade");
+        await SeeAsync("No Certificate is reconciled", words, "helm upgrade");
         Assert.Null(health.NotReady ?? health.Fault);
         server.Refuse = _ => null;
         await SeeAsync("a pass over shop/later");

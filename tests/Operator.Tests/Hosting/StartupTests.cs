@@ -50,7 +50,7 @@ public sealed class StartupTests : ILoggerProvider, ILogger
         }
 
         await waiting;
-        Assert.Equal(delays.Select(delay => $"{ErrorText.NotInstalled}; looking again in {delay} s"), _lines);
+        Assert.Equal(delays.Select(delay => $"{ErrorText.NotInstalled}; retrying in {delay} s"), _lines);
         Assert.Equal(delays.Sum(), time.Elapsed.TotalSeconds);
     }
 

@@ -97,8 +97,8 @@ public sealed class BackupPlanTests
     [Theory]
     [InlineData("0 0 3 * * *", "UTC", "", "spec.backup.schedule: 0 0 3 * * *: must have five fields")]
     [InlineData("0 3 30 2 *", "UTC", "", "spec.backup.schedule: 0 3 30 2 *: never fires")]
-    [InlineData("0 3 1 * 1", "UTC", "", "spec.backup.schedule: 0 3 1 * 1: names days and weekdays")]
-    [InlineData("@daily", "Europe/Berln", "", "spec.backup.timeZone: Europe/Berln: is no time zone")]
+    [InlineData("0 3 1 * 1", "UTC", "", "spec.backup.schedule: 0 3 1 * 1: sets both day and weekday")]
+    [InlineData("@daily", "Europe/Berln", "", "spec.backup.timeZone: Europe/Berln: is not a time zone")]
     [InlineData("@daily", "../../../dev/zero", "", "spec.backup.timeZone")]
     [InlineData("@daily", "UTC", "a/../../b", "spec.backup.store.prefix: a/../../b: must be a path inside")]
     public void A_mistake_is_named(string schedule, string zone, string prefix, string message)

@@ -265,7 +265,7 @@ public sealed class ChecksTests
 
     [Theory]
     [InlineData(1, 90, null, null)]
-    [InlineData(80, 10, Urgency.Warning, "ends on 2026-01-11")]
+    [InlineData(80, 10, Urgency.Warning, "expires on 2026-01-11")]
     [InlineData(90, -1, Urgency.Critical, "has expired")]
     public void A_certificate_is_found_before_it_ends(int daysAgo, int daysLeft, Urgency? urgency, string? words)
     {

@@ -8,8 +8,8 @@ namespace Slotwise.Reconcilers.Tests.Failover;
 /// <summary>Whether orders-0-1, a replica of orders-0-0, may be elected.</summary>
 public sealed class ExcludeReplicasTests
 {
-    const string Excluded = "have orders-0-1 not be elected, as it is older than its master";
-    const string GivesWay = "have orders-0-1 not be elected, as it has less data than orders-0-2";
+    const string Excluded = "exclude orders-0-1 from elections, as it is older than its master";
+    const string GivesWay = "exclude orders-0-1 from elections, as it has less data than orders-0-2";
     const string Admitted = "let orders-0-1 be elected again";
 
     static readonly RuleTable Table = new(ExcludeReplicas.Plan)

@@ -53,7 +53,7 @@ public sealed class NetworkPolicyTests
     }
 
     [Theory]
-    [InlineData("{}", ": {}: names nobody")]
+    [InlineData("{}", ": {}: selects nothing")]
     [InlineData("{'podSelector': {'matchLabels': {'app': 'my shop'}}}", ".podSelector.matchLabels: my shop: ")]
     [InlineData("{'podSelector': {'matchLabels': {'app=shop': ''}}}", ".podSelector.matchLabels: app=shop: ")]
     [InlineData("{'podSelector': {'matchExpressions': [{'key': 'a', 'operator': 'in'}]}}", "[0].operator: in: ")]

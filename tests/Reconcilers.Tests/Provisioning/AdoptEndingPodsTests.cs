@@ -16,12 +16,12 @@ public sealed class AdoptEndingPodsTests
         {
             "its StatefulSet was created again",
             Ending().StatefulSet(0, Recreated),
-            "give the ending pod orders-0-0 to the new StatefulSet orders-0"
+            "let StatefulSet orders-0 adopt the terminating pod orders-0-0"
         },
         {
             "its StatefulSet is deleted in the foreground",
             Ending().StatefulSet(0, Deleted),
-            "have the deleted StatefulSet orders-0 not wait for pod orders-0-0"
+            "detach pod orders-0-0 from the deleted StatefulSet orders-0"
         },
         { "its server has ended", Ending().Silent(Master).StatefulSet(0, Recreated) },
         { "Kubernetes has not deleted the pod yet", Given.Cluster(3).StatefulSet(0, Deleted) },

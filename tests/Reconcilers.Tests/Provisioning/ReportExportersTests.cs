@@ -16,7 +16,7 @@ public sealed class ReportExportersTests
     const string Image = $"spec.metrics.image is {RedisClusterMetrics.DefaultImage}, and the exporter of {Pod}";
     const string OrDisable = ", or set spec.metrics.enabled to false";
     const string LacksMemory = $"spec.metrics.resources.limits.memory is 128Mi, and the exporter of {Pod} runs out of memory: raise it{OrDisable}";
-    const string Ends = $"{Image} keeps ending with exit code 2: see why with kubectl logs {Pod} -c exporter --previous and correct the image{OrDisable}";
+    const string Ends = $"{Image} keeps exiting with code 2: see why with kubectl logs {Pod} -c exporter --previous and correct the image{OrDisable}";
 
     static readonly V1ContainerStatus Ended = new()
     {

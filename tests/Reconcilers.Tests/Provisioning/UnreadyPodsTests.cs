@@ -21,7 +21,7 @@ public sealed class UnreadyPodsTests
         .. UnreadyPods.RefuseSidecars(view).Refusals.Select(refusal => refusal.Reason),
     ])
     {
-        { "a sidecar crashes", Unready(Crashing("Error", 3)), $"container side keeps ending with exit code 3 {Logs}", Stalls },
+        { "a sidecar crashes", Unready(Crashing("Error", 3)), $"container side keeps exiting with code 3 {Logs}", Stalls },
         {
             "a native sidecar runs out of memory",
             Unready(Crashing("OOMKilled", 137), isNative: true),

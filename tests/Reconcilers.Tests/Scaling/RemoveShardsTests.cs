@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Tests.Scaling;
 public sealed class RemoveShardsTests
 {
     const string RecordsEmpty = "record that shard 2 is empty";
-    const string EndsPods = "end the pods of the emptied shard 2";
+    const string EndsPods = "terminate the pods of the emptied shard 2";
 
     static readonly RuleTable Table = new(RemoveShards.Plan)
     {

@@ -90,7 +90,7 @@ public sealed class ApplicationClientTests
         await FormedCluster.UntilAsync("the old master answers", async () =>
         {
             var failure = await Assert.ThrowsAnyAsync<RedisConnectionException>(() => client.AskAsync(Get, Read));
-            return failure.Message.Contains("is no master");
+            return failure.Message.Contains("is not a master");
         });
         Assert.Equal((RespValue.Text("old"), cluster[0].Endpoint), await client.AskAsync(Get, new()));
     }

@@ -138,7 +138,7 @@ public sealed class RedisConnectionTests
         Assert.False(connecting.IsCompleted);
         time.Advance(TimeSpan.FromMilliseconds(1));
         var error = await Assert.ThrowsAsync<RedisTimeoutException>(() => connecting);
-        Assert.Equal($"{server.Endpoint}: no answer to the greeting within 1 s", error.Message);
+        Assert.Equal($"{server.Endpoint}: no answer to the handshake within 1 s", error.Message);
         Assert.True(error.WasGreeting);
         Assert.False(error.MayHaveBeenCarriedOut);
         await Eventually(() => server.Open == 0);

@@ -205,7 +205,7 @@ public sealed class LawTests
 
         Assert.Empty(world.Caches.StatefulSets.List());
         Assert.Equal(commands, world.Commands.Count);
-        Assert.Contains("of an earlier cluster of this name is still ending", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains("of an earlier cluster of this name is terminating", world.Condition("Reconciling").Message, StringComparison.Ordinal);
         world.Settle();
         Assert.All(earlier, server => Assert.False(server.IsRunning));
         world.Forget(SlotSet.Full);

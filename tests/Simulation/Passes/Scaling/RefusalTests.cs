@@ -173,7 +173,7 @@ public sealed class RefusalTests
         world.Run(30);
 
         Assert.True(silent.IsRunning);
-        Assert.Contains($"{silent.Name} does not say that it is empty", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains($"{silent.Name} confirms that it is empty", world.Condition("Reconciling").Message, StringComparison.Ordinal);
         world.Network.MendAll();
         world.Settle();
         world.AssertShape(3, 1);
