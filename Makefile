@@ -17,7 +17,7 @@ SIMULATION = DOTNET_GCgen0size=0x40000000 DOTNET_TC_CallCountingDelayMs=0 tests/
 	bench-ready bench-scale bench-outage bench-addresses bench-forward bench-gateway bench-form bench-idle \
 	bench-footprint bench-moves bench-growth bench-local bench-backup bench-restore bench-follow following \
 	capacity bench-history bench-import bench-shards bench-resp bench-copy full-and-busy release rehearsal endurance \
-	placement bench-top bench-regression bench-sizing memory cgroup-v2
+	placement bench-top bench-regression bench-sizing memory cgroup-v2 steps
 help:
 	@awk -F ':.*## ' '/^### / { print substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-17s%s\n", $$1, $$2 }' Makefile
 	@echo 'With KUBECONFIG set, the demo, single suites and benchmarks use that cluster instead of a local one.'
@@ -153,6 +153,11 @@ simulate: ## simulated worlds with faults (SEEDS=1000; FIRST chooses one kind)
 mutants: ## whether the laws find faulty operators
 	@build/compile.sh tests/Simulation
 	@$(SIMULATION) mutants
+
+steps: ## the operator's steps in 200 simulated worlds, into dist/steps.txt; a refactoring changes no line
+	@build/compile.sh tests/Simulation
+	@mkdir -p dist
+	@$(SIMULATION) steps > dist/steps.txt
 
 walks: ## random changes on real servers (WALKS=20, WALK=1)
 	@build/test.sh $@

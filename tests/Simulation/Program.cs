@@ -1,7 +1,7 @@
 using Slotwise.Simulation;
 
 // The tests, and the program that runs more seeds than tests should.
-if (args is [SimulateCommand.Name or MutantsCommand.Name, ..])
+if (args is [SimulateCommand.Name or MutantsCommand.Name or StepsCommand.Name, ..])
 {
     return await Commands.RunAsync(args);
 }

@@ -15,6 +15,7 @@ namespace Slotwise.Simulation.Runs;
 /// <param name="Acknowledged">Writes that clients were promised.</param>
 /// <param name="Excused">Of these, the ones that a fault may have cost.</param>
 /// <param name="Effects">The features that took effect.</param>
+/// <param name="StepSequence">The operator's steps, in the order of their completion.</param>
 /// <param name="Trace">The trace, where it was kept.</param>
 public sealed record RunResult(
     Scenario Scenario,
@@ -29,4 +30,5 @@ public sealed record RunResult(
     int Acknowledged,
     int Excused,
     IReadOnlySet<string> Effects,
+    IReadOnlyList<string> StepSequence,
     IReadOnlyList<string> Trace);

@@ -87,7 +87,7 @@ public sealed partial class RunWorld
                 // Its next process is a newer release, which takes the cluster over. The first had no features.
                 IsFirstRelease = !HasFeatures && scenario.Seed % 2 == 0 && process.Name == $"{OperatorName}#1",
             },
-            Plan = Watch(CurrentStep.Follow(plan)),
+            Plan = Watch(CurrentStep.Follow(plan, (step, outcome) => StepSequence.Add(Simulator.Now, step, outcome))),
             Logged = line => ForEachLaw(law => law.Logged(line)),
             ElectsLeaders = scenario.Seed % 8 == 0,
             WritesEvents = true,
@@ -119,6 +119,8 @@ public sealed partial class RunWorld
 
     /// <summary>Whether the operator died wherever the scenario wanted it to.</summary>
     public bool HasCrashed => _crashes == Scenario.Crashes.Count;
+
+    internal StepSequence StepSequence { get; } = new();
 
     internal Ledger Ledger { get; } = new();
 

@@ -38,6 +38,7 @@ public static class SimulatedRun
             world.Ledger.Acknowledged,
             world.Ledger.Excused,
             world.Effects,
+            world.StepSequence.Lines,
             world.Simulator.Trace.Lines);
     }
 }

@@ -16,10 +16,12 @@ public static class CurrentStep
     public static string Name => Step.Value ?? None;
 
     /// <summary>Has the steps of plans say which they are.</summary>
-    public static Func<ClusterView, Plan> Follow(Func<ClusterView, Plan> plan) => view =>
+    /// <param name="executed">Called after each step that returns an outcome.</param>
+    public static Func<ClusterView, Plan> Follow(
+        Func<ClusterView, Plan> plan, Action<IStep, StepOutcome>? executed = null) => view =>
     {
         var planned = plan(view);
-        return planned with { Steps = [.. planned.Steps.Select(step => new Followed(step))] };
+        return planned with { Steps = [.. planned.Steps.Select(step => new Followed(step, executed))] };
     };
 
     /// <summary>The step itself, whoever follows it.</summary>
@@ -31,7 +33,7 @@ public static class CurrentStep
         return type.IsGenericType ? $"{type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)]}" : type.Name;
     }
 
-    sealed record Followed(IStep Step) : IRepair
+    sealed record Followed(IStep Step, Action<IStep, StepOutcome>? Executed) : IRepair
     {
         public IReadOnlyList<ServerReference> Servers => Step.Servers;
 
@@ -44,7 +46,9 @@ public static class CurrentStep
         public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
         {
             CurrentStep.Step.Value = NameOf(Step);
-            return await Step.ExecuteAsync(context, cancellationToken);
+            var outcome = await Step.ExecuteAsync(context, cancellationToken);
+            Executed?.Invoke(Step, outcome);
+            return outcome;
         }
     }
 }
