@@ -65,7 +65,7 @@ sealed class LoadedSettings
     /// The client Service, whose address is never stale, and the headless one, which lists every pod.
     /// </summary>
     public IReadOnlyList<string> Services =>
-        [$"{ClusterNames.ClientService(_file.Cluster)}.{_file.Namespace}.svc", $"{ClusterNames.NodesService(_file.Cluster)}.{_file.Namespace}.svc"];
+        [$"{ClusterNames.ClientService(_file.Cluster)}.{_file.Namespace}.svc", $"{ClusterNames.HeadlessService(_file.Cluster)}.{_file.Namespace}.svc"];
 
     /// <summary>A pod that every cluster has. Servers share a certificate, so its name validates any of them.</summary>
     public string FirstPod => ClusterNames.Pod(_file.Cluster, 0, 0);

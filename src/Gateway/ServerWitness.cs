@@ -54,7 +54,7 @@ sealed class ServerWitness : IAsyncDisposable
             try
             {
                 var (after, serves) = await _check.NextAsync().WaitAsync(cancellationToken);
-                if (member is not null && !(serves && after.Node == member))
+                if (member is not null && !(serves && after.NodeId == member))
                 {
                     throw Failure("the server is loading its data, or has not joined");
                 }
@@ -182,7 +182,7 @@ sealed class ServerWitness : IAsyncDisposable
 
     RedisConnectionException Failure(string reason) => new(new RedisEndpoint(_ip, _settings.Current.ServerPort), reason);
 
-    sealed record Proof(RedisConnection Connection, NodeId Node);
+    sealed record Proof(RedisConnection Connection, NodeId NodeId);
 
     sealed record Answer(Proof Proof, bool Serves);
 

@@ -20,7 +20,7 @@ public sealed class ClusterWatchers : IClusterWatcher
     public ClusterWatchers(
         ClusterCaches caches,
         IKubernetesApi kubernetes,
-        IRedisNodes redis,
+        IRedisServers redis,
         IPasswordSource passwords,
         IEventRecorder events,
         TimeProvider time,

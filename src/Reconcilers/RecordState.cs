@@ -94,7 +94,7 @@ public static class RecordState
             IsMaster = master is null ? known.Any(note => note.IsMaster) : member.Id == master.Id,
             IsInSync = master is null
                 ? known.Any(note => note.IsInSync)
-                : NodeHealth.IsInSyncWithItsShard(view, member),
+                : ServerHealth.IsInSyncWithItsShard(view, member),
             IsOlder = ExcludeReplicas.IsOlderThanItsMaster(view, member),
             Restarts = member.Pod.Restarts,
             LastElection = Elections.LastElection(view, member),
@@ -103,7 +103,7 @@ public static class RecordState
 
     /// <summary>Whether to keep an absent server's record: a peer still lists it, or its shard has no master.</summary>
     static bool IsStillNeeded(ClusterView view, MemberNote note, Member? master) =>
-        master is null || view.Members.Any(member => member.Server.Nodes.Find(note.Id) is not null);
+        master is null || view.Members.Any(member => member.Server.NodeTable.Find(note.Id) is not null);
 
     /// <summary>
     /// Whether the recorded server has exited in a pod that is being deleted. No process will restart in that pod, and

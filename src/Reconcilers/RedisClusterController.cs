@@ -23,7 +23,7 @@ public sealed partial class RedisClusterController(
     ClusterCaches caches,
     ClusterObserver observer,
     IKubernetesApi kubernetes,
-    IRedisNodes redis,
+    IRedisServers redis,
     IPasswordSource passwords,
     IEventRecorder events,
     TimeProvider time,

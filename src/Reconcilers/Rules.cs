@@ -59,7 +59,7 @@ public static class Rules
         ReleaseSilentReplicas.Plan,
 
         // Before other repairs, which servers of another cluster would undo until they are forgotten.
-        ForgetForeignNodes.Plan,
+        ForgetForeignServers.Plan,
 
         // Urgent: clients cannot write, and replicas resync from an emptied master within seconds. It also precedes the
         // rules that assign slots by which server holds their keys.
@@ -99,7 +99,7 @@ public static class Rules
 
         // Before attaching replicas: a server can only replicate a master that it knows. After the slot rules: CLUSTER
         // MEET may fail forever, and would use up the server's one step per reconcile.
-        IntroduceNodes.Plan,
+        IntroduceServers.Plan,
 
         // After ownership and introductions, which decide who the masters are.
         GuestMasters.Plan,
@@ -108,7 +108,7 @@ public static class Rules
         WaitForAgreement.Plan,
 
         // After all repairs: CLUSTER FORGET also drops a server's slots, its replicas and the peer of its open slots.
-        ForgetGoneNodes.Plan,
+        ForgetGoneServers.Plan,
 
         // Before slot moves, which could take a master's one step in every reconcile while clients are locked out.
         MarkCatchUp.Plan,

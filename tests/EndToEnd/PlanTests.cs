@@ -145,7 +145,7 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
         var configuration = KubernetesConfiguration.Load(null, null, TimeProvider.System);
         await using var live = new LiveCluster(configuration, new NamespacedName(cluster.Namespace, cluster.Name));
         var view = await live.ObserveAsync(await live.ReadResourceAsync(cancellationToken), cancellationToken);
-        await using var forwarded = new ForwardedNodes(live.Api, cluster.Namespace);
+        await using var forwarded = new ForwardedServers(live.Api, cluster.Namespace);
         forwarded.Pods = [.. view.Observation.Pods.Select(pod => pod.Pod)];
         await EventuallyAsync("a port is forwarded", async () => await forwarded.TryConnectAsync(view.Observation, cancellationToken) ? null : $"{forwarded.Failure}");
         Assert.Equal(2, view.Members.Count);

@@ -82,7 +82,7 @@ sealed class ScaleOut(IReadOnlyList<string> program, int keys, bool isByHand)
         return isByHand && _start.Task.IsCompleted ? Plan.Empty : plan;
     }
 
-    async Task<TimeSpan> MoveAsync(SlotPlan plan, List<IRedisNode> nodes, long start, CancellationToken token)
+    async Task<TimeSpan> MoveAsync(SlotPlan plan, List<IRedisServer> nodes, long start, CancellationToken token)
     {
         var isValkey = plan.Holders[0].Master!.Server.Info.IsValkey;
         var waiting = isByHand ? plan.Transfers.ToList() : [];

@@ -100,7 +100,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
             var dumps = folder.Where(FileNames.IsDump).ToList();
             if (_byName.GetValueOrDefault(folder.Key + FileNames.NodesJson) is { } list)
             {
-                var missing = opener.Parse(list, NodeLists.ParseJson)
+                var missing = opener.Parse(list, TopologyFiles.ParseJson)
                     .Find(id => !dumps.Exists(name => name.Contains(id, StringComparison.Ordinal)));
                 if (missing is not null)
                 {
@@ -189,7 +189,7 @@ sealed class FolderSearch(string place, List<ListedFile> listed, FileOpener open
     {
         IsWholeServer = true,
         Shard = _byName.GetValueOrDefault(HomeOf(file) + FileNames.NodesConf) is { } nodes
-            ? opener.Parse(nodes, NodeLists.ParseConf)
+            ? opener.Parse(nodes, TopologyFiles.ParseConf)
             : null,
     };
 

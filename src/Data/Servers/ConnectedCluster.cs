@@ -79,20 +79,20 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
     async Task<string?> FindProblemAsync(IReadOnlyList<ServerAddress> addresses, CancellationToken token)
     {
         var answers = await Task.WhenAll(addresses.Select(address => TryAskAsync(address, token)));
-        var nodes = answers.OfType<(Server Server, ClusterNode Node)>().DistinctBy(one => one.Node.Id).ToList();
+        var members = answers.OfType<(Server Server, ClusterNode Node)>().DistinctBy(one => one.Node.Id).ToList();
         Shards =
         [
-            .. from master in nodes
+            .. from master in members
                where master.Node is { IsMaster: true, Slots.IsEmpty: false }
                where !master.Server.Info.IsLoading
                orderby master.Node.Slots.First()
-               let replicas = nodes.Where(one => one.Node.MasterId == master.Node.Id).Select(one => one.Server)
+               let replicas = members.Where(one => one.Node.MasterId == master.Node.Id).Select(one => one.Server)
                select new Shard(master.Server, master.Node, [.. replicas]),
         ];
         var missing = Shards.Aggregate(SlotSet.Full, (slots, shard) => slots.Except(shard.Node.Slots));
         return !missing.IsEmpty ? $"no master answers for {Plural.Of(missing.Count, "slot")}"
             : Shards.Sum(shard => shard.Node.Slots.Count) > SlotSet.SlotCount ? "two masters claim a slot"
-            : nodes.Exists(one => one.Node.IsMaster && Shard.HasOpenSlots(one.Node)) ? "slots are moving"
+            : members.Exists(one => one.Node.IsMaster && Shard.HasOpenSlots(one.Node)) ? "slots are moving"
             : null;
     }
 

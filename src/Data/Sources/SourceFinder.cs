@@ -61,7 +61,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             Mode = _asked.Info["redis_mode"] ?? _asked.Info["server_mode"];
             return Mode switch
             {
-                "cluster" => _known = AskNode(source, _asked),
+                "cluster" => _known = QueryCluster(source, _asked),
                 "sentinel" => [AskSentinel(source, _asked)],
                 _ => [AskServer(source, _asked)],
             };
@@ -105,7 +105,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
             // A Sentinel often requires no login even if its servers do.
             var other = error.Reason == Failure.SourceRefused
                 ? TryConnect(named with { Login = null }, server => server.Info["sentinel_masters"] is not null)
-                : TryNodes(_known.Shuffle().Take(2));
+                : TryMasters(_known.Shuffle().Take(2));
             if (other is null)
             {
                 throw;
@@ -126,16 +126,16 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
     /// <returns>Null if the cluster at the user's address has replaced the known one.</returns>
     Server? ReturnToKnownCluster()
     {
-        var known = TryNodes(_known.Shuffle());
+        var known = TryMasters(_known.Shuffle());
         return known is not null || Uid is null
             ? known
             : throw new TransferException(Failure.SourceUnreachable, "no master of the former source answers");
     }
 
-    Server? TryNodes(IEnumerable<SourceShard> shards) =>
-        shards.Select(TryNode).FirstOrDefault(server => server is not null);
+    Server? TryMasters(IEnumerable<SourceShard> shards) =>
+        shards.Select(TryMaster).FirstOrDefault(server => server is not null);
 
-    Server? TryNode(SourceShard shard) =>
+    Server? TryMaster(SourceShard shard) =>
         TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
 
     Server? TryConnect(ServerAddress address, Func<Server, bool> isRight)
@@ -156,7 +156,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         }
     }
 
-    SourceShard[] AskNode(SourceAddress source, Server server)
+    SourceShard[] QueryCluster(SourceAddress source, Server server)
     {
         var table = server.Ask(ClusterCommands.Nodes, token);
         var usesNames = table.Nodes.Any(node => node.Hostname != "")

@@ -79,7 +79,7 @@ public sealed class AddressState
     /// </summary>
     public string? FindUnansweredPing(Member member, TimeSpan within) => (
         from witness in IsPinged(member) ? _view.Members : []
-        let line = witness.Server.Nodes.Find(member.Id)
+        let line = witness.Server.NodeTable.Find(member.Id)
         where witness != member && line is { PingSentMs: > 0 }
         where witness.Server.Info.ClockMilliseconds - line.PingSentMs > within.TotalMilliseconds
         select $"was not reached by the gossip of {witness} at {line.Ip}:{line.BusPort}").FirstOrDefault();

@@ -125,7 +125,7 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
         return StepOutcome.Of(answer, $"{Server} did not take its address", new(StepResult.Done, Description));
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.Service = Service);
+    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, server => server.Service = Service);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         Service is not null && AddressState.Of(view).File.AreAnnounced

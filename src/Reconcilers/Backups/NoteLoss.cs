@@ -51,7 +51,7 @@ public static class NoteLoss
         : ((RecoverSlots)loss).Slots;
 
     static SlotSet ShardSlotsOf(ServerObservation server) =>
-        server.Myself.MasterId is { } master ? server.Nodes.Find(master)?.Slots ?? SlotSet.Empty : server.Slots;
+        server.Myself.MasterId is { } master ? server.NodeTable.Find(master)?.Slots ?? SlotSet.Empty : server.Slots;
 
     /// <summary>Whether the step loses keys, such as by promoting a replica that restarted without its files.</summary>
     static bool IsLoss(ClusterView view, IStep step) => step switch

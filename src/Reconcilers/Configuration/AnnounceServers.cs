@@ -29,7 +29,7 @@ public static class AnnounceServers
     /// <summary>Whether redirects to hostnames must wait for gossip, as servers would send clients to "?".</summary>
     public static bool AreHostnamesAwaited(ClusterView view) =>
         ConfigState.Of(view).IsSwitchingToHostnames
-        && view.Members.SelectMany(member => member.Server.Nodes.Nodes).Any(node =>
+        && view.Members.SelectMany(member => member.Server.NodeTable.Nodes).Any(node =>
             node.Hostname.Length == 0 && (view.Find(node.Id) is not null || !node.Slots.IsEmpty));
 
     static IEnumerable<IStep> GiveHostnames(ClusterView view)

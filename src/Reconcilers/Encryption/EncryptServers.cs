@@ -132,7 +132,7 @@ public static class EncryptServers
         var canWait = !areStragglers && from != ServerLinks.HalfWay;
         return areStragglers || isCalm
             ? Wait(
-                [new SwitchLinks([.. members.Select(member => member.Node)], to, from) { CanWait = canWait }],
+                [new SwitchLinks([.. members.Select(member => member.MemberRef)], to, from) { CanWait = canWait }],
                 $"the links between servers were {from} and will be {to}")
             : Wait([], "the links between servers change as soon as all of them answer and agree, and no slot moves");
     }
@@ -160,7 +160,7 @@ public static class EncryptServers
     }
 
     static bool KnowsTlsPorts(Member member) =>
-        member.Server.Nodes.Nodes.Any(node => node is { Port: ClusterPorts.Tls, HasFailed: false });
+        member.Server.NodeTable.Nodes.Any(node => node is { Port: ClusterPorts.Tls, HasFailed: false });
 
     static RuleResult Wait(IReadOnlyList<IStep> steps, string message) =>
         new(steps, [new Wait("Encrypting", message, Soon)], []);

@@ -103,9 +103,9 @@ public static class RequestCertificate
     {
         var addresses = outside.FindAll(host => IPAddress.TryParse(host, out _));
         var (ns, name) = (cluster.Metadata.NamespaceProperty, cluster.Metadata.Name!);
-        string[] services = [ClusterNames.ClientService(name), ClusterNames.NodesService(name)];
+        string[] services = [ClusterNames.ClientService(name), ClusterNames.HeadlessService(name)];
         string[] domains = [$"{ns}", $"{ns}.svc", $"{ns}.svc.cluster.local"];
-        var names = from host in services.Append($"*.{ClusterNames.NodesService(name)}")
+        var names = from host in services.Append($"*.{ClusterNames.HeadlessService(name)}")
                     from domain in domains
                     select $"{host}.{domain}";
         return new V1Certificate

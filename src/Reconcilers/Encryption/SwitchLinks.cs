@@ -7,12 +7,12 @@ namespace Slotwise.Reconcilers.Encryption;
 /// <summary>
 /// Switches the TLS mode of server-to-server links on all servers at once. If one refuses, the others are reverted.
 /// </summary>
-public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks To, ServerLinks From) : IStep
+public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, ServerLinks To, ServerLinks From) : IStep
 {
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetProtection =
         ServerCommands.ConfigGet(BusProtection.Directive);
 
-    public IReadOnlyList<ServerReference> Servers => [.. Nodes.Select(node => node.Server)];
+    public IReadOnlyList<ServerReference> Servers => [.. Members.Select(member => member.Server)];
 
     /// <summary>Whether the switch may be postponed. False once it has begun, because it must finish soon.</summary>
     public bool CanWait { get; init; }
@@ -36,10 +36,10 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
             return StepOutcome.FenceStands(this);
         }
 
-        var problems = await SwitchAsync(context, Nodes, To, cancellationToken);
+        var problems = await SwitchAsync(context, Members, To, cancellationToken);
         if (problems.Find(problem => problem.IsRefusal) is { } refusal)
         {
-            await SwitchAsync(context, Nodes.Where(node => node.Server != refusal.Server), From, cancellationToken);
+            await SwitchAsync(context, Members.Where(member => member.Server != refusal.Server), From, cancellationToken);
             return StepOutcome.Refused(
                 $"spec.tls: {refusal.Server} refuses to {Description}: {refusal.Message}; all servers went back",
                 "TlsRefused");
@@ -82,12 +82,12 @@ public sealed record SwitchLinks(IReadOnlyList<NodeReference> Nodes, ServerLinks
     }
 
     static async Task<List<Problem>> SwitchAsync(
-        StepContext context, IEnumerable<NodeReference> nodes, ServerLinks links, CancellationToken cancellationToken)
+        StepContext context, IEnumerable<MemberReference> members, ServerLinks links, CancellationToken cancellationToken)
     {
         // Replicas go first: since Redis 7.2, their own setting decides which of a master's announced ports they use.
         var set = ServerCommands.ConfigSet(links.Directives);
-        var replicas = await Task.WhenAll(nodes.Where(node => !node.IsMaster).Select(node => AskAsync(node.Server)));
-        var masters = await Task.WhenAll(nodes.Where(node => node.IsMaster).Select(node => AskAsync(node.Server)));
+        var replicas = await Task.WhenAll(members.Where(member => !member.IsMaster).Select(member => AskAsync(member.Server)));
+        var masters = await Task.WhenAll(members.Where(member => member.IsMaster).Select(member => AskAsync(member.Server)));
         return [.. replicas.Concat(masters).OfType<Problem>()];
 
         async Task<Problem?> AskAsync(ServerReference server)

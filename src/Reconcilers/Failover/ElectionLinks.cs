@@ -13,9 +13,9 @@ namespace Slotwise.Reconcilers.Failover;
 /// <param name="Voters">The masters that would vote for the candidate, including its own.</param>
 /// <param name="Quorum">The number of votes that the candidate needs.</param>
 public sealed record ElectionLinks(
-    NodeReference Candidate,
-    NodeReference Master,
-    IReadOnlyList<NodeReference> Voters,
+    MemberReference Candidate,
+    MemberReference Master,
+    IReadOnlyList<MemberReference> Voters,
     int Quorum)
 {
     /// <summary>Returns why the election would fail now; null if it can succeed.</summary>
@@ -39,7 +39,7 @@ public sealed record ElectionLinks(
 
     /// <summary>Returns the server's peers whose bus links are still connecting; null if it is unresponsive.</summary>
     static async Task<IReadOnlyList<NodeId>?> ReadPendingAsync(
-        NodeReference server, StepContext context, CancellationToken cancellationToken)
+        MemberReference server, StepContext context, CancellationToken cancellationToken)
     {
         try
         {

@@ -72,7 +72,7 @@ static class Elections
     /// </summary>
     public static bool StandsUnasked(ClusterView view, Member candidate, NodeId master) =>
         !NeverStood(candidate)
-        && candidate.Server.Nodes.Find(master) is { HasFailed: true }
+        && candidate.Server.NodeTable.Find(master) is { HasFailed: true }
         && !candidate.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover)
         && candidate.Server.Info.MasterSilentFor < LongestDisconnection(view) + CandidateMemory(view);
 
@@ -99,10 +99,10 @@ static class Elections
     /// twice in an epoch, and clients would be paused for five seconds in vain.
     /// </summary>
     public static bool CanVote(Member voter, Member candidate, NodeId master) =>
-        voter.Server.Nodes.Find(candidate.Id) is { HasFailed: false, IsInHandshake: false, IsLinkUp: true } entry
+        voter.Server.NodeTable.Find(candidate.Id) is { HasFailed: false, IsInHandshake: false, IsLinkUp: true } entry
         && entry.MasterId == master
         && candidate.IsAt(entry)
-        && candidate.Server.Nodes.Find(voter.Id) is { IsInHandshake: false, IsLinkUp: true }
+        && candidate.Server.NodeTable.Find(voter.Id) is { IsInHandshake: false, IsLinkUp: true }
         && candidate.Server.Cluster.CurrentEpoch >= voter.Server.Cluster.CurrentEpoch;
 
     /// <summary>Returns how many masters would vote for the candidate.</summary>

@@ -45,7 +45,7 @@ public static class ExcludeReplicas
     /// <summary>Compares versions by image: an upgraded master may fail before a reconcile has recorded it.</summary>
     static bool HasOlderImage(ClusterView view, Member replica, NodeId master)
     {
-        var trace = NodeTrace.Of(view, master);
+        var trace = ServerTrace.Of(view, master);
         var pod = view.Observation.Pods.FirstOrDefault(pod =>
             pod.Name == trace?.Pod && !pod.NeverStarted && (trace.IsIn(pod) || pod.Uid == trace.PossiblePodUid));
         if (pod?.Image is not { } image || image == replica.Pod.Image)
@@ -96,7 +96,7 @@ public static class ExcludeReplicas
     /// </summary>
     static bool MayDeposeSuccessor(ClusterView view, Member member, bool isExcluded) =>
         view.Spec.FencesMasters
-        && member.Server.Nodes.Nodes.Any(node => node.HasFailed && (view.Find(node.Id) is { } back
+        && member.Server.NodeTable.Nodes.Any(node => node.HasFailed && (view.Find(node.Id) is { } back
             ? isExcluded && back.Shard == member.Shard
             : node.MasterId == member.Id && member.Server.Info.GoodReplicas == 0));
 
@@ -138,7 +138,7 @@ public sealed record ForbidElection(ServerReference Replica, string Reason, bool
             StepOutcome.Done("ElectionForbidden", $"{Replica} may lack writes, so it is not elected while {Reason}"));
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Replica.Pod, node => node.IsExcluded = true);
+    public void Project(ProjectedCluster cluster) => cluster.Change(Replica.Pod, server => server.IsExcluded = true);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [this.Configures(Reason, $"keep {Replica} out of elections")];
@@ -173,7 +173,7 @@ public sealed record AllowElection(string Namespace, ServerReference Server) : I
             StepOutcome.Done("ElectionAllowed", $"{Server} can be elected again"));
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.IsExcluded = false);
+    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, server => server.IsExcluded = false);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [this.Configures("the reason for its exclusion has ended")];

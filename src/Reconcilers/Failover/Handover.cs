@@ -22,9 +22,9 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
 
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
 
-    public NodeReference Candidate => Election.Candidate;
+    public MemberReference Candidate => Election.Candidate;
 
-    public NodeReference Master => Election.Master;
+    public MemberReference Master => Election.Master;
 
     public string Reason { get; init; } = "";
 

@@ -97,9 +97,9 @@ public static class Handovers
             EpochBefore = candidate.Server.Cluster.CurrentEpoch,
         };
         var applied = candidate.Server.Info.ReplicaOffset;
-        var voters = FindVoters(view, master, candidate).Select(voter => voter.Node);
+        var voters = FindVoters(view, master, candidate).Select(voter => voter.MemberRef);
         var quorum = (CountMasters(view, candidate) / 2) + 1;
-        var links = new ElectionLinks(candidate.Node, master.Node, [.. voters], quorum);
+        var links = new ElectionLinks(candidate.MemberRef, master.MemberRef, [.. voters], quorum);
         return new Handover(links, applied, ObjectReference.Of(set), history.With(note));
     }
 
@@ -108,7 +108,7 @@ public static class Handovers
     [
         .. from voter in view.Masters
            where !voter.Server.Slots.IsEmpty && Elections.CanVote(voter, candidate, master.Id)
-           where candidate.Server.Nodes.Find(voter.Id) is { IsMaster: true, Slots.IsEmpty: false }
+           where candidate.Server.NodeTable.Find(voter.Id) is { IsMaster: true, Slots.IsEmpty: false }
            select voter,
     ];
 
@@ -122,7 +122,7 @@ public static class Handovers
     {
         if (candidate.Server.Myself.MasterId != master.Id
             || !candidate.Server.IsInSync
-            || NodeHealth.IsCutOff(view, master, candidate))
+            || ServerHealth.IsCutOff(view, master, candidate))
         {
             return $"{candidate} is not in sync with it";
         }

@@ -119,11 +119,11 @@ public sealed record LostHalf(
     static List<(ClusterNode Node, TimeSpan For)> FindSilent(ClusterView view) =>
     [
         .. from member in view.Members
-           from node in member.Server.Nodes.Nodes
+           from node in member.Server.NodeTable.Nodes
            where !node.IsInHandshake && view.Find(node.Id) is null
            group (node, SilenceOf(node, member.Server.Info)) by node.Id into entries
            where entries.Any(entry => !entry.node.Slots.IsEmpty)
-               || NodeFate.Of(view, entries.Key).End != ProcessEnd.Proven
+               || ServerFate.Of(view, entries.Key).End != ProcessEnd.Proven
            from entry in entries
            select entry,
     ];

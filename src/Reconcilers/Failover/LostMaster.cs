@@ -15,7 +15,7 @@ namespace Slotwise.Reconcilers.Failover;
 /// <param name="Shard">The master's shard, or a replica's if that is unknown.</param>
 /// <param name="Fate">The evidence that the master's process has exited.</param>
 /// <param name="Replicas">The responsive replicas, most data first. Ties favour the master's own shard.</param>
-public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate, IReadOnlyList<Member> Replicas)
+public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fate, IReadOnlyList<Member> Replicas)
 {
     /// <summary>
     /// The uptime after which an empty master is assumed to have been emptied by a user, not a restart.
@@ -35,7 +35,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     public Member? Returned { get; init; }
 
     /// <summary>The pod and node in which the master ran; null if unknown.</summary>
-    public NodeTrace? Trace { get; init; }
+    public ServerTrace? Trace { get; init; }
 
     /// <summary>When the master's container terminated, by its node's clock; null if not reported.</summary>
     public DateTimeOffset? EndedAt { get; init; }
@@ -94,7 +94,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
 
     static LostMaster OfReturned(ClusterView view, Member master)
     {
-        var fate = new NodeFate(ProcessEnd.Proven, "it came back without its keys");
+        var fate = new ServerFate(ProcessEnd.Proven, "it came back without its keys");
         var replicas =
             MostDataFirst(view, view.Members.Where(replica => HoldsKeysOf(view, master, replica)), master.Shard);
         return new LostMaster(master.Id, master.ToString(), master.Shard, fate, replicas) { Returned = master };
@@ -102,12 +102,12 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
 
     static LostMaster OfSilent(ClusterView view, NodeId id, List<Member> replicas)
     {
-        var trace = NodeTrace.Of(view, id);
+        var trace = ServerTrace.Of(view, id);
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == trace?.Pod);
         var name = trace?.Pod ?? id.ToString();
         var shard = Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards)
             .FirstOrDefault(shard => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, name), replicas[0].Shard);
-        return new LostMaster(id, name, shard, NodeFate.Of(view, id), MostDataFirst(view, replicas, shard))
+        return new LostMaster(id, name, shard, ServerFate.Of(view, id), MostDataFirst(view, replicas, shard))
         {
             Trace = trace,
             EndedAt = pod is not null && trace!.IsIn(pod) ? EndOf(pod.Container) : null,
@@ -117,7 +117,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         };
     }
 
-    static bool StartsWithItsData(ClusterView view, NodeTrace trace, PodObservation? pod)
+    static bool StartsWithItsData(ClusterView view, ServerTrace trace, PodObservation? pod)
     {
         if (pod is null ? view.Spec.Storage is not null : view.HasVolume(pod))
         {
@@ -129,7 +129,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         return RedisConfig.IsAppendOnly(view.Spec) && pod is { IsStarting: true } && pod.Uid == trace.PodUid;
     }
 
-    static bool CanReturn(ClusterView view, NodeTrace trace, PodObservation pod)
+    static bool CanReturn(ClusterView view, ServerTrace trace, PodObservation pod)
     {
         var seen = view.Observation;
         var hasItsVolume = view.HasVolume(pod)
@@ -141,7 +141,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
         return hasItsVolume && hasNode && pod.Server is null && !HasTriedForLong(view, trace, pod);
     }
 
-    static bool HasTriedForLong(ClusterView view, NodeTrace trace, PodObservation pod) =>
+    static bool HasTriedForLong(ClusterView view, ServerTrace trace, PodObservation pod) =>
         (pod.IsAtGate && view.Observation.At - pod.StartedAt > LongestGate)
         || (pod.NeverStarted && view.Observation.At - pod.Pod.Metadata.CreationTimestamp > LongestCreation)
         || (pod.HasEnded && pod.Restarts - (pod.Uid == trace.PodUid ? trace.Restarts : 0) >= MostRestarts);
@@ -153,7 +153,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     /// Whether any server lists this master with slots that no responsive master claims. If not, it has been replaced.
     /// </summary>
     static bool OwnsUnservedSlots(ClusterView view, NodeId id) => view.Members.Any(member =>
-        member.Server.Nodes.Find(id) is { } entry && !entry.Slots.Except(view.Owners.Claimed).IsEmpty);
+        member.Server.NodeTable.Find(id) is { } entry && !entry.Slots.Except(view.Owners.Claimed).IsEmpty);
 
     /// <summary>
     /// Whether the replica holds keys that its slotless master imported, no other master has taken them over, and an
@@ -162,15 +162,15 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, NodeFate Fate
     static bool HasImportsOf(ClusterView view, NodeId id, Member replica) =>
         replica.Server.HoldsKeys
         && view.Owners.Claimed.IsFull
-        && replica.Server.Nodes.Find(id) is { Slots.IsEmpty: true }
+        && replica.Server.NodeTable.Find(id) is { Slots.IsEmpty: true }
         && HasOnlyEmptyMasters(view, replica.Shard)
-        && (GoneNodes.IsPeerOfOpenSlot(view, id) || IsWaitingAtGate(view, id));
+        && (MissingServers.IsPeerOfOpenSlot(view, id) || IsWaitingAtGate(view, id));
 
     static bool HasOnlyEmptyMasters(ClusterView view, int shard) =>
         view.Masters.All(master => master.Shard != shard || master.Server is { Slots.IsEmpty: true, HoldsKeys: false });
 
     static bool IsWaitingAtGate(ClusterView view, NodeId id) =>
-        view.Observation.Pods.Any(pod => pod.IsAtGate && pod.Name == GoneNodes.PodOf(view, id));
+        view.Observation.Pods.Any(pod => pod.IsAtGate && pod.Name == MissingServers.PodOf(view, id));
 
     static bool HoldsKeysOf(ClusterView view, Member master, Member replica) =>
         replica.Server.Myself.MasterId == master.Id

@@ -238,15 +238,15 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     {
         var history = _history.With(new FailoverNote(replica.Id, lost.Id, view.Observation.At));
         var noted = ObjectReference.Of(set);
-        return RuleResult.Of([new PromoteReplica(replica.Node, lost.Id, lost.Name, noted, history, mode)
+        return RuleResult.Of([new PromoteReplica(replica.MemberRef, lost.Id, lost.Name, noted, history, mode)
         {
-            Returned = lost.Returned?.Node,
+            Returned = lost.Returned?.MemberRef,
             MayReturn = lost.IsStarting,
             Trace = lost.Trace,
             IsConnected = ReplicaFitness.IsConnected(lost, replica),
-            EndsBefore = NodeFate.EndsBefore(view),
+            EndsBefore = ServerFate.EndsBefore(view),
             Addresses = lost.Returned is null ? lost.Addresses(view) : [],
-            BusPort = replica.Server.Nodes.Find(lost.Id)?.BusPort,
+            BusPort = replica.Server.NodeTable.Find(lost.Id)?.BusPort,
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
             ReplicationId = replica.Server.Info.ReplicationId,
             Half = half,
@@ -264,9 +264,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     {
         foreach (var id in SurvivingCopies.FollowersOf(view, lost.Id).Where(id => view.Find(id) is null))
         {
-            if (NodeFate.Of(view, id) is { End: not ProcessEnd.Proven } fate)
+            if (ServerFate.Of(view, id) is { End: not ProcessEnd.Proven } fate)
             {
-                return $"{NodeTrace.Of(view, id)?.Pod ?? id.ToString()} does not answer ({fate.Description})";
+                return $"{ServerTrace.Of(view, id)?.Pod ?? id.ToString()} does not answer ({fate.Description})";
             }
         }
 
@@ -281,7 +281,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         }
 
         var host = lost.Trace?.Host ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.Host;
-        var age = NodeFate.EndsWithin(view).TotalSeconds;
+        var age = ServerFate.EndsWithin(view).TotalSeconds;
         var wait = lost.Fate.IsProvenInTime
             ? $"If its node keeps reporting, it is replaced when its new pod is {age:0} s old. "
             : "";

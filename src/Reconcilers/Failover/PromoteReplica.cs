@@ -13,7 +13,7 @@ namespace Slotwise.Reconcilers.Failover;
 /// <param name="History">The failover history to record, including this promotion.</param>
 /// <param name="Mode">FORCE (with votes), or TAKEOVER, which needs proof that the master has stopped.</param>
 public sealed record PromoteReplica(
-    NodeReference Candidate,
+    MemberReference Candidate,
     NodeId MasterId,
     string MasterName,
     ObjectReference Set,
@@ -24,10 +24,10 @@ public sealed record PromoteReplica(
     static readonly RedisCommand<RedisInfo> Keys = ServerCommands.Info("keyspace");
 
     /// <summary>The master, if it restarted empty. The step is skipped if it has keys again.</summary>
-    public NodeReference? Returned { get; init; }
+    public MemberReference? Returned { get; init; }
 
     /// <summary>Where the master ran, which is needed to recheck that its process has exited.</summary>
-    public NodeTrace? Trace { get; init; }
+    public ServerTrace? Trace { get; init; }
 
     /// <summary>
     /// Whether the candidate is still connected to the master (<see cref="ReplicaFitness.IsConnected"/>). If so, even
@@ -40,7 +40,7 @@ public sealed record PromoteReplica(
     /// </summary>
     public LostHalf? Half { get; init; }
 
-    /// <summary>See <see cref="NodeFate.EndsBefore"/>.</summary>
+    /// <summary>See <see cref="ServerFate.EndsBefore"/>.</summary>
     public DateTimeOffset EndsBefore { get; init; }
 
     /// <summary>The endpoints at which the master would answer if it were back.</summary>
@@ -71,7 +71,7 @@ public sealed record PromoteReplica(
     /// <summary>Whether the candidate had no keys at planning time.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>See <see cref="NodeFate.RanOutOfMemory"/>.</summary>
+    /// <summary>See <see cref="ServerFate.RanOutOfMemory"/>.</summary>
     public bool RanOutOfMemory { get; init; }
 
     /// <summary>The evidence that the master has stopped, for messages.</summary>
@@ -151,7 +151,7 @@ public sealed record PromoteReplica(
     /// <summary>
     /// Rechecks the master's exit against the API server, as the caches may be stale. Returns an objection, or null.
     /// </summary>
-    async Task<string?> DoubtProofAsync(IKubernetesApi kubernetes, NodeTrace trace, CancellationToken cancellationToken)
+    async Task<string?> DoubtProofAsync(IKubernetesApi kubernetes, ServerTrace trace, CancellationToken cancellationToken)
     {
         try
         {
@@ -164,7 +164,7 @@ public sealed record PromoteReplica(
             var nodes = await Task.WhenAll(names.Where(name => !string.IsNullOrEmpty(name)).Select(name =>
                 LiveObjects.FindAsync<V1Node>(kubernetes, new V1ObjectMeta { Name = name }, cancellationToken)));
             var hosts = nodes.OfType<V1Node>().Select(HostObservation.Of).ToList();
-            var fate = NodeFate.Judge(trace, pod, name => hosts.Find(host => host.Name == name), EndsBefore);
+            var fate = ServerFate.Judge(trace, pod, name => hosts.Find(host => host.Name == name), EndsBefore);
             return fate.End != ProcessEnd.Proven
                 ? $"it is no longer certain that {MasterName} has exited: {fate.Description}"
                 : IsConnected && fate.MayRunAgain ? $"{MasterName} runs again, and {Candidate} is connected to it"
@@ -188,7 +188,7 @@ public sealed record PromoteReplica(
         }
 
         var answers = await Task.WhenAll(
-            Addresses.Select(address => context.FindNodeAtAsync(address, MasterId, cancellationToken)));
+            Addresses.Select(address => context.FindServerAtAsync(address, MasterId, cancellationToken)));
         return answers.FirstOrDefault(answer => answer is not null);
     }
 

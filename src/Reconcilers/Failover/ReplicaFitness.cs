@@ -18,7 +18,7 @@ static class ReplicaFitness
     public static bool IsConnected(LostMaster lost, Member replica) =>
         replica.Server.Info.IsMasterLinkUp
         && lost.Returned is null
-        && replica.Server.Nodes.Find(lost.Id) is not { HasFailed: true };
+        && replica.Server.NodeTable.Find(lost.Id) is not { HasFailed: true };
 
     /// <summary>
     /// Like <see cref="FindObstacle"/>, but ignores the link, for a master known to accept no writes.
@@ -83,7 +83,7 @@ static class ReplicaFitness
     /// </summary>
     static Member? FindUnheardOwner(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.Info.Uptime < RedisConfig.NodeTimeout(view.Spec)
-        && replica.Server.Nodes.Find(lost.Id) is { Slots: var slots }
+        && replica.Server.NodeTable.Find(lost.Id) is { Slots: var slots }
             ? view.Masters.FirstOrDefault(other => other.Id != lost.Id && other.Server.Slots.Overlaps(slots))
             : null;
 

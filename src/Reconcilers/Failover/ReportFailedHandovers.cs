@@ -27,7 +27,7 @@ public static class ReportFailedHandovers
             return RuleResult.Nothing;
         }
 
-        var candidate = view.Find(handover.Candidate)?.ToString() ?? GoneNodes.PodOf(view, handover.Candidate);
+        var candidate = view.Find(handover.Candidate)?.ToString() ?? MissingServers.PodOf(view, handover.Candidate);
         var subject = $"the handover from {master} to {candidate ?? "its replica"}";
         if (handover.Latest(view) + HandoverLimits.Duration + TimeSpan.FromSeconds(1) > view.Observation.At)
         {

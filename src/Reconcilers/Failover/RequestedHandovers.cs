@@ -41,7 +41,7 @@ public static class RequestedHandovers
         if (view.MasterOf(pod.Shard) is not { } master
             || view.StatefulSet(pod.Shard) is not { } set
             || view.Members.FirstOrDefault(member => member.Pod.Uid == pod.Uid) is not { } candidate
-            || !NodeHealth.IsReady(view, candidate))
+            || !ServerHealth.IsReady(view, candidate))
         {
             return Await(view, $"{pod.Name} takes over when it is ready");
         }

@@ -67,7 +67,7 @@ public static class SpreadMasters
 
         var candidates = masters.ConvertAll(master => view.MembersOf(master.Shard)
             .Where(member => member.Id != master.Id)
-            .Where(member => !member.Server.IsMaster && NodeHealth.IsReady(view, member))
+            .Where(member => !member.Server.IsMaster && ServerHealth.IsReady(view, member))
             .ToList());
         var shards = masters.Zip(candidates, (master, replicas) =>
             new ShardPlaces(PlaceOf(master), [.. replicas.Select(PlaceOf)]));

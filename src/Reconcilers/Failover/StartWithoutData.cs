@@ -49,7 +49,7 @@ public static class StartWithoutData
     /// </summary>
     static AnnotatePod? AllowVolume(ClusterView view, PodObservation pod, VolumeOffer offer)
     {
-        if (offer.Node is not { } id
+        if (offer.NodeId is not { } id
             || view.MasterOf(pod.Shard) is not null
             || view.Members.Any(member => member.Server.HoldsKeys && member.Server.Myself.MasterId == id))
         {
@@ -88,7 +88,7 @@ public static class StartWithoutData
             return false;
         }
 
-        var isListed = view.Members.Any(member => member.Server.Nodes.Find(id) is not null);
+        var isListed = view.Members.Any(member => member.Server.NodeTable.Find(id) is not null);
         var mayHaveUnlistedReplica = !isListed && SurvivingCopies.FindAmongSiblings(view, shard, id) is not null;
         return !mayHaveUnlistedReplica && !IsReplaced(view, id);
     }
@@ -98,7 +98,7 @@ public static class StartWithoutData
     /// </summary>
     static bool IsReplaced(ClusterView view, NodeId id)
     {
-        var entries = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();
+        var entries = view.Members.Select(member => member.Server.NodeTable.Find(id)).OfType<ClusterNode>().ToList();
         return entries.Count > 0 && entries.TrueForAll(entry => entry.Slots.IsSubsetOf(view.Owners.Claimed));
     }
 }

@@ -14,18 +14,18 @@ static class SurvivingCopies
     /// <summary>
     /// Describes the first unresponsive server, this one or a replica, that may be alive; null if all have exited.
     /// </summary>
-    public static string? FindPossibleCopy(ClusterView view, NodeId node) =>
-        FirstAlive(view, FollowersOf(view, node).Prepend(node));
+    public static string? FindPossibleCopy(ClusterView view, NodeId server) =>
+        FirstAlive(view, FollowersOf(view, server).Prepend(server));
 
     /// <summary>Like <see cref="FindPossibleCopy"/>, but among the other servers recorded for the shard.</summary>
-    public static string? FindAmongSiblings(ClusterView view, int shard, NodeId node) =>
-        FirstAlive(view, MemberNote.ReadAll(view.StatefulSet(shard)).Select(note => note.Id).Where(id => id != node));
+    public static string? FindAmongSiblings(ClusterView view, int shard, NodeId server) =>
+        FirstAlive(view, MemberNote.ReadAll(view.StatefulSet(shard)).Select(note => note.Id).Where(id => id != server));
 
     /// <summary>Returns the IDs that any server lists as replicas of this server.</summary>
-    public static IEnumerable<NodeId> FollowersOf(ClusterView view, NodeId node) => new SortedSet<NodeId>(
+    public static IEnumerable<NodeId> FollowersOf(ClusterView view, NodeId server) => new SortedSet<NodeId>(
         from member in view.Members
-        from other in member.Server.Nodes.Nodes
-        where other.MasterId == node && !other.IsInHandshake
+        from other in member.Server.NodeTable.Nodes
+        where other.MasterId == server && !other.IsInHandshake
         select other.Id);
 
     /// <summary>
@@ -43,14 +43,14 @@ static class SurvivingCopies
         where view.Find(note.Id) is null
         select note;
 
-    static string? FirstAlive(ClusterView view, IEnumerable<NodeId> nodes)
+    static string? FirstAlive(ClusterView view, IEnumerable<NodeId> servers)
     {
-        foreach (var id in nodes.Where(id => view.Find(id) is null))
+        foreach (var id in servers.Where(id => view.Find(id) is null))
         {
-            var fate = NodeFate.Of(view, id);
+            var fate = ServerFate.Of(view, id);
             if (fate.End != ProcessEnd.Proven && !IsBeingEnded(view, id, fate))
             {
-                return NodeTrace.Of(view, id) is { } trace
+                return ServerTrace.Of(view, id) is { } trace
                     ? $"{trace.Pod} (server {id}): {fate.Description}"
                     : $"server {id}: {fate.Description}";
             }
@@ -63,9 +63,9 @@ static class SurvivingCopies
     /// Whether the kubelet is killing the process, as its node has reported since the pod was replaced. The keys cannot
     /// be recovered then, so waiting is pointless.
     /// </summary>
-    static bool IsBeingEnded(ClusterView view, NodeId id, NodeFate fate) =>
+    static bool IsBeingEnded(ClusterView view, NodeId id, ServerFate fate) =>
         fate.End == ProcessEnd.Likely
-        && NodeTrace.Of(view, id) is { Host: { } host } trace
+        && ServerTrace.Of(view, id) is { Host: { } host } trace
         && view.Observation.Host(host) is { IsReady: true }
         && view.Observation.Pods.Any(successor =>
             successor.Name == trace.Pod

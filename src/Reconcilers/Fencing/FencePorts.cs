@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Fencing;
 public sealed record FencePorts(
     ClusterCaches Caches,
     IKubernetesApi Kubernetes,
-    IRedisNodes Redis,
+    IRedisServers Redis,
     IPasswordSource Passwords,
     IEventRecorder Events,
     TimeProvider Time,

@@ -39,7 +39,7 @@ sealed class FencedCluster(ClusterView view)
     public IReadOnlyList<NodeId> Ended { get; } =
     [
         .. from note in view.Notes
-           where view.Find(note.Id) is null && NodeFate.Of(view, note.Id).End == ProcessEnd.Proven
+           where view.Find(note.Id) is null && ServerFate.Of(view, note.Id).End == ProcessEnd.Proven
            select note.Id,
     ];
 }

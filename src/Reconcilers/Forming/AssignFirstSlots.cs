@@ -32,7 +32,7 @@ public static class AssignFirstSlots
 
     public static RuleResult Plan(ClusterView view) => view.HadAllSlotsAssigned
         ? RuleResult.Nothing
-        : CheckUnknownNodes(view) ?? CheckSilentPods(view) ?? AssignShares(view);
+        : CheckUnknownServers(view) ?? CheckSilentPods(view) ?? AssignShares(view);
 
     /// <summary>
     /// Whether this server is about to get its first slots. Until then it must not meet other servers, or Redis refuses
@@ -45,12 +45,12 @@ public static class AssignFirstSlots
         && member.Shard < view.Spec.Shards
         && FindFirstMaster(view, member.Shard)?.Id == member.Id;
 
-    static RuleResult? CheckUnknownNodes(ClusterView view)
+    static RuleResult? CheckUnknownServers(ClusterView view)
     {
         // A replaced pod leaves behind an entry that never answers again. Once all pods answer, the unknown server is
         // none of them. If no server lists slots for it either, nothing can be lost.
         var allPodsAnswer = view.Observation.Pods.All(pod => pod.Server is not null) && !FindMissingPods(view).Any();
-        var (witness, node) = view.NodesWithoutMember()
+        var (witness, node) = view.EntriesWithoutMember()
             .FirstOrDefault(known => !allPodsAnswer || !known.Node.Slots.IsEmpty);
         if (witness is null)
         {
@@ -181,7 +181,7 @@ public static class AssignFirstSlots
     /// Whether SET-CONFIG-EPOCH would succeed. Redis accepts it once, and only if the server knows no peer.
     /// </summary>
     static bool AcceptsEpoch(Member member) =>
-        member.Server.KnowsNoOtherNode && member.Server.Cluster.CurrentEpoch == 0;
+        member.Server.KnowsNoOtherServer && member.Server.Cluster.CurrentEpoch == 0;
 }
 
 /// <summary>Assigns unowned slots to a master.</summary>

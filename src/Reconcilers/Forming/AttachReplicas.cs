@@ -26,7 +26,7 @@ public static class AttachReplicas
     /// </summary>
     static RuleResult CheckReplica(ClusterView view, Member replica, Member master)
     {
-        var isCutOff = NodeHealth.IsCutOff(view, master, replica);
+        var isCutOff = ServerHealth.IsCutOff(view, master, replica);
         if (replica.Server.IsInSync && !isCutOff)
         {
             return RuleResult.Nothing;
@@ -54,12 +54,12 @@ public static class AttachReplicas
     static bool FollowsOldAddress(Member replica, Member master) =>
         replica.Server.Info is { IsReplica: true, MasterHost: { } host }
         && host != master.AnnouncedAddress
-        && replica.Server.Nodes.Find(master.Id) is { IsInHandshake: false, HasNoAddress: false } known
+        && replica.Server.NodeTable.Find(master.Id) is { IsInHandshake: false, HasNoAddress: false } known
         && known.Ip == master.AnnouncedAddress;
 
     static RuleResult Attach(ClusterView view, Member member, Member master)
     {
-        if (member.Server.Nodes.Find(master.Id) is not { IsInHandshake: false, IsMaster: true, HasNoAddress: false })
+        if (member.Server.NodeTable.Find(master.Id) is not { IsInHandshake: false, IsMaster: true, HasNoAddress: false })
         {
             var message = $"{member} does not know {master} as a master yet";
             return RuleResult.Of(new Wait("Meeting", message, view.GossipInterval));
@@ -125,8 +125,8 @@ public static class AttachReplicas
     static bool WasReplaced(ClusterView view, NodeId gone) =>
         view.ServedSlots.IsFull
         && view.Unreachable.Count == 0
-        && !GoneNodes.IsPeerOfOpenSlot(view, gone)
-        && view.Members.All(member => member.Server.Nodes.Find(gone) is null or { Slots.IsEmpty: true });
+        && !MissingServers.IsPeerOfOpenSlot(view, gone)
+        && view.Members.All(member => member.Server.NodeTable.Find(gone) is null or { Slots.IsEmpty: true });
 
     static FollowMaster Follow(ClusterView view, Member replica, Member master)
     {

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Memory;
 /// Every CLIENT PAUSE expires by itself, so a crashed operator leaves no server paused. The guard never sends CLIENT
 /// UNPAUSE, which would also lift the pauses of backups and of users.
 /// </remarks>
-sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCredentials login)
+sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCredentials login)
 {
     static readonly RedisCommand<RedisInfo> Info =
         ServerCommands.Info("server", "clients", "memory", "persistence", "stats", "replication", "keyspace");
@@ -25,7 +25,7 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     /// <summary>The command timeout. It is long because a server is unresponsive during the fork call.</summary>
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
-    IRedisNode Node => redis.Get(server.Endpoint, $"{server.PodUid}/forks", login);
+    IRedisServer Connection => redis.Get(server.Endpoint, $"{server.PodUid}/forks", login);
 
     public async Task<Reading> AskAsync() => Read(await SendAsync([Settings, Info]));
 
@@ -151,11 +151,11 @@ sealed class GuardCommands(IRedisNodes redis, ServerReference server, RedisCrede
     /// <summary>Sends a pipeline. On NOPERM, grants the permissions that earlier releases lack, and retries.</summary>
     async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands)
     {
-        var replies = await Node.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
+        var replies = await Connection.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
         if (replies.Any(reply => reply.ErrorCode == "NOPERM"))
         {
-            await GuardRights.GrantAsync(async command => await Node.ExecuteAsync([command], AnswerWithin, default));
-            replies = await Node.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
+            await GuardRights.GrantAsync(async command => await Connection.ExecuteAsync([command], AnswerWithin, default));
+            replies = await Connection.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
         }
 
         return [.. replies.Select(reply => reply.ThrowIfError())];

@@ -31,7 +31,7 @@ sealed record GuardedShard(
         var pods = view.Observation.PodsOf(shard).Where(pod => pod.Reference is not null).ToList();
         var members = view.MembersOf(shard).ToList();
         var awaitsReplica = view.Spec.ReplicasPerShard > members.Count(member =>
-            !member.Pod.IsTerminating && NodeHealth.IsInSyncWithItsShard(view, member));
+            !member.Pod.IsTerminating && ServerHealth.IsInSyncWithItsShard(view, member));
         var isCopyDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= LeastMemory);
         var mayStrand = members.Exists(member => StrandedClients.IsAffected(member.Server.Info));
         var isLimited = MemoryPolicy.Of(view).MaxMemory > 0 || pods.Exists(pod => ForkRoom.LimitOf(pod) is not null);

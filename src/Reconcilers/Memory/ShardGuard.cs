@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Memory;
 /// <param name="calmLook">The shortest poll interval while writes pose no risk.</param>
 /// <param name="onChange">Called when there is something new to report.</param>
 sealed class ShardGuard(
-    int index, GuardedShard first, IRedisNodes redis, TimeProvider time, Func<TimeSpan> calmLook, Action onChange)
+    int index, GuardedShard first, IRedisServers redis, TimeProvider time, Func<TimeSpan> calmLook, Action onChange)
 {
     /// <summary>
     /// How long throttling stays reported, so that frequent AOF forks do not make the condition flap.

@@ -18,7 +18,7 @@ public static class ClusterNames
     public static string ClientService(string cluster) => cluster;
 
     /// <summary>The headless Service that gives every pod its stable name, ready or not.</summary>
-    public static string NodesService(string cluster) => $"{cluster}-nodes";
+    public static string HeadlessService(string cluster) => $"{cluster}-nodes";
 
     public static string ConfigMap(string cluster) => $"{cluster}-config";
 
@@ -75,5 +75,5 @@ public static class ClusterNames
     /// list adds the Kubernetes cluster domain.
     /// </summary>
     public static string StableHost(NamespacedName cluster, string pod) =>
-        $"{pod}.{NodesService(cluster.Name)}.{cluster.Namespace}.svc";
+        $"{pod}.{HeadlessService(cluster.Name)}.{cluster.Namespace}.svc";
 }

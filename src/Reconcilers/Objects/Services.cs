@@ -10,9 +10,9 @@ public static class Services
     /// The headless Service. It includes pods that are not ready, because a server must be found by its stable name
     /// before it can become ready.
     /// </summary>
-    public static V1Service BuildNodes(RedisCluster cluster) => new()
+    public static V1Service BuildHeadless(RedisCluster cluster) => new()
     {
-        Metadata = ClusterMetadata.Owned(cluster, ClusterNames.NodesService(cluster.Metadata.Name!)),
+        Metadata = ClusterMetadata.Owned(cluster, ClusterNames.HeadlessService(cluster.Metadata.Name!)),
         Spec = new V1ServiceSpec
         {
             Type = "ClusterIP",

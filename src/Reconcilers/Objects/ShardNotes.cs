@@ -23,7 +23,7 @@ public static class ShardNotes
         new("slotwise.dev/emptied", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
 
     /// <summary>The node IDs of an emptied shard. All other servers forget them before it is deleted.</summary>
-    public static readonly Annotation<IReadOnlyList<NodeId>> RetiredNodes = new(
+    public static readonly Annotation<IReadOnlyList<NodeId>> RetiredNodeIds = new(
         "slotwise.dev/retired-nodes",
         Carrier.StatefulSet,
         Lasts.WhileNeeded,

@@ -17,7 +17,7 @@ public static class StatefulSets
             Spec = new V1StatefulSetSpec
             {
                 Replicas = spec.NodesPerShard,
-                ServiceName = ClusterNames.NodesService(cluster.Metadata.Name!),
+                ServiceName = ClusterNames.HeadlessService(cluster.Metadata.Name!),
                 PodManagementPolicy = "Parallel",
                 UpdateStrategy = new V1StatefulSetUpdateStrategy { Type = "OnDelete" },
                 PersistentVolumeClaimRetentionPolicy = new V1StatefulSetPersistentVolumeClaimRetentionPolicy

@@ -10,10 +10,10 @@ namespace Slotwise.Reconcilers.Projection;
 /// </summary>
 public sealed class ProjectedCluster
 {
-    readonly SortedDictionary<(int Shard, int Ordinal), ProjectedNode> _nodes = [];
+    readonly SortedDictionary<(int Shard, int Ordinal), ProjectedServer> _servers = [];
 
     /// <summary>The server from which new servers inherit what neither the pod template nor redis.conf sets.</summary>
-    readonly ProjectedNode _model;
+    readonly ProjectedServer _model;
 
     /// <summary>Whether the kubelets report the resources of running containers in the pod status.</summary>
     readonly bool _reportsResources;
@@ -28,7 +28,7 @@ public sealed class ProjectedCluster
             Keys = SlotKeys.None,
             AllHosts = new([]),
             VolumePlaces = new SortedDictionary<string, VolumePlace>(),
-            UnknownNodes = [],
+            UnknownServers = [],
             EarlierPods = [],
             EndedPods = [],
             UnsearchedMasters = [],
@@ -38,16 +38,16 @@ public sealed class ProjectedCluster
         Objects = new ProjectedObjects(Seen.Objects);
         foreach (var member in view.Members.Where(member => !member.Pod.IsTerminating || !member.Server.Slots.IsEmpty))
         {
-            _nodes[(member.Shard, member.Ordinal)] = Copy(view, member);
+            _servers[(member.Shard, member.Ordinal)] = Copy(view, member);
         }
 
-        _model = _nodes.Values.First() with
+        _model = _servers.Values.First() with
         {
             Overhead = view.Members.Min(member => member.Server.Info.UsedMemory - member.Server.Info.KeyMemory),
         };
         foreach (var pod in Seen.Pods.Where(pod => pod is { Server: null, IsTerminating: false }))
         {
-            _nodes[(pod.Shard, pod.Ordinal)] = Start(pod.Shard, pod.Ordinal, pod.Pod);
+            _servers[(pod.Shard, pod.Ordinal)] = Start(pod.Shard, pod.Ordinal, pod.Pod);
         }
     }
 
@@ -58,10 +58,10 @@ public sealed class ProjectedCluster
 
     public ProjectedObjects Objects { get; }
 
-    public IEnumerable<ProjectedNode> Nodes => _nodes.Values;
+    public IEnumerable<ProjectedServer> Servers => _servers.Values;
 
     /// <summary>Returns the server in this pod; null if the pod has terminated.</summary>
-    public ProjectedNode? Find(string pod) => Nodes.FirstOrDefault(node => node.Name == pod);
+    public ProjectedServer? Find(string pod) => Servers.FirstOrDefault(server => server.Name == pod);
 
     /// <summary>The number of changes that steps have made. A reconcile without any has made no progress.</summary>
     public int Changes => _changes + Objects.Writes;
@@ -69,16 +69,16 @@ public sealed class ProjectedCluster
     public void Change(ClusterObservation seen) => (Seen, _changes) = (seen, _changes + 1);
 
     /// <summary>Applies a change to the server in this pod. Does nothing if the pod has terminated.</summary>
-    public void Change(string pod, Action<ProjectedNode> change)
+    public void Change(string pod, Action<ProjectedServer> change)
     {
-        if (Find(pod) is { } node)
+        if (Find(pod) is { } server)
         {
             _changes++;
-            change(node);
+            change(server);
         }
     }
 
-    public void Change(NodeReference one, NodeReference other, Action<ProjectedNode, ProjectedNode> change)
+    public void Change(MemberReference one, MemberReference other, Action<ProjectedServer, ProjectedServer> change)
     {
         if (Find(one.Server.Pod) is { } first)
         {
@@ -90,11 +90,11 @@ public sealed class ProjectedCluster
     {
         foreach (var server in servers)
         {
-            Change(server.Pod, node => node.Config = ProjectedObjects.With(node.Config, directives!));
+            Change(server.Pod, projected => projected.Config = ProjectedObjects.With(projected.Config, directives!));
         }
     }
 
-    public void End(ProjectedNode node) => _nodes.Remove((node.Shard, node.Ordinal));
+    public void End(ProjectedServer server) => _servers.Remove((server.Shard, server.Ordinal));
 
     public void Wait(TimeSpan time) => Seen = Seen with
     {
@@ -128,11 +128,11 @@ public sealed class ProjectedCluster
             {
                 if (ordinal >= wanted)
                 {
-                    hasEnded |= _nodes.Remove((shard, ordinal));
+                    hasEnded |= _servers.Remove((shard, ordinal));
                 }
-                else if (!_nodes.ContainsKey((shard, ordinal)))
+                else if (!_servers.ContainsKey((shard, ordinal)))
                 {
-                    _nodes[(shard, ordinal)] = Start(shard, ordinal, MakePod(set, shard, ordinal));
+                    _servers[(shard, ordinal)] = Start(shard, ordinal, MakePod(set, shard, ordinal));
                     hasStarted = true;
                 }
             }
@@ -144,13 +144,13 @@ public sealed class ProjectedCluster
 
     public ClusterObservation Observe()
     {
-        var shards = Nodes.ToLookup(node => node.Shard);
+        var shards = Servers.ToLookup(server => server.Shard);
         var masters = shards.SelectMany(FollowLeader).ToList();
         var busPort = ClusterPorts.Bus(Seen.Cluster);
-        var lines = Nodes.Zip(masters, (node, master) => node.Line(Seen.Cluster, busPort, master)).ToList();
+        var lines = Servers.Zip(masters, (server, master) => server.Line(Seen.Cluster, busPort, master)).ToList();
         var table = new ClusterNodesTable(lines);
-        var pods = Nodes.Select((node, index) => node.Observe(
-            Seen, masters[index], shards[node.Shard].Count() - 1, table.AsSeenBy(lines[index]), _reportsResources));
+        var pods = Servers.Select((server, index) => server.Observe(
+            Seen, masters[index], shards[server.Shard].Count() - 1, table.AsSeenBy(lines[index]), _reportsResources));
         var objects = Objects.Read();
         return Seen with { Objects = objects, Pods = [.. pods], Published = PublishedRoutes.Of(Seen.Cluster, objects) };
     }
@@ -158,18 +158,18 @@ public sealed class ProjectedCluster
     /// <summary>
     /// Makes the shard's other servers without slots replicas. Returns each server's master, or itself.
     /// </summary>
-    static IEnumerable<ProjectedNode> FollowLeader(IEnumerable<ProjectedNode> shard)
+    static IEnumerable<ProjectedServer> FollowLeader(IEnumerable<ProjectedServer> shard)
     {
-        var leader = shard.OrderByDescending(node => node.Slots.Count).ThenByDescending(node => node.IsMaster).First();
-        foreach (var node in shard)
+        var leader = shard.OrderByDescending(server => server.Slots.Count).ThenByDescending(server => server.IsMaster).First();
+        foreach (var server in shard)
         {
-            node.IsMaster = node == leader || !node.Slots.IsEmpty;
+            server.IsMaster = server == leader || !server.Slots.IsEmpty;
         }
 
-        return shard.Select(node => node.IsMaster ? node : leader);
+        return shard.Select(server => server.IsMaster ? server : leader);
     }
 
-    static ProjectedNode Copy(ClusterView view, Member member)
+    static ProjectedServer Copy(ClusterView view, Member member)
     {
         var (server, info) = (member.Server, member.Server.Info);
         var metadata = member.Pod.Pod.Metadata.With(AofRepair.Annotation.Removal);
@@ -179,7 +179,7 @@ public sealed class ProjectedCluster
         var pod = member.Pod.Pod with { Metadata = metadata with { DeletionTimestamp = null, Labels = labels } };
         var leader = view.LeaderOf(member.Shard);
         var data = (server.IsMaster ? member : leader ?? member).Server.Info;
-        return new ProjectedNode(member.Shard, member.Ordinal, pod, member.Id, view.Observation.At - info.Uptime)
+        return new ProjectedServer(member.Shard, member.Ordinal, pod, member.Id, view.Observation.At - info.Uptime)
         {
             IsMaster = leader?.Id == member.Id,
             Service = member.AnnouncedAddress == member.Address ? null : member.AnnouncedAddress,
@@ -227,11 +227,11 @@ public sealed class ProjectedCluster
         };
     }
 
-    ProjectedNode Start(int shard, int ordinal, V1Pod pod)
+    ProjectedServer Start(int shard, int ordinal, V1Pod pod)
     {
         var container = RedisOf(pod);
-        var twin = Nodes.FirstOrDefault(node => RedisOf(node.Pod)?.Image == container?.Image);
-        var model = twin ?? Nodes.FirstOrDefault() ?? _model;
+        var twin = Servers.FirstOrDefault(server => RedisOf(server.Pod)?.Image == container?.Image);
+        var model = twin ?? Servers.FirstOrDefault() ?? _model;
         var config = new SortedDictionary<string, string>(model.Config.ToDictionary(), StringComparer.Ordinal);
         if (twin is null)
         {
@@ -246,7 +246,7 @@ public sealed class ProjectedCluster
         config["port"] = isOnlyTls ? "0" : $"{ClusterPorts.Data}";
         config[LackingPrograms.Directive] = ReportOf(pod, model);
         var id = NodeId.Parse($"{++_births:x40}");
-        return new ProjectedNode(shard, ordinal, pod, id, Seen.At)
+        return new ProjectedServer(shard, ordinal, pod, id, Seen.At)
         {
             Overhead = _model.Overhead,
             EvictablePart = model.EvictablePart,
@@ -262,7 +262,7 @@ public sealed class ProjectedCluster
     /// <summary>
     /// Returns a new pod's report of modules and missing programs, assuming the model's image content.
     /// </summary>
-    static string ReportOf(V1Pod pod, ProjectedNode model)
+    static string ReportOf(V1Pod pod, ProjectedServer model)
     {
         var before = PodModules.Read(model.Config);
         var after = before with { Loaded = ModuleLines.Files(ModuleLines.Of(pod.Spec), before.Brought) };

@@ -28,7 +28,7 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
     /// </summary>
     public async Task ReleaseAsync(NamespacedName cluster, CancellationToken cancellationToken)
     {
-        var (ns, service) = (cluster.Namespace, ClusterNames.NodesService(cluster.Name));
+        var (ns, service) = (cluster.Namespace, ClusterNames.HeadlessService(cluster.Name));
         if (caches.Services.OwnedBy(cluster).Any(live => live.Metadata.Name == service))
         {
             await TryAsync(() => kubernetes.DeleteAsync<V1Service>(ns, service, new(), cancellationToken));

@@ -26,7 +26,7 @@ public static class EnsureObjects
 
     /// <summary>The annotation changes that cancel the removal of a shard.</summary>
     static readonly NoteChange[] RemovalNotes =
-        [ShardNotes.Draining.Removal, ShardNotes.Emptied.Removal, ShardNotes.RetiredNodes.Removal];
+        [ShardNotes.Draining.Removal, ShardNotes.Emptied.Removal, ShardNotes.RetiredNodeIds.Removal];
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -41,7 +41,7 @@ public static class EnsureObjects
         var steps = new List<IStep>();
         var waits = new List<Wait>();
         AddCredentials(steps, view);
-        AddIfDifferent(steps, view, Services.BuildNodes(cluster), objects.Services);
+        AddIfDifferent(steps, view, Services.BuildHeadless(cluster), objects.Services);
         var served = KeepServersInService.Choose(view);
         var client = Services.BuildClient(cluster, tls.IsOnly, served);
         AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsOnly} {served}");
@@ -165,12 +165,12 @@ public static class EnsureObjects
     /// Scales up a desired shard, which disrupts no client, and cancels any pending removal of it. Surplus pods are
     /// left to <c>RemoveReplicas</c>, which never removes a master.
     /// </summary>
-    static void KeepShard(List<IStep> steps, V1StatefulSet live, int nodes)
+    static void KeepShard(List<IStep> steps, V1StatefulSet live, int podCount)
     {
         var notes = RemovalNotes.Where(note => note.Changes(live)).ToList();
-        if ((live.Spec?.Replicas ?? 1) < nodes)
+        if ((live.Spec?.Replicas ?? 1) < podCount)
         {
-            steps.Add(Resize(live, nodes, notes));
+            steps.Add(Resize(live, podCount, notes));
         }
         else if (notes.Count > 0)
         {
@@ -244,15 +244,15 @@ public static class EnsureObjects
     static bool IsStoppedBeforeEmpty(V1StatefulSet set, RedisClusterSpec spec) =>
         set is { Metadata.DeletionTimestamp: null, Spec.Replicas: 0 }
         && ClusterMetadata.ShardOf(set.Metadata) >= spec.Shards
-        && !ShardNotes.RetiredNodes.IsOn(set);
+        && !ShardNotes.RetiredNodeIds.IsOn(set);
 
-    static ChangeStatefulSet Resize(V1StatefulSet live, int nodes, List<NoteChange> notes)
+    static ChangeStatefulSet Resize(V1StatefulSet live, int podCount, List<NoteChange> notes)
     {
         var message =
-            $"StatefulSet {live.Metadata.Name} runs {Plural.Of(nodes, "pod")} instead of {live.Spec?.Replicas}";
+            $"StatefulSet {live.Metadata.Name} runs {Plural.Of(podCount, "pod")} instead of {live.Spec?.Replicas}";
         return new ChangeStatefulSet(ObjectReference.Of(live), notes, message)
         {
-            Replicas = nodes,
+            Replicas = podCount,
             ResourceVersion = live.Metadata.ResourceVersion,
             Event = "MorePods",
         };

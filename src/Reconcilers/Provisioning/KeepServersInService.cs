@@ -76,7 +76,7 @@ public static class KeepServersInService
     /// <summary>Whether the server is healthy by its probe or by its replies, as the probe may be broken.</summary>
     static bool IsHealthy(ClusterView view, Member member) =>
         member.Pod is { IsTerminating: false, Container.Ready: true }
-        || (NodeHealth.IsServing(view, member) && member.Server.Nodes.CoveredSlots.IsFull);
+        || (ServerHealth.IsServing(view, member) && member.Server.NodeTable.CoveredSlots.IsFull);
 
     static bool HasLabel(PodObservation pod) =>
         pod.Pod.Metadata.Labels?.ContainsKey(ClusterMetadata.ServingLabel) == true;

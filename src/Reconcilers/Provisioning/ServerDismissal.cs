@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Provisioning;
 /// The credentials Secret is deleted with the cluster, so this class remembers how it last reached each server. If that
 /// is lost, the pods only take longer to terminate.
 /// </remarks>
-sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IRedisNodes redis, TimeProvider time)
+sealed class ServerDismissal(ClusterCaches caches, IKubernetesApi kubernetes, IRedisServers redis, TimeProvider time)
 {
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 

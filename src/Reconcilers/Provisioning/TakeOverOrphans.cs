@@ -59,7 +59,7 @@ public static class TakeOverOrphans
 
     static bool IsService(string cluster, string name) =>
         name == ClusterNames.ClientService(cluster)
-        || name == ClusterNames.NodesService(cluster)
+        || name == ClusterNames.HeadlessService(cluster)
         || PodServices.PodOf(cluster, name) is not null
         || name == ExternalServices.NameOf(cluster, ExternalServices.FirstRoute)
         || (name.Split('-') is [.., var shardText, var ordinalText, _]

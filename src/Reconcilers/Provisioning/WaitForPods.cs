@@ -60,7 +60,7 @@ public static class WaitForPods
     }
 
     static bool IsJoining(ServerObservation server) =>
-        (server.IsMaster || server.IsInSync) && !(server.Cluster.IsOk && server.Nodes.CoveredSlots.IsFull);
+        (server.IsMaster || server.IsInSync) && !(server.Cluster.IsOk && server.NodeTable.CoveredSlots.IsFull);
 
     /// <summary>
     /// Reports stuck pods of surplus shards. This blocks nothing: rules that need them wait themselves.

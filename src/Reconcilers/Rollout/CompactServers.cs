@@ -20,7 +20,7 @@ public static class CompactServers
         if (due is []
             || view is not { IsFormed: true, Spec.Update.Paused: false, Unreachable.Count: 0 }
             || view.Members.Count < view.Spec.Shards * view.Spec.NodesPerShard
-            || !view.Members.All(member => NodeHealth.IsWhole(view, member)))
+            || !view.Members.All(member => ServerHealth.IsWhole(view, member)))
         {
             return RuleResult.Nothing;
         }

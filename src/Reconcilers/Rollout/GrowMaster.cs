@@ -47,14 +47,14 @@ public sealed record GrowMaster(ObjectReference Pod, V1ResourceRequirements Reso
                 "NoMemoryForFork")
             : StepOutcome.Done("Resized", $"{Pod} gets its higher memory limit first, so that it can fork");
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, node =>
-        node.Pod = ResizePod.With(node.Pod, Resources) with
+    public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, server =>
+        server.Pod = ResizePod.With(server.Pod, Resources) with
         {
-            Status = node.Pod.Status! with
+            Status = server.Pod.Status! with
             {
                 ContainerStatuses =
                 [
-                    .. from one in node.Pod.Status.ContainerStatuses ?? []
+                    .. from one in server.Pod.Status.ContainerStatuses ?? []
                        select one.Name == ClusterNames.RedisContainer ? one with { Resources = Resources } : one,
                 ],
             },

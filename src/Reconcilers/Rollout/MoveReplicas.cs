@@ -95,7 +95,7 @@ public static class MoveReplicas
 
     static bool IsWhole(ClusterView view) => view is { IsFormed: true, Spec.ReplicasPerShard: > 0 }
         && Enumerable.Range(0, view.Spec.Shards).All(shard => view.MasterOf(shard) is not null)
-        && view.Members.All(member => NodeHealth.IsWhole(view, member));
+        && view.Members.All(member => ServerHealth.IsWhole(view, member));
 
     /// <summary>
     /// Returns how many masters may fail at once. With under three shards, no placement keeps quorum.

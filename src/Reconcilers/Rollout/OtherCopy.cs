@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>The master that holds a shard's keys, so that another pod's volume can be deleted (law 1).</summary>
 /// <param name="Process">The master's <c>run_id</c>. A master that has restarted may have lost its keys.</param>
-public sealed record OtherCopy(NodeReference Master, string? Process)
+public sealed record OtherCopy(MemberReference Master, string? Process)
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server");
 
@@ -22,7 +22,7 @@ public sealed record OtherCopy(NodeReference Master, string? Process)
         var keepsRunning = !master.Pod.IsTerminating && !view.IsShuttingDown(master.Pod);
         var isServing = master.Server is { Cluster.IsOk: true, Info.IsLoading: false };
         return keepsRunning && isServing && !LostMaster.IsEmptied(view, master) && !MayMoveSlots(view, pod.Shard)
-            ? new(master.Node, master.Server.Info.RunId)
+            ? new(master.MemberRef, master.Server.Info.RunId)
             : null;
     }
 

@@ -85,7 +85,7 @@ public static class ReplaceOutdatedPods
     /// <summary>Whether a pod of the template with this stamp is healthy and has run for the canary period.</summary>
     static bool HasLasted(ClusterView view, string? stamp) => RollState.Of(view).MadeFrom(stamp).Any(member =>
         view.Observation.At - member.Pod.StartedAt >= Trial
-        && NodeHealth.IsWhole(view, member));
+        && ServerHealth.IsWhole(view, member));
 
     /// <summary>
     /// Returns why the shard is not ready; null if it is. With a bad template, a server may be in sync and still never
@@ -97,7 +97,7 @@ public static class ReplaceOutdatedPods
         .FirstOrDefault(reason => reason is not null);
 
     static string? WhyUnready(ClusterView view, ShardRoll shard, Member member) =>
-        !NodeHealth.IsWhole(view, member) ? $"{member} is not ready"
+        !ServerHealth.IsWhole(view, member) ? $"{member} is not ready"
         : IsOnTrial(view, shard, member.Pod) ? $"{member} has only just started from the new template"
         : null;
 
@@ -152,7 +152,7 @@ public static class ReplaceOutdatedPods
         // Replace replicas first, as that disrupts no client, and among them an unhealthy one first.
         var replica = outdated
             .Where(member => member.Id != master.Id && !AddVolumes.MustWait(view, shard, member.Ordinal))
-            .OrderBy(member => NodeHealth.IsWhole(view, member))
+            .OrderBy(member => ServerHealth.IsWhole(view, member))
             .ThenByDescending(member => shard.Renewals is [] ? default : member.Server.Volume)
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
@@ -195,7 +195,7 @@ public static class ReplaceOutdatedPods
             return reason;
         }
 
-        if (!NodeHealth.IsServing(view, other))
+        if (!ServerHealth.IsServing(view, other))
         {
             return $"{other} does not serve";
         }

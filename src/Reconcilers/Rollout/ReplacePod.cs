@@ -21,7 +21,7 @@ public sealed record ReplacePod(
     string Name,
     string Uid,
     string? ResourceVersion,
-    NodeReference? Server,
+    MemberReference? Server,
     string Reason) : IStep
 {
     /// <summary>How long a recorded eviction is trusted. A PodDisruptionBudget forgets it after two minutes.</summary>
@@ -97,19 +97,19 @@ public sealed record ReplacePod(
         }
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Name, node =>
+    public void Project(ProjectedCluster cluster) => cluster.Change(Name, server =>
     {
-        cluster.End(node);
+        cluster.End(server);
         if (Claim is not null)
         {
             cluster.Objects.Delete<V1PersistentVolumeClaim>(Claim.Name!);
         }
 
-        if (!node.Slots.IsEmpty)
+        if (!server.Slots.IsEmpty)
         {
             // A master without a replica restarts from its volume, with its slots.
             cluster.RunStatefulSets(pace: null);
-            node.HandOverTo(cluster.Find(Name)!);
+            server.HandOverTo(cluster.Find(Name)!);
         }
     });
 

@@ -36,7 +36,7 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Change(Pod.Name, node => node.Pod = With(node.Pod, Resources));
+        cluster.Change(Pod.Name, server => server.Pod = With(server.Pod, Resources));
         new EndResize(Pod, Note).Project(cluster);
     }
 
@@ -100,9 +100,9 @@ public sealed record EndResize(ObjectReference Pod, ResizeNote Note) : IObjectSt
             : StepOutcome.Done("NotResized", $"{Pod} cannot be resized in place: {Note.Failure}");
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, node => node.Pod = node.Pod with
+    public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, server => server.Pod = server.Pod with
     {
-        Metadata = node.Pod.Metadata.With(Notes),
+        Metadata = server.Pod.Metadata.With(Notes),
     });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];

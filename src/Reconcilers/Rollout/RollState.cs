@@ -155,7 +155,7 @@ public sealed class RollState
 
     /// <summary>Whether a pod of the template with this stamp is ready and serving, so others will work too.</summary>
     public bool IsProven(string? stamp) =>
-        RunningFrom(stamp).Any(member => NodeHealth.IsWhole(_view, member));
+        RunningFrom(stamp).Any(member => ServerHealth.IsWhole(_view, member));
 
     /// <summary>
     /// Whether a server of the template with this stamp responds. It need not be ready: after a full outage, no server

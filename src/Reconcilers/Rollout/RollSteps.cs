@@ -100,7 +100,7 @@ public static class RollSteps
     {
         var member = view.Members.FirstOrDefault(member => member.Pod == pod);
         var version = member is null ? pod.Pod.Metadata.ResourceVersion : null;
-        return new ReplacePod(view.Observation.Key.Namespace, pod.Name, pod.Uid, version, member?.Node, shard.Reason)
+        return new ReplacePod(view.Observation.Key.Namespace, pod.Name, pod.Uid, version, member?.MemberRef, shard.Reason)
         {
             Successor = new NewPods(ObjectReference.Of(shard.Set), pod.Name),
 

@@ -24,7 +24,7 @@ public static class BackOffFailedMoves
             from report in reports
             where report.Job is { Method: SlotMoveMethod.RedisTask, IsExport: false }
             where report.Job.State == SlotMoveJobState.Failed
-            select new CancelMoves(report.Reporter.Node, [report.Job]);
+            select new CancelMoves(report.Reporter.MemberRef, [report.Job]);
         var jobs = reports.ConvertAll(report => report.Job);
         var running = jobs.Find(job => job.State == SlotMoveJobState.InProgress);
         Wait[] waits = running is not null && SlotPlan.Of(view)?.Operation is null

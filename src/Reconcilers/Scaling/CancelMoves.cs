@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// <summary>Cancels a server's slot migration jobs. The slots keep their owner.</summary>
 /// <param name="Server">On Valkey the source, all of whose jobs are cancelled; on Redis the target.</param>
 /// <param name="Jobs">The jobs, as this server reports them.</param>
-public sealed record CancelMoves(NodeReference Server, IReadOnlyList<SlotMoveJob> Jobs) : IRepair
+public sealed record CancelMoves(MemberReference Server, IReadOnlyList<SlotMoveJob> Jobs) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server.Server];
 

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// Copies Redis functions to a new master with FUNCTION DUMP and RESTORE, because they do not move with slots. A master
 /// that already has functions keeps its own.
 /// </summary>
-public sealed record CopyFunctions(NodeReference From, NodeReference To) : IStep
+public sealed record CopyFunctions(MemberReference From, MemberReference To) : IStep
 {
     /// <summary>
     /// The largest dump that is copied. Both servers and the operator hold it in memory in one piece.
@@ -75,7 +75,7 @@ public sealed record CopyFunctions(NodeReference From, NodeReference To) : IStep
         return StepOutcome.Done("FunctionsCopied", $"copied functions from {From} to {To}");
     }
 
-    static string? Precondition(ClusterNodesTable nodes, NodeReference server) =>
+    static string? Precondition(ClusterNodesTable nodes, MemberReference server) =>
         nodes.Myself is { } myself && myself.Id == server.Id && (myself.IsMaster || !server.IsMaster)
             ? null
             : $"{server} is another server or no longer a master";

@@ -65,5 +65,5 @@ public static class MakeRoomForPods
         && !why.Contains("volume", StringComparison.OrdinalIgnoreCase);
 
     static bool IsLeaderOrInSync(ClusterView view, Member member) =>
-        view.LeaderOf(member.Shard)?.Id == member.Id || NodeHealth.IsInSyncWithItsShard(view, member);
+        view.LeaderOf(member.Shard)?.Id == member.Id || ServerHealth.IsInSyncWithItsShard(view, member);
 }

@@ -74,7 +74,7 @@ public static class RebalanceSlots
         from running in plan.UnwantedJobs
         let owner = running.Job.Method == SlotMoveMethod.RedisTask ? running.To : running.From
         group running.Job by plan.Holders[owner].Master! into jobs
-        select new CancelMoves(jobs.Key.Node, [.. jobs]);
+        select new CancelMoves(jobs.Key.MemberRef, [.. jobs]);
 
     static RuleResult Move(ClusterView view, SlotPlan plan, SlotTransfer transfer)
     {
@@ -162,20 +162,20 @@ public static class RebalanceSlots
         target.Server is { Slots.IsEmpty: true, Info.FunctionLibraries: 0 }
         && view.Masters.MaxBy(master => master.Server.Info.FunctionLibraries) is { } model
         && model.Server.Info.FunctionLibraries > 0
-            ? new CopyFunctions(model.Node, target.Node)
+            ? new CopyFunctions(model.MemberRef, target.MemberRef)
             : null;
 
     static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotMoveMethod method)
     {
-        var nodes = view.GetOrDerive(nameof(NewMove), view => view.Members.Select(member => member.Node).ToList());
+        var servers = view.GetOrDerive(nameof(NewMove), view => view.Members.Select(member => member.MemberRef).ToList());
         var isAgainstSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
             && SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing;
         return new MoveSlots(
-            source.Node,
-            target.Node,
+            source.MemberRef,
+            target.MemberRef,
             slots.Union(FindHalfMoved(view, source, target)),
             method,
-            nodes.FindAll(node => node.Id != source.Id && node.Id != target.Id),
+            servers.FindAll(server => server.Id != source.Id && server.Id != target.Id),
             ObjectReference.Of(view.StatefulSet(source.Shard)!))
         {
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),

@@ -66,7 +66,7 @@ public static class RemoveReplicas
     /// </summary>
     public static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master)
     {
-        var nodes = view.Spec.NodesPerShard;
+        var podCount = view.Spec.NodesPerShard;
         var leaving = view.MembersOf(master.Shard).Where(member => IsSurplus(view, member.Pod)).ToList();
         var staying = view.MembersOf(master.Shard).Except(leaving).ToList();
 
@@ -85,17 +85,17 @@ public static class RemoveReplicas
         var notes = new List<NoteChange>();
         if (view.Spec.Storage is { WhenScaled: VolumeRetention.Delete })
         {
-            notes.Add(ShardNotes.RetiredClaims.To(nodes));
+            notes.Add(ShardNotes.RetiredClaims.To(podCount));
         }
 
-        var purpose = $"StatefulSet {set.Metadata.Name} runs {Plural.Of(nodes, "pod")} instead of {set.Spec!.Replicas}";
+        var purpose = $"StatefulSet {set.Metadata.Name} runs {Plural.Of(podCount, "pod")} instead of {set.Spec!.Replicas}";
         var change = new ChangeStatefulSet(ObjectReference.Of(set), notes, purpose)
         {
-            Replicas = nodes,
+            Replicas = podCount,
             ResourceVersion = set.Metadata.ResourceVersion,
             Event = "FewerPods",
         };
-        return RuleResult.Of([new RetirePods(change, [.. leaving.Select(member => member.Node)], MustBeEmpty: false)]);
+        return RuleResult.Of([new RetirePods(change, [.. leaving.Select(member => member.MemberRef)], MustBeEmpty: false)]);
     }
 
     static bool IsSurplus(ClusterView view, PodObservation pod) => pod.Ordinal >= view.Spec.NodesPerShard;
@@ -148,5 +148,5 @@ public static class RemoveReplicas
 
     static bool HasCopy(ClusterView view, Member master, int ordinal) =>
         view.MembersOf(master.Shard).FirstOrDefault(member => member.Ordinal == ordinal) is { } member
-        && (member.Id == master.Id || NodeHealth.IsInSyncWithItsShard(view, member));
+        && (member.Id == master.Id || ServerHealth.IsInSyncWithItsShard(view, member));
 }

@@ -57,13 +57,13 @@ public static class RemoveShards
 
         var ids = members.Select(member => member.Id).ToList();
         var purpose = $"terminate the pods of the emptied shard {shard}";
-        var change = Record(set, ShardNotes.RetiredNodes.To(ids), purpose) with
+        var change = Record(set, ShardNotes.RetiredNodeIds.To(ids), purpose) with
         {
             Replicas = 0,
             ResourceVersion = set.Metadata.ResourceVersion,
             Event = "ShardEmptied",
         };
-        return RuleResult.Of([new RetirePods(change, [.. members.Select(member => member.Node)], MustBeEmpty: true)]);
+        return RuleResult.Of([new RetirePods(change, [.. members.Select(member => member.MemberRef)], MustBeEmpty: true)]);
     }
 
     static bool IsReceiving(ClusterView view, Member member) =>
@@ -123,7 +123,7 @@ public static class RemoveShards
             return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", Slow));
         }
 
-        var ids = ShardNotes.RetiredNodes.Read(set) ?? [];
+        var ids = ShardNotes.RetiredNodeIds.Read(set) ?? [];
         if (view.Members.FirstOrDefault(member => ids.Any(id => Knows(member, id))) is { } witness)
         {
             var message = $"{witness} has not forgotten the servers of shard {shard} yet";
@@ -146,5 +146,5 @@ public static class RemoveShards
         ]);
     }
 
-    static bool Knows(Member member, NodeId id) => member.Server.Nodes.Find(id) is not null;
+    static bool Knows(Member member, NodeId id) => member.Server.NodeTable.Find(id) is not null;
 }

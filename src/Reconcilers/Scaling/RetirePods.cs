@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </summary>
 /// <param name="Leaving">The servers to be removed that were responsive at planning time.</param>
 /// <param name="MustBeEmpty">Whether the servers must hold no keys, because their entire shard is removed.</param>
-public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeReference> Leaving, bool MustBeEmpty)
+public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<MemberReference> Leaving, bool MustBeEmpty)
     : IStep
 {
     static readonly RedisCommand<RedisInfo> CountKeys = ServerCommands.Info("keyspace");
@@ -41,7 +41,7 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Change.Explain(view);
 
-    async Task<string?> VerifyAsync(NodeReference server, StepContext context, CancellationToken cancellationToken)
+    async Task<string?> VerifyAsync(MemberReference server, StepContext context, CancellationToken cancellationToken)
     {
         var (replies, reason) = await context.ExecuteAsync(
             server.Server, nodes => Precondition(nodes, server), [CountKeys], cancellationToken);
@@ -55,7 +55,7 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<NodeRefe
             : null;
     }
 
-    static string? Precondition(ClusterNodesTable nodes, NodeReference server) => nodes.Myself switch
+    static string? Precondition(ClusterNodesTable nodes, MemberReference server) => nodes.Myself switch
     {
         null => $"{server} does not list itself",
         { Slots.IsEmpty: false } => $"{server} owns slots by now",

@@ -61,7 +61,7 @@ public static class ScalingGates
         where member.Shard < view.Spec.Shards
             && member.Server.Slots.IsEmpty
             && view.LeaderOf(member.Shard)?.Id != member.Id
-            && !NodeHealth.IsInSyncWithItsShard(view, member)
+            && !ServerHealth.IsInSyncWithItsShard(view, member)
         select $"{member} is not a replica in sync").FirstOrDefault();
 
     /// <summary>Reports a master with stray keys, which would reappear if their slot moved to that master.</summary>

@@ -29,8 +29,8 @@ static class IndexComparison
             ? StepOutcome.Refused(message + index, refusal.Reason) with { StandsFor = CompareAgainAfter }
             : null;
 
-        async Task<IReadOnlyList<string>?> ListAsync(NodeReference node) =>
-            await context.AskWithBorrowedRightAsync(node.Server, ModuleCommands.SearchIndexes, token) is { } reply
+        async Task<IReadOnlyList<string>?> ListAsync(MemberReference member) =>
+            await context.AskWithBorrowedRightAsync(member.Server, ModuleCommands.SearchIndexes, token) is { } reply
                 ? ModuleCommands.SearchIndexes.Read(reply)
                 : null;
     }

@@ -15,11 +15,11 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Others">All other members. Their cluster-node-timeout is raised too while a large key moves.</param>
 /// <param name="SourceSet">The source's StatefulSet, which records the old timeout in case the operator dies.</param>
 public sealed record MoveSlots(
-    NodeReference Source,
-    NodeReference Target,
+    MemberReference Source,
+    MemberReference Target,
     SlotSet Slots,
     SlotMoveMethod Method,
-    IReadOnlyList<NodeReference> Others,
+    IReadOnlyList<MemberReference> Others,
     ObjectReference SourceSet) : IStep
 {
     static readonly RedisCommand<RedisInfo> Product = ServerCommands.Info("server");

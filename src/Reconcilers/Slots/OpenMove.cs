@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// </summary>
 /// <param name="Open">The slots that the target was last seen to import.</param>
 /// <param name="Planned">The slots that a step may have opened since.</param>
-sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, SlotSet Open, SlotSet Planned)
+sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, SlotSet Open, SlotSet Planned)
 {
     /// <summary>Whether the importing master is lost. Its successor then becomes the target.</summary>
     public bool IsTargetLost { get; init; }
@@ -25,7 +25,7 @@ sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, Slo
             from source in marks.Select(mark => mark.Peer).Union(moves.Select(move => move.Source.Id))
             select new OpenMove(
                 source,
-                target.Node,
+                target.MemberRef,
                 target.Shard,
                 ImportedFrom(source, marks),
                 SlotSet.UnionOf(moves.Where(move => move.Source.Id == source).Select(move => move.Slots)));
@@ -33,7 +33,7 @@ sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, Slo
             from move in earlier
             where move.IsTargetLost || view.Find(move.Target.Id) is not { Server.IsMaster: true }
             where move.MayBeOpen(view)
-            select move with { IsTargetLost = true, Target = view.MasterOf(move.TargetShard)?.Node ?? move.Target };
+            select move with { IsTargetLost = true, Target = view.MasterOf(move.TargetShard)?.MemberRef ?? move.Target };
         return view.Spec.Paused ? [] : [.. present.Concat(remembered).DistinctBy(one => (one.Source, one.Target.Id))];
     }
 
@@ -46,7 +46,7 @@ sealed record OpenMove(NodeId Source, NodeReference Target, int TargetShard, Slo
 
     bool MayBeOpen(ClusterView view) => view.Find(Source) is { } source
         ? source.Server.IsMaster && source.Server.MarkedSlots.Overlaps(Open.Union(Planned))
-        : view.Members is [] || view.Members.Any(one => one.Server.Nodes.Find(Source) is { Slots.IsEmpty: false });
+        : view.Members is [] || view.Members.Any(one => one.Server.NodeTable.Find(Source) is { Slots.IsEmpty: false });
 
     async Task<SlotSet?> AskTargetAsync(StepContext context)
     {

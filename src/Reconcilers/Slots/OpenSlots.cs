@@ -45,7 +45,7 @@ public static class OpenSlots
                 .. from item in redirected.Build()
                    let master = item.Key.Master
                    orderby !item.Key.IsOwner
-                   select new RedirectMove(master.Reference, item.Slots, item.Key.Peer.Node, item.Key.IsOwner)
+                   select new RedirectMove(master.Reference, item.Slots, item.Key.Peer.MemberRef, item.Key.IsOwner)
                    {
                        Broken = BrokenOf(view, master),
                    },
@@ -74,9 +74,9 @@ public static class OpenSlots
             }
             else if (view.StatefulSet(source.Shard) is { } set)
             {
-                var others = view.Members.Except([source, target]).Select(member => member.Node);
+                var others = view.Members.Except([source, target]).Select(member => member.MemberRef);
                 steps.Add(new MoveSlots(
-                    source.Node, target.Node, slots, SlotMoveMethod.SetSlot, [.. others], ObjectReference.Of(set))
+                    source.MemberRef, target.MemberRef, slots, SlotMoveMethod.SetSlot, [.. others], ObjectReference.Of(set))
                 {
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
@@ -206,7 +206,7 @@ public static class OpenSlots
 
     /// <summary>Returns the move's target or its successor, if it has keys but hides those of unmarked slots.</summary>
     static Member? FindHiding(ClusterView view, Mark? migrating) =>
-        migrating is { Peer: var peer } && (view.Find(peer)?.Pod.Name ?? GoneNodes.PodOf(view, peer)) is { } pod
+        migrating is { Peer: var peer } && (view.Find(peer)?.Pod.Name ?? MissingServers.PodOf(view, peer)) is { } pod
             ? view.Masters.FirstOrDefault(master => master.Server is { HidesForeignKeys: true, HoldsKeys: true }
                 && master != migrating.Master
                 && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod))
@@ -223,7 +223,7 @@ public static class OpenSlots
             return member.Server.Myself.MasterId is { } master && view.Find(master) is not { Server.IsMaster: true };
         }
 
-        var mayKeysSurvive = GoneNodes.MayReturn(view, id) || GoneNodes.IsFollowed(view, id);
+        var mayKeysSurvive = MissingServers.MayReturn(view, id) || MissingServers.IsFollowed(view, id);
         return mayKeysSurvive && !IsReplaced(view, id, holder);
     }
 
@@ -232,8 +232,8 @@ public static class OpenSlots
     /// </summary>
     static bool IsReplaced(ClusterView view, NodeId id, Member? holder)
     {
-        var beliefs = view.Members.Select(member => member.Server.Nodes.Find(id)).OfType<ClusterNode>().ToList();
-        return GoneNodes.PodOf(view, id) is { } pod && view.Masters.Any(master =>
+        var beliefs = view.Members.Select(member => member.Server.NodeTable.Find(id)).OfType<ClusterNode>().ToList();
+        return MissingServers.PodOf(view, id) is { } pod && view.Masters.Any(master =>
             (!master.Server.Slots.IsEmpty || master == holder)
             && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod)
             && beliefs.TrueForAll(node => node.Slots.IsEmpty && node.ConfigEpoch < master.Server.Myself.ConfigEpoch));

@@ -61,7 +61,7 @@ public static class RecoverUnclaimedSlots
     /// </summary>
     static List<(NodeId Id, SlotSet Slots)> FindSupposedOwners(ClusterView view, SlotSet unclaimed) =>
     [
-        .. from node in view.Members.SelectMany(witness => witness.Server.Nodes.Nodes)
+        .. from node in view.Members.SelectMany(witness => witness.Server.NodeTable.Nodes)
            where node.Slots.Overlaps(unclaimed)
            group node.Slots by node.Id into owned
            orderby owned.Key
@@ -118,7 +118,7 @@ public static class RecoverUnclaimedSlots
 
         if (!view.Spec.ServesLostSlots)
         {
-            var pod = NodeTrace.Of(view, owner) is { } trace ? $" ({trace.Pod})" : "";
+            var pod = ServerTrace.Of(view, owner) is { } trace ? $" ({trace.Pod})" : "";
             return Decision.Refuse(
                 "SlotsLost",
                 $"belong to server {owner}{pod}, which is gone with all its replicas: their keys are lost unless it "
@@ -135,7 +135,7 @@ public static class RecoverUnclaimedSlots
     /// <summary>Returns the master that has replaced the lost owner in its shard, if any.</summary>
     static Member? FindHeir(ClusterView view, NodeId owner)
     {
-        var pod = NodeTrace.Of(view, owner)?.Pod ?? "";
+        var pod = ServerTrace.Of(view, owner)?.Pod ?? "";
         return view.Masters
             .Where(master => ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod))
             .Where(master => !master.Server.Info.IsLoading)
@@ -145,11 +145,11 @@ public static class RecoverUnclaimedSlots
     /// <summary>
     /// Of these servers or their masters, returns the one with the highest epoch; null if none can serve.
     /// </summary>
-    static Member? FindMaster(ClusterView view, List<NodeId> nodes)
+    static Member? FindMaster(ClusterView view, List<NodeId> ids)
     {
-        return nodes.Select(MasterOf).OfType<Member>().MaxBy(master => master.Server.Myself.ConfigEpoch);
+        return ids.Select(MasterOf).OfType<Member>().MaxBy(master => master.Server.Myself.ConfigEpoch);
 
-        Member? MasterOf(NodeId node) => view.Find(node) switch
+        Member? MasterOf(NodeId server) => view.Find(server) switch
         {
             { Server: { IsMaster: true, Info.IsLoading: false } } master => master,
             { Server.Myself.MasterId: { } id } when view.Find(id) is { Server.IsMaster: true } master => master,
@@ -200,7 +200,7 @@ public static class RecoverUnclaimedSlots
                let isLoss = item.Decision.IsLoss
                where master is not null && (isLoss || !LostMaster.IsEmptied(view, master))
                orderby isLoss
-               let mistaken = master.Server.Nodes.CoveredSlots.Intersect(item.Slots)
+               let mistaken = master.Server.NodeTable.CoveredSlots.Intersect(item.Slots)
                select new RecoverSlots(master.Reference, item.Slots, mistaken)
                {
                    IsLoss = isLoss,

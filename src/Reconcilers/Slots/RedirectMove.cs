@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Server">The owner of the slots, or the master that imports them.</param>
 /// <param name="Peer">The server that the mark must name.</param>
 /// <param name="IsOwner">Whether the server owns the slots (MIGRATING) or imports them (IMPORTING).</param>
-public sealed record RedirectMove(ServerReference Server, SlotSet Slots, NodeReference Peer, bool IsOwner) : IRepair
+public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberReference Peer, bool IsOwner) : IRepair
 {
     /// <summary>
     /// The size of a SELECT plus the shortest write in the replication stream. Fewer bytes are only pings.

@@ -6,13 +6,13 @@ namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>Restores cluster-node-timeout on all servers after the move of a large key was interrupted.</summary>
 /// <param name="Set">The StatefulSet whose annotation has the original value.</param>
-/// <param name="Nodes">The responsive servers.</param>
+/// <param name="Responsive">The responsive servers.</param>
 /// <param name="AreAll">
 /// Whether all servers are responsive. Until then the annotation stays, as the others still have the raised value.
 /// </param>
 public sealed record RestoreNodeTimeout(
     ObjectReference Set,
-    IReadOnlyList<ServerReference> Nodes,
+    IReadOnlyList<ServerReference> Responsive,
     bool AreAll) : IRepair
 {
     /// <summary>The time allowed for moving a large key: four times the longest stall that a key may cause.</summary>
@@ -47,7 +47,7 @@ public sealed record RestoreNodeTimeout(
         var timeouts = new NodeTimeouts(context, Set);
         if (AreAll)
         {
-            var refusal = await timeouts.RestoreAsync(Nodes, value, cancellationToken);
+            var refusal = await timeouts.RestoreAsync(Responsive, value, cancellationToken);
             var done = $"cluster-node-timeout is {value.TotalMilliseconds} again on all servers";
             return refusal is null
                 ? StepOutcome.Done("TimeoutRestored", done)
@@ -61,7 +61,7 @@ public sealed record RestoreNodeTimeout(
             return StepOutcome.Skipped("the large key may still be moving");
         }
 
-        var doubt = await timeouts.SetAsync(Nodes, value, cancellationToken);
+        var doubt = await timeouts.SetAsync(Responsive, value, cancellationToken);
         return StepOutcome.Skipped(
             doubt ?? "cluster-node-timeout is restored on the servers that answer, and on the others when they do");
     }

@@ -86,7 +86,7 @@ public static class SettleEpochs
         other.Id != master.Id
         && (other.Server.Myself.MasterId == master.Id
             || view.Members.Any(witness =>
-                witness.Server.Nodes.Find(other.Id)?.Slots.Overlaps(master.Server.Slots) == true));
+                witness.Server.NodeTable.Find(other.Id)?.Slots.Overlaps(master.Server.Slots) == true));
 
     /// <summary>
     /// Returns another server whose epoch can be raised without data loss, preferably a replica of another shard. The
@@ -109,19 +109,19 @@ public static class SettleEpochs
     static bool CanBeRaised(ClusterView view, List<ClusterNode> absent, Member master) =>
         master.Server is { Slots.IsEmpty: false, Info.IsLoading: false }
         && !master.Server.Slots.Overlaps(view.Owners.Contested)
-        && !view.Members.Any(other => RaiseEpoch.SeeksElection(other.Server.Nodes, master.Id))
+        && !view.Members.Any(other => RaiseEpoch.SeeksElection(other.Server.NodeTable, master.Id))
         && !absent.Exists(node => IsClaimantInOtherShard(view, node, master));
 
     static bool IsClaimantInOtherShard(ClusterView view, ClusterNode node, Member master) =>
         node.Slots.Overlaps(master.Server.Slots)
-        && NodeTrace.Of(view, node.Id)?.Pod is { } pod
+        && ServerTrace.Of(view, node.Id)?.Pod is { } pod
         && !ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod);
 
     /// <summary>Returns the CLUSTER NODES entries of slot owners that may be in an unresponsive pod.</summary>
     static List<ClusterNode> FindAbsentOwners(ClusterView view) => view.Unreachable.Count == 0 ? [] :
     [
         .. from witness in view.Members
-           from node in witness.Server.Nodes.Nodes
+           from node in witness.Server.NodeTable.Nodes
            where !node.Slots.IsEmpty && view.Find(node.Id) is null
            select node,
     ];
@@ -143,7 +143,7 @@ public static class SettleEpochs
         FailoverHistory.Of(view.StatefulSet(master.Shard)).Last is { } last
         && last.Candidate == master.Id
         && view.Find(last.Master) is null
-        && view.Members.Any(witness => witness.Server.Nodes.Find(last.Master) is { } old
+        && view.Members.Any(witness => witness.Server.NodeTable.Find(last.Master) is { } old
             && old.ConfigEpoch == master.Server.Myself.ConfigEpoch
             && old.Slots.Overlaps(master.Server.Slots));
 
@@ -158,7 +158,7 @@ public static class SettleEpochs
         {
             // While a server imports a slot, it ignores gossip about that slot.
             var open = SlotSet.Of([.. witness.Server.Myself.Importing.Select(slot => slot.Slot)]);
-            foreach (var node in witness.Server.Nodes.Nodes)
+            foreach (var node in witness.Server.NodeTable.Nodes)
             {
                 // An unresponsive server may really own the slots that are attributed to it.
                 var isMistake = view.Find(node.Id) is { } member
@@ -184,7 +184,7 @@ public static class SettleEpochs
         && view.Members.Any(replica => replica.Server.Myself.MasterId == master.Id
             && replica.Server.Info.Uptime > SettledWithin
             && view.Members.Any(witness => witness.Server.Info.IsValkey
-                && witness.Server.Nodes.Find(replica.Id) is { IsMaster: true, Slots.IsEmpty: true } believed
+                && witness.Server.NodeTable.Find(replica.Id) is { IsMaster: true, Slots.IsEmpty: true } believed
                 && believed.ConfigEpoch > master.Server.Myself.ConfigEpoch));
 
     /// <summary>
@@ -195,7 +195,7 @@ public static class SettleEpochs
     {
         var (own, highest) = (master.Server.Myself.ConfigEpoch, master.Server.Cluster.CurrentEpoch);
         return view.IsFormed
-            && view.Masters.Select(voter => voter.Server.Nodes.Find(master.Id)?.ConfigEpoch)
+            && view.Masters.Select(voter => voter.Server.NodeTable.Find(master.Id)?.ConfigEpoch)
                 .Any(known => known > own && known <= highest)
             && !view.Masters.Any(other => other.Server.IsMovingSlots);
     }

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.State;
 /// Queries archivers for their reports. A slow archiver must not delay a repair, so a late reply is left for the next
 /// reconcile. Only the status and the metrics depend on the report.
 /// </summary>
-public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, TimeProvider time)
+public sealed class ArchiverObserver(ClusterCaches caches, IRedisServers redis, TimeProvider time)
 {
     public const string Question = "REPORT";
 
@@ -67,8 +67,8 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisNodes redis, Ti
     {
         try
         {
-            var node = redis.Get(new(pod.Status!.PodIP!, ClusterPorts.ArchiveReport), pod.Metadata.Uid!, null);
-            var replies = await node.ExecuteAsync([new(Question, uid)], AnswersWithin, CancellationToken.None);
+            var archiver = redis.Get(new(pod.Status!.PodIP!, ClusterPorts.ArchiveReport), pod.Metadata.Uid!, null);
+            var replies = await archiver.ExecuteAsync([new(Question, uid)], AnswersWithin, CancellationToken.None);
             var report = ArchiveReport.Parse(replies[0].ThrowIfError().Bytes);
             return new ArchiverAnswer(IsWhole(report?.History) ? report : null);
         }

@@ -170,7 +170,7 @@ public sealed record ClusterObservation
     public RestoreSignal? RestoreSignal { get; init; }
 
     /// <summary>The servers in the members' CLUSTER NODES that run in none of the cluster's pods.</summary>
-    public IReadOnlyList<UnknownNode> UnknownNodes { get; init; } = [];
+    public IReadOnlyList<UnknownServer> UnknownServers { get; init; } = [];
 
     /// <summary>
     /// By node ID: how many bytes a replica is behind the offset that its unresponsive master had last announced.
@@ -180,7 +180,7 @@ public sealed record ClusterObservation
     /// <summary>Slots that have an owner in the view of any member, even if that owner does not answer.</summary>
     public SlotSet OwnedSlots =>
         Members.Aggregate(SlotSet.Empty, (owned, one) =>
-            owned.IsFull ? owned : owned.Union(one.Server!.Nodes.CoveredSlots));
+            owned.IsFull ? owned : owned.Union(one.Server!.NodeTable.CoveredSlots));
 
     /// <summary>Whether an annotation records that all slots were once served, with all owners agreed.</summary>
     public bool WasFormed

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.State;
 /// Builds a reconcile's observation: reads the caches and queries all servers in parallel. An address without a server
 /// delays it by at most 0.3 s, and a hung server by 1.5 s. Each follow-up query has its own timeout.
 /// </summary>
-public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, TimeProvider time)
+public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, TimeProvider time)
 {
     readonly Lazy<DateTimeOffset> _watchedSince = new(time.GetUtcNow);
     readonly StrayKeySearch _strayKeys = new(time);
@@ -117,13 +117,13 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisNodes redis, Tim
         var isComplete = UnreachablePods.Find(observation).Count == 0 && observation.HadAllSlotsAssigned;
         var details = new DetailObserver(redis, pods, credentials, cancellationToken);
         var keys = details.CountKeysAsync(isComplete);
-        var unknownNodes = details.AskUnknownNodesAsync(key, doors);
+        var unknownServers = details.QueryUnknownServersAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
         var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
         observation = observation.WithAllHosts(new(caches.Hosts.List)) with
         {
             Keys = await keys,
-            UnknownNodes = await unknownNodes,
+            UnknownServers = await unknownServers,
             MissingBytes = await missingBytes,
             UnreachedServices = await unreached,
             Usage = await (Usage?.Of(key).LookAsync(observation, details.Ask, cancellationToken)

@@ -222,10 +222,10 @@ public sealed class ClusterView
         MembersOf(shard).FirstOrDefault(member => HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full);
 
     /// <summary>Returns each CLUSTER NODES entry that matches no member, with the member that lists it.</summary>
-    public IEnumerable<(Member Witness, ClusterNode Node)> NodesWithoutMember()
+    public IEnumerable<(Member Witness, ClusterNode Node)> EntriesWithoutMember()
     {
         return Tables.Any(table => table.Nodes.Any(HasNoMember))
-            ? Members.SelectMany(one => one.Server.Nodes.Nodes.Where(HasNoMember).Select(node => (one, node)))
+            ? Members.SelectMany(one => one.Server.NodeTable.Nodes.Where(HasNoMember).Select(node => (one, node)))
             : [];
 
         bool HasNoMember(ClusterNode node) => !node.IsInHandshake && Find(node.Id) is null;
@@ -257,7 +257,7 @@ public sealed class ClusterView
     }
 
     static IEnumerable<ClusterNodesTable> TablesOf(IEnumerable<Member> members) =>
-        members.Select(member => member.Server.Nodes.Common).Distinct();
+        members.Select(member => member.Server.NodeTable.Common).Distinct();
 
     Member? ChooseMaster(IEnumerable<Member> shard)
     {
@@ -271,7 +271,7 @@ public sealed class ClusterView
     }
 
     bool AgreeWithFirstMaster(IEnumerable<Member> members) =>
-        TablesOf(members).All(Masters[0].Server.Nodes.AgreesOnSlotsWith);
+        TablesOf(members).All(Masters[0].Server.NodeTable.AgreesOnSlotsWith);
 
     static bool KnowsRole(ClusterNodesTable table, Member other) =>
         table.Find(other.Id) is { IsInHandshake: false } believed

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="pods">The pods of the cluster, with their servers' replies from the first round.</param>
 /// <param name="credentials">The operator's login.</param>
 sealed class DetailObserver(
-    IRedisNodes redis,
+    IRedisServers redis,
     IReadOnlyList<PodObservation> pods,
     RedisCredentials? credentials,
     CancellationToken cancellationToken)
@@ -17,7 +17,7 @@ sealed class DetailObserver(
     /// <summary>
     /// Short, as most unknown servers are gone and the reconcile waits for them. A timeout proves nothing.
     /// </summary>
-    static readonly TimeSpan UnknownNodeTimeout = TimeSpan.FromMilliseconds(300);
+    static readonly TimeSpan UnknownServerTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
     /// The timeout for reading offsets. The replica has just answered, and is queried again before any promotion.
@@ -40,7 +40,7 @@ sealed class DetailObserver(
         var answers = slots.IsEmpty
             ? []
             : await Task.WhenAll(masters.Select(master => FindHeldSlotsAsync(master, slots)));
-        return new SlotKeys(slots, ByNode(answers));
+        return new SlotKeys(slots, ByNodeId(answers));
     }
 
     /// <summary>
@@ -104,11 +104,11 @@ sealed class DetailObserver(
     /// Servers whose hostname or node ID names one of our pods are skipped. They ran in a pod that was replaced, or in
     /// a pod of an earlier cluster of the same name, whose successor has taken the node ID from the volume.
     /// </summary>
-    public async Task<IReadOnlyList<UnknownNode>> AskUnknownNodesAsync(NamespacedName cluster, ServerDoors doors)
+    public async Task<IReadOnlyList<UnknownServer>> QueryUnknownServersAsync(NamespacedName cluster, ServerDoors doors)
     {
         var addresses = new SortedSet<string>(pods.Select(pod => pod.Address).OfType<string>(), StringComparer.Ordinal);
         var unknown =
-            from node in _members.SelectMany(member => member.Server.Nodes.Nodes)
+            from node in _members.SelectMany(member => member.Server.NodeTable.Nodes)
             where !_byId.Contains(node.Id)
                 && node is { IsInHandshake: false, HasNoAddress: false, Ip.Length: > 0, Port: > 0 }
                 && !addresses.Contains(node.Ip)
@@ -119,21 +119,21 @@ sealed class DetailObserver(
         return await Task.WhenAll(unknown);
     }
 
-    async Task<UnknownNode> AskAsync(NodeId id, RedisEndpoint endpoint)
+    async Task<UnknownServer> AskAsync(NodeId id, RedisEndpoint endpoint)
     {
         var key = $"stranger {id}";
         try
         {
             var replies = await redis.Get(endpoint, key, credentials: null)
-                .ExecuteAsync([WhoAreYou, ClusterCommands.MyId], UnknownNodeTimeout, cancellationToken);
+                .ExecuteAsync([WhoAreYou, ClusterCommands.MyId], UnknownServerTimeout, cancellationToken);
             return ClusterCommands.MyId.Read(replies[1]) == id
                 && ServerIdentity.TryRead(WhoAreYou.Read(replies[0]), out var identity, out _)
-                    ? new UnknownNode(id, endpoint, identity.ClusterUid)
-                    : new UnknownNode(id, endpoint, ClusterUid: null);
+                    ? new UnknownServer(id, endpoint, identity.ClusterUid)
+                    : new UnknownServer(id, endpoint, ClusterUid: null);
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            return new UnknownNode(id, endpoint, ClusterUid: null);
+            return new UnknownServer(id, endpoint, ClusterUid: null);
         }
         finally
         {
@@ -153,7 +153,7 @@ sealed class DetailObserver(
             from member in _members
             where member.Server.Myself.MasterId is { } master && !_byId.Contains(master)
             select MeasureAsync(member, member.Server.Myself.MasterId!.Value);
-        return ByNode(await Task.WhenAll(replicas));
+        return ByNodeId(await Task.WhenAll(replicas));
     }
 
     async Task<(NodeId Replica, long Bytes)?> MeasureAsync(Member replica, NodeId master)
@@ -263,23 +263,23 @@ sealed class DetailObserver(
         }
     }
 
-    public IRedisNode Ask(Member member) =>
+    public IRedisServer Ask(Member member) =>
         redis.Get(member.Reference.Endpoint, member.Reference.PodUid, credentials);
 
     /// <summary>Indexes the answers by node ID, omitting servers that gave none.</summary>
-    static SortedDictionary<NodeId, T> ByNode<T>(IEnumerable<(NodeId Id, T Answer)?> answers)
+    static SortedDictionary<NodeId, T> ByNodeId<T>(IEnumerable<(NodeId Id, T Answer)?> answers)
     {
-        var byNode = new SortedDictionary<NodeId, T>();
+        var byNodeId = new SortedDictionary<NodeId, T>();
         foreach (var (id, answer) in answers.OfType<(NodeId, T)>())
         {
-            byNode[id] = answer;
+            byNodeId[id] = answer;
         }
 
-        return byNode;
+        return byNodeId;
     }
 }
 
 /// <summary>A server that our servers list in CLUSTER NODES, but that runs in none of our pods.</summary>
 /// <param name="Endpoint">The server's address, as our servers know it.</param>
 /// <param name="ClusterUid">The cluster uid reported at that address under this node ID; null if none was.</param>
-public sealed record UnknownNode(NodeId Id, RedisEndpoint Endpoint, string? ClusterUid);
+public sealed record UnknownServer(NodeId Id, RedisEndpoint Endpoint, string? ClusterUid);

@@ -30,7 +30,7 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
     public bool IsAt(ClusterNode line) => line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
 
     /// <summary>The reference by which steps identify this member.</summary>
-    public NodeReference Node => new(Reference, Id, Server.IsMaster);
+    public MemberReference MemberRef => new(Reference, Id, Server.IsMaster);
 
     /// <summary>Compares by reference, as a view has exactly one member for each server.</summary>
     public bool Equals(Member? other) => ReferenceEquals(this, other);
@@ -54,7 +54,7 @@ public sealed record ServerReference(string Pod, string PodUid, RedisEndpoint En
 
 /// <summary>A server with its node ID. A step that depends on the ID checks that the server still has it.</summary>
 /// <param name="IsMaster">Whether the server was a master when the plan was made.</param>
-public sealed record NodeReference(ServerReference Server, NodeId Id, bool IsMaster = true)
+public sealed record MemberReference(ServerReference Server, NodeId Id, bool IsMaster = true)
 {
     public override string ToString() => Server.Pod;
 }

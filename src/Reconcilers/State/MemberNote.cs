@@ -70,8 +70,8 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
     }
 
     static MemberNote? Parse(string text) =>
-        text.Split(' ') is [var pod, var uid, var host, var id, .. var marks] && NodeId.TryParse(id, out var node)
-            ? new MemberNote(pod, uid, host, node)
+        text.Split(' ') is [var pod, var uid, var host, var id, .. var marks] && NodeId.TryParse(id, out var nodeId)
+            ? new MemberNote(pod, uid, host, nodeId)
             {
                 IsMaster = marks.Contains(Master),
                 IsInSync = marks.Contains(InSync),

@@ -70,10 +70,10 @@ public static class ReleasedWords
 }
 
 /// <summary>A request by gate.sh for permission to start this server from the data on its volume.</summary>
-public sealed record VolumeOffer(NodeId? Node, bool FearsTakeover);
+public sealed record VolumeOffer(NodeId? NodeId, bool FearsTakeover);
 
 /// <summary>A damaged file for which gate.sh delays a server's start, as no master of the shard answers.</summary>
-public sealed record FileDamage(string File, NodeId Node, bool LacksRoom)
+public sealed record FileDamage(string File, NodeId NodeId, bool LacksRoom)
 {
     public bool IsOfTable => Path.GetFileName(File) == "nodes.conf";
 }

@@ -9,7 +9,7 @@ public sealed record ServerObservation(
     ServerIdentity Identity,
     RedisInfo Info,
     ClusterInfo Cluster,
-    ClusterNodesTable Nodes)
+    ClusterNodesTable NodeTable)
 {
     /// <summary>The CONFIG GET reply for the requested directives, without those the server does not know.</summary>
     public IReadOnlyDictionary<string, string> Config { get; init; } =
@@ -45,8 +45,8 @@ public sealed record ServerObservation(
     public MemoryUse Memory => SocketReport.UseOf(Info, Config);
 
     /// <summary>The server's own line of CLUSTER NODES.</summary>
-    public ClusterNode Myself { get; } = Nodes.Myself
-        ?? throw new ArgumentException("CLUSTER NODES has no line of the server itself", nameof(Nodes));
+    public ClusterNode Myself { get; } = NodeTable.Myself
+        ?? throw new ArgumentException("CLUSTER NODES has no line of the server itself", nameof(NodeTable));
 
     public NodeId Id => Myself.Id;
 
@@ -89,7 +89,7 @@ public sealed record ServerObservation(
     public bool HidesForeignKeys => MoveMethod == SlotMoveMethod.RedisTask;
 
     /// <summary>Whether CLUSTER NODES lists no other server, not even one in handshake.</summary>
-    public bool KnowsNoOtherNode => Nodes.Nodes.Count == 1;
+    public bool KnowsNoOtherServer => NodeTable.Nodes.Count == 1;
 
     /// <summary>Whether the server is a replica that has completed its sync, and whose link is up.</summary>
     public bool IsInSync => Info is

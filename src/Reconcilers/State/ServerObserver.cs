@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="config">The CONFIG GET for the directives that a reconcile compares.</param>
 /// <param name="listsUsers">Whether to send ACL LIST too.</param>
 sealed class ServerObserver(
-    IRedisNodes redis,
+    IRedisServers redis,
     string clusterUid,
     ServerDoors doors,
     RedisCredentials? credentials,
@@ -99,7 +99,7 @@ sealed class ServerObserver(
         return string.Join(": ", parts.Where(part => !string.IsNullOrEmpty(part)));
     }
 
-    async Task<PodObservation> AskServerAsync(PodObservation pod, IRedisNode node)
+    async Task<PodObservation> AskServerAsync(PodObservation pod, IRedisServer connection)
     {
         RedisCommand[] commands =
         [
@@ -107,7 +107,7 @@ sealed class ServerObserver(
             ClusterCommands.Info, ClusterCommands.Nodes, SlotJobCommands.Method, config,
             .. listsUsers ? [ServerCommands.AclList] : Array.Empty<RedisCommand>(),
         ];
-        var replies = await node.ExecuteAsync(commands, AnswerTimeout, cancellationToken);
+        var replies = await connection.ExecuteAsync(commands, AnswerTimeout, cancellationToken);
         var info = Info.Read(replies[0]);
         if (!ServerIdentity.TryRead(info, out var identity, out var reason))
         {
@@ -117,7 +117,7 @@ sealed class ServerObserver(
         if (identity != new ServerIdentity(clusterUid, pod.Uid))
         {
             var other = $"{identity.PodUid} of cluster {identity.ClusterUid}";
-            return pod with { WhyNoAnswer = $"{node.Endpoint} answers, but as another pod ({other})" };
+            return pod with { WhyNoAnswer = $"{connection.Endpoint} answers, but as another pod ({other})" };
         }
 
         var nodes = _lines.Read(replies[2]);
@@ -138,7 +138,7 @@ sealed class ServerObserver(
             MasterLogin = masterLogin is null ? null : ClientUsers.Hash(masterLogin),
             MoveMethod = method,
             Volume = VolumeReport.Read(directives, info),
-            Jobs = await AskJobsAsync(node, method),
+            Jobs = await AskJobsAsync(connection, method),
             RefusesUsers = refusesUsers,
             Users = listsUsers && !refusesUsers
                 ? [.. ServerCommands.AclList.Read(replies[5]).Select(AclUser.Parse).OfType<AclUser>()]
@@ -152,12 +152,12 @@ sealed class ServerObserver(
         StringComparer.Ordinal);
 
     /// <summary>Reads the slot migration jobs in a second round trip, only from servers that support them.</summary>
-    async Task<IReadOnlyList<SlotMoveJob>> AskJobsAsync(IRedisNode node, SlotMoveMethod method) => method switch
+    async Task<IReadOnlyList<SlotMoveJob>> AskJobsAsync(IRedisServer connection, SlotMoveMethod method) => method switch
     {
         SlotMoveMethod.ValkeyJob =>
-            await node.ExecuteAsync(SlotJobCommands.ValkeyJobs, AnswerTimeout, cancellationToken),
+            await connection.ExecuteAsync(SlotJobCommands.ValkeyJobs, AnswerTimeout, cancellationToken),
         SlotMoveMethod.RedisTask =>
-            await node.ExecuteAsync(SlotJobCommands.RedisTasks, AnswerTimeout, cancellationToken),
+            await connection.ExecuteAsync(SlotJobCommands.RedisTasks, AnswerTimeout, cancellationToken),
         _ => [],
     };
 

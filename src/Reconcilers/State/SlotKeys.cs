@@ -11,8 +11,8 @@ public sealed record SlotKeys(SlotSet Asked, IReadOnlyDictionary<NodeId, SlotSet
     public static readonly SlotKeys None = new(SlotSet.Empty, new SortedDictionary<NodeId, SlotSet>());
 
     /// <summary>Whether the server holds keys of the slot; null if that is unknown.</summary>
-    public bool? Holds(NodeId node, int slot) =>
-        Asked.Contains(slot) && Held.TryGetValue(node, out var held) ? held.Contains(slot) : null;
+    public bool? Holds(NodeId nodeId, int slot) =>
+        Asked.Contains(slot) && Held.TryGetValue(nodeId, out var held) ? held.Contains(slot) : null;
 }
 
 /// <summary>The masters that hold keys of one slot.</summary>

@@ -31,7 +31,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
     /// <summary>Runs one survey. If a master does not answer, the previous figures are kept.</summary>
     /// <param name="readings">The readings needed for <see cref="LoadRates.Lasting"/>; null to skip the load.</param>
     public async Task RunAsync(
-        IReadOnlyList<Member> masters, Func<Member, IRedisNode> ask, int? readings, CancellationToken token)
+        IReadOnlyList<Member> masters, Func<Member, IRedisServer> ask, int? readings, CancellationToken token)
     {
         var (start, samplers) = (time.GetTimestamp(), new List<SlotSampler>());
         try

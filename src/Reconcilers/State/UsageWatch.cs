@@ -22,7 +22,7 @@ public sealed class UsageWatch(TimeProvider time)
 
     /// <summary>Measures for about a second and treats that as sustained, as a CLI command has no history.</summary>
     internal async Task<UsageObservation> GlanceAsync(
-        ClusterObservation seen, Func<Member, IRedisNode> ask, CancellationToken token)
+        ClusterObservation seen, Func<Member, IRedisServer> ask, CancellationToken token)
     {
         var (survey, wantsLoad) = (new SlotSurvey(time, 3 * Second), WantsLoad(seen));
         if (FindMasters(seen) is { } masters && (wantsLoad || HoldMuch(masters)))
@@ -43,7 +43,7 @@ public sealed class UsageWatch(TimeProvider time)
     }
 
     internal async Task<UsageObservation> LookAsync(
-        ClusterObservation seen, Func<Member, IRedisNode> ask, CancellationToken token)
+        ClusterObservation seen, Func<Member, IRedisServer> ask, CancellationToken token)
     {
         var full = VolumeReport.FindLargestFull(seen);
         var since = full is null ? null : full == _fullVolume ? _usage.VolumesFullSince : seen.At;

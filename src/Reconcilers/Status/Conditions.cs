@@ -47,8 +47,8 @@ public static class Conditions
         ClusterView view,
         Plan plan,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes,
-        int readyNodes,
-        int wantedNodes)
+        int readyServers,
+        int wantedServers)
     {
         List<Refusal> refusals =
         [
@@ -62,7 +62,7 @@ public static class Conditions
         IEnumerable<Condition> work = [JudgeReconciling(view, plan, outcomes), JudgeStalled(refusals)];
         List<Condition> verdicts =
         [
-            JudgeReady(view, plan.Waits, refusals, readyNodes, wantedNodes),
+            JudgeReady(view, plan.Waits, refusals, readyServers, wantedServers),
             .. refusals.Count > 0 ? work.Reverse() : work,
             .. TopologyConditions.Judge(view),
             .. FencedCondition.Judge(view),
@@ -99,11 +99,11 @@ public static class Conditions
         ClusterView view,
         IReadOnlyList<Wait> waits,
         List<Refusal> refusals,
-        int readyNodes,
-        int wantedNodes)
+        int readyServers,
+        int wantedServers)
     {
         var pause = RestoreInPlace.DescribePause(view);
-        var isServing = readyNodes == wantedNodes
+        var isServing = readyServers == wantedServers
             && view is { IsFormed: true, AllAgreeOnRoles: true }
             && view.Members.All(member => member.Server.Cluster.IsOk)
             && !RestoreState.Of(view).WasClosed
@@ -117,9 +117,9 @@ public static class Conditions
                 return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
             }
 
-            var servers = wantedNodes == 1 ? "the server is"
-                : wantedNodes == 2 ? "both servers are"
-                : $"all {wantedNodes} servers are";
+            var servers = wantedServers == 1 ? "the server is"
+                : wantedServers == 2 ? "both servers are"
+                : $"all {wantedServers} servers are";
             var all = $"{servers} ready and all {SlotSet.SlotCount} slots are served";
             return new(Ready, true, "Ready", all);
         }
@@ -127,7 +127,7 @@ public static class Conditions
         // A master that reaches no majority still owns its slots, but rejects every command.
         var down = view.Masters.Where(master => view.Observation.WasFormed && !master.Server.Cluster.IsOk);
         var served = view.ServedSlots.Except(SlotSet.UnionOf(down.Select(master => master.Server.Slots)));
-        var counts = $"{readyNodes} of {Plural.Of(wantedNodes, "server is", "servers are")} ready, "
+        var counts = $"{readyServers} of {Plural.Of(wantedServers, "server is", "servers are")} ready, "
             + $"{served.Count} of {SlotSet.SlotCount} slots are served";
         if (view.Spec.Paused)
         {

@@ -68,7 +68,7 @@ static class QuorumCondition
         .FirstOrDefault();
 
     static bool CanTakeOver(ClusterView view, Member replica) =>
-        NodeHealth.IsInSyncWithItsShard(view, replica)
+        ServerHealth.IsInSyncWithItsShard(view, replica)
         && !replica.Pod.IsTerminating
         && !replica.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover);
 

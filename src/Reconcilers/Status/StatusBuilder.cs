@@ -30,7 +30,7 @@ public static class StatusBuilder
         var ready = view.Members.Count(member =>
             member.Shard < cluster.Spec.Shards
             && member.Ordinal < cluster.Spec.NodesPerShard
-            && NodeHealth.IsReady(view, member));
+            && ServerHealth.IsReady(view, member));
         var shards = view.Observation.Pods.Select(pod => pod.Shard).Distinct().Order();
         return new RedisClusterStatus
         {

@@ -32,7 +32,7 @@ static class TopologyConditions
             member.Shard < view.Spec.Shards
             && member.Ordinal < view.Spec.NodesPerShard
             && !member.Server.IsMaster
-            && NodeHealth.IsInSyncWithItsShard(view, member));
+            && ServerHealth.IsInSyncWithItsShard(view, member));
         var counts = $"{inSync} of {Plural.Of(wanted, "replica is", "replicas are")} in sync";
         return inSync < wanted
             ? new(ReplicasInSync, false, "OutOfSync", counts)

@@ -23,7 +23,7 @@ public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string De
     {
         if (Note.Text is null)
         {
-            cluster.Change(Pod.Name, node => node.Pod = node.Pod with { Metadata = node.Pod.Metadata.With(Note) });
+            cluster.Change(Pod.Name, server => server.Pod = server.Pod with { Metadata = server.Pod.Metadata.With(Note) });
         }
 
         if (Note.Name == FileRequest.Credentials.Name)
@@ -31,8 +31,8 @@ public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string De
             // Simulate that the kubelet updates the files, and that the probe reports their stamp.
             var stamp = FileRequest.Credentials.Codec.Read(Note.Text)?.Stamp;
             var title = $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}";
-            cluster.Change(Pod.Name, node =>
-                node.Config = ProjectedObjects.With(node.Config, [new(VolumeReport.Directive, title)]));
+            cluster.Change(Pod.Name, server =>
+                server.Config = ProjectedObjects.With(server.Config, [new(VolumeReport.Directive, title)]));
         }
     }
 

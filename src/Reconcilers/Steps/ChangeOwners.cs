@@ -30,7 +30,7 @@ public sealed record ChangeOwners<T>(
     public void Project(ProjectedCluster cluster)
     {
         cluster.Objects.Change<T>(Observed.Name!, live => live with { Metadata = Own(live.Metadata) });
-        cluster.Change(Observed.Name!, node => node.Pod = node.Pod with { Metadata = Own(node.Pod.Metadata) });
+        cluster.Change(Observed.Name!, server => server.Pod = server.Pod with { Metadata = Own(server.Pod.Metadata) });
 
         V1ObjectMeta Own(V1ObjectMeta metadata) => metadata with { OwnerReferences = Owners };
     }

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed class StepContext(
     ClusterObservation observation,
     IKubernetesApi kubernetes,
-    IRedisNodes redis,
+    IRedisServers redis,
     IPasswordSource passwords,
     TimeProvider time)
 {
@@ -176,8 +176,8 @@ public sealed class StepContext(
         {
             try
             {
-                var node = redis.Get(server.Endpoint, server.PodUid, _credentials);
-                return WhyNotThatPod(server, await node.ExecuteAsync(WhoAreYou, AnswerTimeout, cancellationToken));
+                var connection = redis.Get(server.Endpoint, server.PodUid, _credentials);
+                return WhyNotThatPod(server, await connection.ExecuteAsync(WhoAreYou, AnswerTimeout, cancellationToken));
             }
             catch (Exception e) when (e is RedisConnectionException or RedisServerException)
             {
@@ -190,14 +190,14 @@ public sealed class StepContext(
     /// Checks whether the server with this node ID is at an address. Returns a description of what answered; null if
     /// nothing or another server did. An error reply, such as LOADING, may be from that server and counts as found.
     /// </summary>
-    public async Task<string?> FindNodeAtAsync(RedisEndpoint endpoint, NodeId node, CancellationToken cancellationToken)
+    public async Task<string?> FindServerAtAsync(RedisEndpoint endpoint, NodeId nodeId, CancellationToken cancellationToken)
     {
         try
         {
             await using var session = await redis.OpenAsync(endpoint, _credentials, FindTimeout, cancellationToken);
             var reply = (await session.ExecuteAsync([ClusterCommands.MyId], FindTimeout, cancellationToken))[0];
             return reply.IsError ? $"a server at {endpoint} answers {reply.ErrorText}"
-                : ClusterCommands.MyId.Read(reply) == node ? $"{endpoint} answers as server {node} again"
+                : ClusterCommands.MyId.Read(reply) == nodeId ? $"{endpoint} answers as server {nodeId} again"
                 : null;
         }
         catch (RedisException)

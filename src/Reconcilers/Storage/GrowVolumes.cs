@@ -204,7 +204,7 @@ public sealed record GrowClaims(IReadOnlyList<ObjectReference> Claims, Quantity 
             });
         }
 
-        cluster.Nodes.ToList().ForEach(node => node.Volume = default(VolumeLevel));
+        cluster.Servers.ToList().ForEach(server => server.Volume = default(VolumeLevel));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Claims.Select(claim =>

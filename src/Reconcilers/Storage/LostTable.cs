@@ -13,7 +13,7 @@ static class LostTable
     public static string? Describe(ClusterView view, PodObservation pod, NodeId spare)
     {
         var names = new NodeNames(view.Observation.Key);
-        var owner = view.NodesWithoutMember()
+        var owner = view.EntriesWithoutMember()
             .Select(known => known.Node)
             .Where(node => !node.Slots.IsEmpty)
             .Where(node => ClusterNames.IsPodOf(view.Observation.Key.Name, pod.Shard, names.PodOf(node) ?? ""))

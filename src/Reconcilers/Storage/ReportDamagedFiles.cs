@@ -30,7 +30,7 @@ public static class ReportDamagedFiles
             return $"{problem}, and its volume has no room for a repair: raise spec.storage.size";
         }
 
-        var value = damage.IsOfTable ? LostTable.Describe(view, pod, damage.Node) : damage.Node.ToString();
+        var value = damage.IsOfTable ? LostTable.Describe(view, pod, damage.NodeId) : damage.NodeId.ToString();
         if (value is null || !IsBestCopy(view, pod))
         {
             return null;

@@ -26,9 +26,9 @@ public sealed record ClusterFigures
 
     public int? LoadSkew { get; init; }
 
-    public required int ReadyNodes { get; init; }
+    public required int ReadyServers { get; init; }
 
-    public required int DesiredNodes { get; init; }
+    public required int DesiredServers { get; init; }
 
     public required int OwnedSlots { get; init; }
 
@@ -74,8 +74,8 @@ public sealed record ClusterFigures
         var cluster = view.Observation.Cluster;
         before = before?.Uid == cluster.Metadata.Uid ? before : null;
         var earlier = before?.Shards ?? [];
-        var desiredNodes = view.Spec.Shards * view.Spec.NodesPerShard;
-        var isWhole = view.ServedSlots.IsFull && status.ReadyNodes == desiredNodes;
+        var desiredServers = view.Spec.Shards * view.Spec.NodesPerShard;
+        var isWhole = view.ServedSlots.IsFull && status.ReadyNodes == desiredServers;
         var changes = earlier.Select(shard => shard.Master?.ChangeIn(view, shard.Index)).ToList();
         var writes = WriteState.Of(view) is { Now.Stage: FollowStage.Following } state ? state : null;
         return new ClusterFigures
@@ -89,8 +89,8 @@ public sealed record ClusterFigures
             LoadSkew = view.Observation.Usage.Figures is { Load: not null } figures
                 ? (int)(Skew.OfLoad(view.Masters, figures)?.Percent ?? 0)
                 : null,
-            ReadyNodes = status.ReadyNodes,
-            DesiredNodes = desiredNodes,
+            ReadyServers = status.ReadyNodes,
+            DesiredServers = desiredServers,
             OwnedSlots = status.SlotsAssigned,
             MovingSlots = status.Operation?.SlotsRemaining ?? 0,
             NotWholeSince = isWhole ? null

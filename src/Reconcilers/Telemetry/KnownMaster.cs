@@ -30,7 +30,7 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
             return null;
         }
 
-        var isFailed = WasMissed || successor.Server.Nodes.Find(Id) is { HasFailed: true };
+        var isFailed = WasMissed || successor.Server.NodeTable.Find(Id) is { HasFailed: true };
         return FindPod(view) switch
         {
             // A preStop hook hands over, and its pod may be gone before the next reconcile.

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Trials;
 /// <param name="Note">The step that records this test as the running one.</param>
 /// <param name="Give">The step that sets the value on the canary alone.</param>
 /// <param name="Generation">The generation of the RedisCluster for which a rejection remains valid.</param>
-public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give, long? Generation) : IStep
+public sealed record GiveValue(NoteTrials Note, MemberReference Server, IStep Give, long? Generation) : IStep
 {
     /// <summary>The maximum length of a recorded rejection. It quotes the value, and annotations are limited.</summary>
     const int MaxRefusal = 1000;
@@ -28,7 +28,7 @@ public sealed record GiveValue(NoteTrials Note, NodeReference Server, IStep Give
 
     public static GiveValue Of(ClusterView view, TrialNotes notes, NewValue value, Member first) => new(
         NoteTrials.Of(view, notes, $"record that {first} tries {value.Field}"),
-        first.Node,
+        first.MemberRef,
         value.GiveTo(first),
         view.Observation.Cluster.Metadata.Generation);
 

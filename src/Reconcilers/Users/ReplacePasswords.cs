@@ -173,9 +173,9 @@ public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLo
             new StepOutcome(StepResult.Done, Description));
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, node => node.Users =
+    public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, server => server.Users =
     [
-        .. from user in node.Users ?? []
+        .. from user in server.Users ?? []
            let hashes = Logins.FirstOrDefault(login => login.User == user.Name)?.Accepted ?? user.LoginWords
            select user with { Login = string.Join(' ', hashes.Order(StringComparer.Ordinal)) },
     ]);

@@ -57,12 +57,12 @@ public sealed record SetUsers(
         var users = Changes.Select(change => change.User).ToList();
         var gone = users.Select(user => user.Name).Concat(Surplus).ToList();
         var readings = Readings;
-        foreach (var node in cluster.Nodes)
+        foreach (var server in cluster.Servers)
         {
-            List<string> closed = [.. Closed.Where(on => on.Server.Pod == node.Name).Select(on => on.File)];
+            List<string> closed = [.. Closed.Where(on => on.Server.Pod == server.Name).Select(on => on.File)];
             var given = users.ConvertAll(user => ClosedModules.Close(
                 ClosedWrites.Apply(user, cluster.Seen.CredentialsSecret, ofModules: []), closed, commands: []));
-            node.Users = node.Users is null ? null : [.. node.Users.Where(user => !gone.Contains(user.Name)), .. given];
+            server.Users = server.Users is null ? null : [.. server.Users.Where(user => !gone.Contains(user.Name)), .. given];
             readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
 

@@ -1,7 +1,7 @@
 namespace Slotwise.Redis;
 
 /// <summary>Keeps one connection per server, opened at first use and closed when idle, forgotten or outdated.</summary>
-public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
+public sealed class RedisConnectionPool : IRedisServers, IAsyncDisposable
 {
     /// <summary>The maximum number of concurrent connection attempts.</summary>
     public const int MaxDials = 256;
@@ -16,7 +16,7 @@ public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
 
     readonly RedisConnectionOptions _options;
     readonly SemaphoreSlim _dials = new(MaxDials);
-    readonly Dictionary<string, PooledRedisNode> _nodes = [];
+    readonly Dictionary<string, PooledRedisServer> _servers = [];
     readonly Lock _lock = new();
     readonly ITimer _sweeper;
     bool _isDisposed;
@@ -30,23 +30,23 @@ public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
     /// <summary>Called with a server's key when it closes an idle connection, as on exit. Set it before use.</summary>
     public Action<string>? OnLost { get; set; }
 
-    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
     {
-        PooledRedisNode? replaced;
-        PooledRedisNode node;
+        PooledRedisServer? replaced;
+        PooledRedisServer server;
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (_nodes.TryGetValue(key, out replaced) && replaced.Endpoint == endpoint && replaced.Credentials == credentials)
+            if (_servers.TryGetValue(key, out replaced) && replaced.Endpoint == endpoint && replaced.Credentials == credentials)
             {
                 return replaced;
             }
 
-            _nodes[key] = node = new PooledRedisNode(endpoint, credentials, _options, _dials, () => OnLost?.Invoke(key));
+            _servers[key] = server = new PooledRedisServer(endpoint, credentials, _options, _dials, () => OnLost?.Invoke(key));
         }
 
         replaced?.Retire();
-        return node;
+        return server;
     }
 
     public async Task<IRedisSession> OpenAsync(
@@ -73,45 +73,45 @@ public sealed class RedisConnectionPool : IRedisNodes, IAsyncDisposable
 
     public void Forget(string key)
     {
-        PooledRedisNode? node;
+        PooledRedisServer? server;
         lock (_lock)
         {
-            _nodes.Remove(key, out node);
+            _servers.Remove(key, out server);
         }
 
-        node?.Retire();
+        server?.Retire();
     }
 
     /// <summary>Closes all connections. Batches in flight complete first.</summary>
     public async ValueTask DisposeAsync()
     {
-        List<PooledRedisNode> nodes;
+        List<PooledRedisServer> servers;
         lock (_lock)
         {
             _isDisposed = true;
-            nodes = [.. _nodes.Values];
-            _nodes.Clear();
+            servers = [.. _servers.Values];
+            _servers.Clear();
         }
 
         await _sweeper.DisposeAsync();
-        nodes.ForEach(node => node.Retire());
+        servers.ForEach(server => server.Retire());
     }
 
     void Sweep()
     {
-        List<PooledRedisNode> idle = [];
+        List<PooledRedisServer> idle = [];
         lock (_lock)
         {
-            foreach (var (key, node) in _nodes)
+            foreach (var (key, server) in _servers)
             {
-                if (node.IdleTime >= MaxIdle)
+                if (server.IdleTime >= MaxIdle)
                 {
-                    idle.Add(node);
-                    _nodes.Remove(key);
+                    idle.Add(server);
+                    _servers.Remove(key);
                 }
             }
         }
 
-        idle.ForEach(node => node.Retire());
+        idle.ForEach(server => server.Retire());
     }
 }

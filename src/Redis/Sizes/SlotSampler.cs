@@ -2,7 +2,7 @@ namespace Slotwise.Redis.Sizes;
 
 /// <summary>Estimates a master's slot sizes from key counts, one key per slot, and more keys of large slots.</summary>
 /// <param name="isLate">Stops the sampling when it returns true. Counting is not affected.</param>
-public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, CancellationToken token)
+public sealed class SlotSampler(IRedisServer server, Func<bool> isLate, CancellationToken token)
 {
     /// <summary>The slots or keys per pipeline. One pipeline delays clients by a millisecond or two.</summary>
     const int AtOnce = 1000;
@@ -33,7 +33,7 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
         foreach (var some in slots.Chunk(AtOnce))
         {
             var counts = hasStats
-                ? await node.ExecuteAsync(SlotStats.Between(some[0], some[^1]), AnswerWithin, token)
+                ? await server.ExecuteAsync(SlotStats.Between(some[0], some[^1]), AnswerWithin, token)
                 : some.Zip(
                     await AskAsync(some.Select(ClusterCommands.CountKeysInSlot)),
                     (slot, reply) => new SlotStats(slot, Replies.Integer(reply.ThrowIfError())));
@@ -44,7 +44,7 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
     /// <summary>Reads the microseconds spent in scripts. Those without a #!lua line count for no slot.</summary>
     public async Task<long> ReadScriptTimeAsync()
     {
-        var info = await node.ExecuteAsync(ServerCommands.Info("commandstats"), AnswerWithin, token);
+        var info = await server.ExecuteAsync(ServerCommands.Info("commandstats"), AnswerWithin, token);
         return Spent("eval") + Spent("evalsha") + Spent("eval_ro") + Spent("evalsha_ro");
 
         long Spent(string command) => info[$"cmdstat_{command}"]?.Split('=', ',') is [_, _, "usec", var digits, ..]
@@ -94,7 +94,7 @@ public sealed class SlotSampler(IRedisNode node, Func<bool> isLate, Cancellation
         var replies = new List<RespValue>();
         foreach (var some in commands.Chunk(AtOnce))
         {
-            replies.AddRange(await node.ExecuteAsync(some, AnswerWithin, token));
+            replies.AddRange(await server.ExecuteAsync(some, AnswerWithin, token));
         }
 
         return replies;

@@ -37,7 +37,7 @@ static class PodPrompt
         LiveApi api, ClusterPicture picture, string? named, RedisCredentials? login, CancellationToken token)
     {
         var cluster = NamespacedName.Of(picture.Resource);
-        var pods = picture.Pods.Where(pod => pod.Endpoint is not null).OrderBy(pod => (pod.Node is null, !pod.IsReady));
+        var pods = picture.Pods.Where(pod => pod.Endpoint is not null).OrderBy(pod => (pod.Server is null, !pod.IsReady));
         var server = pods.ThenBy(pod => !IsMaster(pod)).FirstOrDefault(pod => pod.Name == (named ?? pod.Name))
             ?? throw new UserErrorException(
                 $"{named ?? cluster.Name} has no running server: slotwise status {cluster.Name} says why");
@@ -71,8 +71,8 @@ static class PodPrompt
     }
 
     /// <summary>Returns half of the container's memory headroom, or the minimum if the server did not answer.</summary>
-    static long RoomIn(PodPicture pod) => pod.Node is { } node
-        ? Math.Min(MostMemory, ContainerMemory.Of(node.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
+    static long RoomIn(PodPicture pod) => pod.Server is { } server
+        ? Math.Min(MostMemory, ContainerMemory.Of(server.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
         : LeastMemory;
 
     static string Encode(string password) => string.Concat(

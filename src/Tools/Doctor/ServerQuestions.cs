@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Doctor;
 sealed record ServerAnswers(ServerFacts Facts, string Info, string ClusterInfo, string ClusterNodes);
 
 /// <summary>Runs the doctor's extra queries on the servers, as the operator's user. Reads no keys or values.</summary>
-sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
+sealed class ServerQuestions(IRedisServers redis, ClusterView view)
 {
     /// <summary>A short timeout, since the server answered a moment ago.</summary>
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
@@ -60,7 +60,7 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
     /// Counts a master's keys in slots that it does not own. Counts its own slots first, which are fewer, and the
     /// others only if it has more keys than those hold.
     /// </summary>
-    static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(Member member, IRedisNode server, CancellationToken cancellationToken)
+    static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(Member member, IRedisServer server, CancellationToken cancellationToken)
     {
         if (member.Server is not { IsMaster: true, HoldsKeys: true, Slots.IsFull: false })
         {
@@ -82,7 +82,7 @@ sealed class ServerQuestions(IRedisNodes redis, ClusterView view)
     }
 
     async Task<IReadOnlyDictionary<string, T>> AskEachAsync<T>(
-        IEnumerable<Member> members, Func<Member, IRedisNode, Task<T>> ask, CancellationToken cancellationToken)
+        IEnumerable<Member> members, Func<Member, IRedisServer, Task<T>> ask, CancellationToken cancellationToken)
     {
         var login = Credentials.ForOperator(view.Observation.CredentialsSecret);
         var answers = new SortedDictionary<string, T>(StringComparer.Ordinal);

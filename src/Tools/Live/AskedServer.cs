@@ -19,8 +19,8 @@ sealed record AskedServer(string Pod, int Shard, bool IsMaster, RedisEndpoint? E
     /// <summary>Pipelines the commands. Errors of individual commands are returned as replies.</summary>
     public async Task<RespValue[]> AskAsync(IEnumerable<RedisCommand> commands, CancellationToken token)
     {
-        var node = Sessions.Pool.Get(Address, Pod, Sessions.Login);
-        var replies = await node.ExecuteAsync([.. Greeting, .. commands], Sessions.Patience, token);
+        var server = Sessions.Pool.Get(Address, Pod, Sessions.Login);
+        var replies = await server.ExecuteAsync([.. Greeting, .. commands], Sessions.Patience, token);
         return [.. replies.Skip(Greeting.Length)];
     }
 

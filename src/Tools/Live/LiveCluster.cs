@@ -6,14 +6,14 @@ namespace Slotwise.Tools.Live;
 sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName name) : IAsyncDisposable
 {
     readonly RedisConnectionPool _redis = new();
-    ForwardedNodes? _forwarded;
+    ForwardedServers? _forwarded;
     bool _isRouteKnown;
     bool _isForwarding;
 
     public LiveApi Api { get; } = new(configuration);
 
     /// <summary>The connections for further queries to the servers.</summary>
-    public IRedisNodes Redis => _isForwarding ? _forwarded! : _redis;
+    public IRedisServers Redis => _isForwarding ? _forwarded! : _redis;
 
     /// <summary>Maps a pod's address to its forwarded local port. Null while pods are reached directly.</summary>
     public Func<RedisEndpoint, RedisEndpoint>? Forward => _isForwarding ? _forwarded!.Map : null;
@@ -111,7 +111,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     /// </param>
     public async Task<T> AskAsync<T>(IReadOnlyList<V1Pod> pods, Func<Task<(T, bool?)>> lookAsync)
     {
-        (_forwarded ??= new ForwardedNodes(Api, name.Namespace)).Pods = pods;
+        (_forwarded ??= new ForwardedServers(Api, name.Namespace)).Pods = pods;
         var (seen, hasAnswered) = await lookAsync();
         if (hasAnswered == false && !_isRouteKnown && !_forwarded.IsForbidden)
         {

@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Live;
 /// Detects whether an operator manages a cluster, from its connections to the servers or the status'
 /// observedGeneration. The lease is no evidence: there may be none, or the user may not read it.
 /// </summary>
-sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
+sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view)
 {
     const int ServersAsked = 3;
     const int Looks = 4;
@@ -78,7 +78,7 @@ sealed class OperatorPresence(LiveApi api, IRedisNodes redis, ClusterView view)
             // Our own connection would look like the operator's.
             redis.Forget(member.Pod.Uid);
             var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
-            var reply = (await server.ExecuteAsync([ClientList], ForwardedNodes.ConnectWithin, cancellationToken))[0];
+            var reply = (await server.ExecuteAsync([ClientList], ForwardedServers.ConnectWithin, cancellationToken))[0];
             return reply.IsError ? null : ListsOperator(reply.AsText() ?? "", [.. view.Observation.Pods.Select(pod => pod.Address)]);
         }
         catch (RedisException)

@@ -29,8 +29,8 @@ sealed class ServerSessions : IAsyncDisposable
            let endpoint = pod.Endpoint is { } address ? picture.Forward?.Invoke(address) ?? address : pod.Endpoint
            select new AskedServer(pod.Name, pod.Shard, pod.Name == master?.Name, endpoint, this)
            {
-               Slots = master?.Node?.Myself.Slots ?? SlotSet.Empty,
-               IsInSync = pod.Node?.Info.IsMasterLinkUp == true,
+               Slots = master?.Server?.Myself.Slots ?? SlotSet.Empty,
+               IsInSync = pod.Server?.Info.IsMasterLinkUp == true,
            },
     ];
 

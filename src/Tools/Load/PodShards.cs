@@ -51,7 +51,7 @@ sealed class PodShards
                 var shard = pod.Shard.ToString(CultureInfo.InvariantCulture);
                 shards[endpoint with { Tls = null }] = shard;
                 shards[new RedisEndpoint(picture.HostOf(pod), endpoint.Port)] = shard;
-                shards[new RedisEndpoint(pod.Node?.Myself.Ip ?? endpoint.Host, endpoint.Port)] = shard;
+                shards[new RedisEndpoint(pod.Server?.Myself.Ip ?? endpoint.Host, endpoint.Port)] = shard;
             }
         }
 

@@ -45,7 +45,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
     public string? FindSuccess(ClusterView view) =>
         FindPending(view) is null
         && view.MembersOf(Pod.Shard).FirstOrDefault(member => member.Ordinal == Pod.Ordinal) is { } successor
-        && NodeHealth.IsReady(view, successor)
+        && ServerHealth.IsReady(view, successor)
             ? $"{successor} runs on node {successor.Pod.Host}{(Claim is null ? "" : " with a new volume")}, "
                 + $"and has the keys of shard {Pod.Shard}."
             : null;

@@ -17,8 +17,8 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     public Skew? Skew => Skew.Find(
         [
             .. from pod in Pods
-               where pod.Node is { Myself.Slots.IsEmpty: false }
-               select (pod.Shard, pod.Node!.Info.KeyMemory),
+               where pod.Server is { Myself.Slots.IsEmpty: false }
+               select (pod.Shard, pod.Server!.Info.KeyMemory),
         ],
         Skew.LeastBytes);
 
@@ -30,19 +30,19 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
     public int ReadyPods => Wanted.Count(pod => pod.IsReady);
 
     /// <summary>Whether any server answered. If not, only the resource's status is known.</summary>
-    public bool IsRedisReachable => Pods.Any(pod => pod.Node is not null);
+    public bool IsRedisReachable => Pods.Any(pod => pod.Server is not null);
 
     /// <summary>Whether pods are ready but no server answers, as from outside Kubernetes.</summary>
     public bool IsRedisHidden => !IsRedisReachable && ReadyPods > 0;
 
     /// <summary>The number of servers that know at least the desired number of members.</summary>
-    public int NodesThatKnowAll => Wanted.Count(pod => pod.Node?.KnownNodes >= WantedPods);
+    public int JoinedServers => Wanted.Count(pod => pod.Server?.KnownNodes >= WantedPods);
 
     public int Slots => IsRedisReachable
-        ? Pods.Aggregate(SlotSet.Empty, (slots, pod) => slots.Union(pod.Node?.Myself is { IsMaster: true } master ? master.Slots : SlotSet.Empty)).Count
+        ? Pods.Aggregate(SlotSet.Empty, (slots, pod) => slots.Union(pod.Server?.Myself is { IsMaster: true } master ? master.Slots : SlotSet.Empty)).Count
         : Resource.Status?.SlotsAssigned ?? 0;
 
-    public int ReplicasInSync => Wanted.Count(pod => pod.Node is { Myself.IsMaster: false, Info.IsMasterLinkUp: true });
+    public int ReplicasInSync => Wanted.Count(pod => pod.Server is { Myself.IsMaster: false, Info.IsMasterLinkUp: true });
 
     /// <summary>The slots left to move according to the status, or null if none are moving.</summary>
     public int? SlotsToMove => Resource.Status?.Operation?.SlotsRemaining;
@@ -85,13 +85,13 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
         var pods = Pods.Where(pod => pod.Shard == shard).ToList();
         var names = new NodeNames(NamespacedName.Of(Resource));
         var believed = Pods.SelectMany(pod => pod.Table).Where(node => !node.Slots.IsEmpty).Select(names.PodOf);
-        return pods.Where(pod => pod.Node is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
-                .MaxBy(pod => pod.Node!.Myself.ConfigEpoch)
-            ?? pods.Find(pod => pod.Node is null && (pods.Count == 1 || believed.Contains(pod.Name)))
-            ?? pods.Find(pod => pod.Node is { Myself.IsMaster: true } && !pods.Exists(HasKeys));
+        return pods.Where(pod => pod.Server is { Myself: { IsMaster: true, Slots.IsEmpty: false } })
+                .MaxBy(pod => pod.Server!.Myself.ConfigEpoch)
+            ?? pods.Find(pod => pod.Server is null && (pods.Count == 1 || believed.Contains(pod.Name)))
+            ?? pods.Find(pod => pod.Server is { Myself.IsMaster: true } && !pods.Exists(HasKeys));
 
         // A new shard has no slots yet. Neither has a master that has restarted empty beside its replica.
-        static bool HasKeys(PodPicture pod) => pod.Node?.Info.KeyCount > 0;
+        static bool HasKeys(PodPicture pod) => pod.Server?.Info.KeyCount > 0;
     }
 
     public string HostOf(PodPicture pod) => ClusterNames.StableHost(NamespacedName.Of(Resource), pod.Name);
@@ -110,7 +110,7 @@ sealed record ClusterPicture(RedisCluster Resource, IReadOnlyList<PodPicture> Po
 /// One pod, such as <c>sample-0-1</c>, with its Ready condition and any reason why it cannot start, such as a missing
 /// image. Node is what its server reports, or null if that did not answer.
 /// </summary>
-sealed record PodPicture(string Name, int Shard, bool IsReady, string? Trouble, NodePicture? Node)
+sealed record PodPicture(string Name, int Shard, bool IsReady, string? Trouble, ServerSnapshot? Server)
 {
     /// <summary>Its index in its shard, parsed from its name.</summary>
     public int Ordinal => int.TryParse(Name[(Name.LastIndexOf('-') + 1)..], System.Globalization.CultureInfo.InvariantCulture, out var ordinal) ? ordinal : 0;
@@ -127,4 +127,4 @@ sealed record PodPicture(string Name, int Shard, bool IsReady, string? Trouble, 
 /// A server's own line of CLUSTER NODES, its INFO, and the number of servers that it knows, including itself but not
 /// pending handshakes.
 /// </summary>
-sealed record NodePicture(ClusterNode Myself, RedisInfo Info, int KnownNodes);
+sealed record ServerSnapshot(ClusterNode Myself, RedisInfo Info, int KnownNodes);

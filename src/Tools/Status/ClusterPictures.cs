@@ -10,7 +10,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
 {
     bool _wasRefused;
 
-    TimeSpan AnswerWithin => live.Forward is null ? TimeSpan.FromSeconds(1) : ForwardedNodes.ConnectWithin;
+    TimeSpan AnswerWithin => live.Forward is null ? TimeSpan.FromSeconds(1) : ForwardedServers.ConnectWithin;
 
     public LiveCluster Live => live;
 
@@ -95,7 +95,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
     {
         var name = pod.Metadata.Name ?? "";
         var isReady = IsReady(pod);
-        var picture = new PodPicture(name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, Trouble(pod), Node: null)
+        var picture = new PodPicture(name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, Trouble(pod), Server: null)
         {
             MemoryLimit = (long?)RedisConfig.MemoryLimit(PodTemplates.RedisOf(new() { Spec = pod.Spec })?.Resources),
         };
@@ -117,8 +117,8 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
             {
                 var replies = await live.Redis.Get(endpoint, pod.Metadata.Uid ?? "", login).ExecuteAsync([ClusterCommands.Nodes, info], AnswerWithin, cancellationToken);
                 var nodes = ClusterCommands.Nodes.Read(replies[0]);
-                var node = nodes.Myself is { } myself ? new NodePicture(myself, info.Read(replies[1]), nodes.Nodes.Count(other => !other.IsInHandshake)) : null;
-                return picture with { Node = node, Table = nodes.Nodes, Endpoint = endpoint };
+                var server = nodes.Myself is { } myself ? new ServerSnapshot(myself, info.Read(replies[1]), nodes.Nodes.Count(other => !other.IsInHandshake)) : null;
+                return picture with { Server = server, Table = nodes.Nodes, Endpoint = endpoint };
             });
         }
         catch (RedisException error)

@@ -32,7 +32,7 @@ static class LiveView
         AddBar(grid, "pods ready", picture.ReadyPods, picture.WantedPods);
         if (!picture.IsRedisHidden)
         {
-            AddBar(grid, "servers joined", picture.NodesThatKnowAll, picture.WantedPods);
+            AddBar(grid, "servers joined", picture.JoinedServers, picture.WantedPods);
         }
 
         AddBar(grid, "slots", picture.Slots, SlotSet.SlotCount);

@@ -19,16 +19,16 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
     {
         var pods = picture.Pods.Where(pod => pod.Shard == index).ToList();
         // While the cluster forms, servers without slots also report as masters, so pick the one with most slots.
-        var master = pods.Where(pod => pod.Node is { Myself.IsMaster: true }).MaxBy(pod => pod.Node!.Myself.Slots.Count);
+        var master = pods.Where(pod => pod.Server is { Myself.IsMaster: true }).MaxBy(pod => pod.Server!.Myself.Slots.Count);
         var replicas = pods.Where(pod => pod != master).Select(pod => $"{pod.Name} {Describe(pod, master)}");
-        var node = master?.Node;
+        var server = master?.Server;
         return new ShardRow(
             Number(index),
             master?.Name ?? Unknown,
             pods.Count > (master is null ? 0 : 1) ? string.Join(", ", replicas) : Unknown,
-            node is null or { Myself.Slots.IsEmpty: true } ? Unknown : Describe(node.Myself.Slots),
-            node is null ? Unknown : Number(node.Info.KeysByDatabase.GetValueOrDefault(0)),
-            node is null ? Unknown : ByteText.Of(node.Info.UsedMemory));
+            server is null or { Myself.Slots.IsEmpty: true } ? Unknown : Describe(server.Myself.Slots),
+            server is null ? Unknown : Number(server.Info.KeysByDatabase.GetValueOrDefault(0)),
+            server is null ? Unknown : ByteText.Of(server.Info.UsedMemory));
     }
 
     static ShardRow BuildFromReport(ClusterPicture picture, int index)
@@ -43,12 +43,12 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
             Unknown);
     }
 
-    static string Describe(PodPicture pod, PodPicture? master) => pod.Node switch
+    static string Describe(PodPicture pod, PodPicture? master) => pod.Server switch
     {
         null => pod.IsReady ? "(no answer)" : "(not ready)",
         { Myself.IsMaster: true } => "(joining)",
         { Info.IsMasterLinkUp: false } => "(link down)",
-        var node when node.Myself.MasterId != master?.Node?.Myself.Id => "(follows another shard)",
+        var server when server.Myself.MasterId != master?.Server?.Myself.Id => "(follows another shard)",
         _ => "(in sync)",
     };
 

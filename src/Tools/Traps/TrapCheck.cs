@@ -19,7 +19,7 @@ public static class TrapCheck
         var shards = Enumerable.Range(0, cluster.Spec.Shards).Select(shard => ClusterNames.Shard(name, shard)).ToList();
         IEnumerable<string> taken =
         [
-            .. Named(others.Services, [ClusterNames.ClientService(name), ClusterNames.NodesService(name)]),
+            .. Named(others.Services, [ClusterNames.ClientService(name), ClusterNames.HeadlessService(name)]),
             .. Named(others.Sets, shards),
             .. Named(others.Budgets, shards),
             .. Named(others.Secrets, NeededSecrets(cluster)),

@@ -35,7 +35,7 @@ static class Pictures
 
     public static ClusterPicture FromAfar { get; } = Ready with
     {
-        Pods = [.. Ready.Pods.Select(pod => pod with { Node = null })],
+        Pods = [.. Ready.Pods.Select(pod => pod with { Server = null })],
     };
 
     /// <summary>Slots move, and so many of them are left.</summary>
@@ -68,14 +68,14 @@ static class Pictures
         ],
     };
 
-    static PodPicture Pod(int shard, int ordinal, NodePicture node) => new($"sample-{shard}-{ordinal}", shard, true, null, node);
+    static PodPicture Pod(int shard, int ordinal, ServerSnapshot node) => new($"sample-{shard}-{ordinal}", shard, true, null, node);
 
-    static NodePicture Master(int index, SlotSet slots) => new(
+    static ServerSnapshot Master(int index, SlotSet slots) => new(
         new ClusterNode { Id = Id(index), Flags = ClusterNodeFlags.Master, Slots = slots },
         RedisInfo.Parse($"used_memory:{1536 * 1024 * (index + 1)}\r\ndb0:keys={1234567 * index},expires=0,avg_ttl=0\r\n"),
         KnownNodes: 6);
 
-    static NodePicture Replica(int index, int master, string link) => new(
+    static ServerSnapshot Replica(int index, int master, string link) => new(
         new ClusterNode { Id = Id(index), Flags = ClusterNodeFlags.Replica, MasterId = Id(master) },
         RedisInfo.Parse($"master_link_status:{link}\r\n"),
         KnownNodes: 6);

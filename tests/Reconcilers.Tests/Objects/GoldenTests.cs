@@ -27,7 +27,7 @@ public sealed class GoldenTests
         [
             Credentials.BuildSecret(cluster, "operator-password", "replication-password", optional: name == "metrics" ? [(Credentials.ExporterUser, "exporter-password")] : []),
             .. name == "metrics" ? [] : (IKubernetesObject[])[ConfigMaps.Build(cluster)],
-            Services.BuildNodes(cluster),
+            Services.BuildHeadless(cluster),
             Services.BuildClient(cluster),
             Policies.BuildNetworkPolicy(cluster),
             StatefulSets.Build(cluster, 1),

@@ -32,7 +32,7 @@ sealed class Given
     readonly SortedDictionary<string, string> _annotations = new(StringComparer.Ordinal);
     readonly SortedDictionary<(int Shard, string Name), string?> _notes = [];
     readonly SortedDictionary<string, HostObservation> _hosts = new(StringComparer.Ordinal);
-    readonly List<UnknownNode> _unknown = [];
+    readonly List<UnknownServer> _unknown = [];
     readonly List<Func<ClusterObservation, ClusterObservation>> _changes = [];
     RedisClusterSpec _spec;
     RedisClusterSpec? _builtFor;
@@ -189,7 +189,7 @@ sealed class Given
         });
 
     /// <summary>A node that answered and is none of the pods.</summary>
-    public Given Answered(UnknownNode node)
+    public Given Answered(UnknownServer node)
     {
         _unknown.Add(node);
         return this;
@@ -244,7 +244,7 @@ sealed class Given
             Pods = pods,
             Hosts = [.. _hosts.Values],
             Keys = topology.Keys,
-            UnknownNodes = _unknown,
+            UnknownServers = _unknown,
         };
         return new ClusterView(_changes.Aggregate(observation, (changed, change) => change(changed)));
     }

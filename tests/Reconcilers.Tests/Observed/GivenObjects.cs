@@ -24,7 +24,7 @@ sealed class GivenObjects(RedisCluster cluster)
         var shards = Enumerable.Range(0, cluster.Spec.Shards).ToList();
         return new ClusterObjects
         {
-            Services = [Live(Services.BuildNodes(cluster)), Live(Services.BuildClient(cluster))],
+            Services = [Live(Services.BuildHeadless(cluster)), Live(Services.BuildClient(cluster))],
             ConfigMaps = [Live(ConfigMaps.Build(cluster))],
             Secrets =
             [

@@ -147,7 +147,7 @@ static class HandoverSituations
     public static string Ask(Member server, string question) => question switch
     {
         "CLUSTER MYID" => $"{server.Id}",
-        "CLUSTER NODES" => string.Join('\n', NodeLine.AllOf(server.Server.Nodes)),
+        "CLUSTER NODES" => string.Join('\n', NodeLine.AllOf(server.Server.NodeTable)),
         "CONFIG GET" =>
             $"{VolumeReport.Directive}\n{server.Server.Config.GetValueOrDefault(VolumeReport.Directive, "{title}")}",
         "CLUSTER INFO" => Print(

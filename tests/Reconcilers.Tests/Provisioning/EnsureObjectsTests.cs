@@ -97,7 +97,7 @@ public sealed class EnsureObjectsTests
             "a shard that is to be removed was stopped when it was empty",
             Given.Cluster(3)
                 .Wants(spec => spec with { Shards = 2 })
-                .Noted(2, ShardNotes.RetiredNodes.Name, "")
+                .Noted(2, ShardNotes.RetiredNodeIds.Name, "")
                 .StatefulSet(2, Stop)
         },
 

@@ -48,7 +48,7 @@ public sealed class WatchMovesTests
     }
 
     /// <summary>A server, and a clock that only its answers advance.</summary>
-    sealed class Source(int[] answers, bool ends) : TimeProvider, IRedisNodes, IRedisNode
+    sealed class Source(int[] answers, bool ends) : TimeProvider, IRedisServers, IRedisServer
     {
         public int Answered { get; private set; }
 
@@ -58,7 +58,7 @@ public sealed class WatchMovesTests
 
         public override long GetTimestamp() => answers.Take(Answered).Sum();
 
-        public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => this;
+        public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => this;
 
         public Task<IReadOnlyList<RespValue>> ExecuteAsync(
             IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ public sealed class SlotSurveyTests
         Assert.InRange(time.Elapsed / (survey.RestsUntil - start), 0.009, 0.01);
     }
 
-    sealed class SlowEmptyNode(FakeTimeProvider time) : IRedisNode
+    sealed class SlowEmptyNode(FakeTimeProvider time) : IRedisServer
     {
         public RedisEndpoint Endpoint => new("localhost", 6379);
 

@@ -125,9 +125,9 @@ public sealed class RealClusterTests
         Assert.StartsWith("BUMPED", await Ask(target, ClusterCommands.BumpEpoch), StringComparison.Ordinal);
     }
 
-    static Task<T> Ask<T>(IRedisNode node, RedisCommand<T> command) => node.ExecuteAsync(command, Patience, TestContext.Current.CancellationToken);
+    static Task<T> Ask<T>(IRedisServer node, RedisCommand<T> command) => node.ExecuteAsync(command, Patience, TestContext.Current.CancellationToken);
 
-    static Task<ClusterNodesTable[]> Tables(IEnumerable<IRedisNode> nodes) => Task.WhenAll(nodes.Select(node => Ask(node, ClusterCommands.Nodes)));
+    static Task<ClusterNodesTable[]> Tables(IEnumerable<IRedisServer> nodes) => Task.WhenAll(nodes.Select(node => Ask(node, ClusterCommands.Nodes)));
 
     static async Task Until(Func<Task<bool>> condition)
     {

@@ -267,5 +267,5 @@ public sealed class RedisConnectionPoolTests
     static RedisConnectionPool Pool(TimeProvider? time = null) =>
         new(new RedisConnectionOptions { ConnectTimeout = Patience, CommandTimeout = Patience, TimeProvider = time ?? TimeProvider.System });
 
-    static async Task PingAsync(IRedisNode node) => Assert.Equal([RespValue.Pong], await node.ExecuteAsync([ServerCommands.Ping], Patience, Stop));
+    static async Task PingAsync(IRedisServer node) => Assert.Equal([RespValue.Pong], await node.ExecuteAsync([ServerCommands.Ping], Patience, Stop));
 }

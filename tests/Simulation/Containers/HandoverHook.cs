@@ -13,7 +13,7 @@ namespace Slotwise.Simulation.Containers;
 /// </summary>
 sealed class HandoverHook(
     Simulator simulator,
-    IRedisNodes nodes,
+    IRedisServers nodes,
     ContainerStart start,
     Tenure tenure,
     SortedDictionary<string, string> directives,

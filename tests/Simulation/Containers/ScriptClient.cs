@@ -6,7 +6,7 @@ using Slotwise.Simulation.World;
 namespace Slotwise.Simulation.Containers;
 
 /// <summary>redis-cli as the scripts use it: a connection for each question, by TLS if the pod's files say so, and silence where there is no answer.</summary>
-sealed class ScriptClient(IRedisNodes nodes, ContainerStart start, string password)
+sealed class ScriptClient(IRedisServers nodes, ContainerStart start, string password)
 {
     readonly RedisTls? _tls = StartFiles.ReadTls(start);
 

@@ -154,7 +154,7 @@ sealed class RealSubject : ISubject, IAsyncDisposable
     // 127.0.0.0/8 is all loopback: so every subject of every process has addresses of its own.
     string Address(int server) => string.Create(CultureInfo.InvariantCulture, $"127.{10 + (Environment.ProcessId % 200)}.{_number}.{server + 1}");
 
-    IRedisNode Node(int server) => _pool.Get(new RedisEndpoint(Address(server), 6379), Address(server), null);
+    IRedisServer Node(int server) => _pool.Get(new RedisEndpoint(Address(server), 6379), Address(server), null);
 
     async Task<bool> TryLearnAsync(int server)
     {

@@ -46,7 +46,7 @@ sealed class EveryWorld() : Law("9", "a step is right in every world that fits t
         AssignSlots assign when assign.Slots.Overlaps(world.Owns) || assign.Slots.Overlaps(world.Holds) => "these slots get a second owner without their keys",
         RecoverSlots recover when recover.Slots.Overlaps(world.Owns) || recover.Slots.Overlaps(world.Holds) => "these slots get a second owner without their keys",
         RaiseEpoch raise when raise.Slots.Overlaps(world.Owns) && !TookOver(observation, raise, world) => "it deletes its keys when it hears of the epoch",
-        ForgetNodes { AreForeign: false } forget when world.Id is { } id && forget.Nodes.Contains(id) => "a node is forgotten that comes back",
+        ForgetServers { AreForeign: false } forget when world.Id is { } id && forget.NodeIds.Contains(id) => "a node is forgotten that comes back",
         CloseSlots close when close.Slots.Overlaps(world.Gets) && !IsReplaced(observation, world) => "keys that it got already are found by nobody",
         DeleteObject<V1StatefulSet> delete when delete.Name == world.Set && world.IsAlive => "what it owns goes with its pod",
         RetirePods retire when retire.Change.Set.Name == world.Set && retire.MustBeEmpty && world.IsAlive && !(world.Owns.IsEmpty && world.Holds.IsEmpty) => "what it owns goes with its pod",

@@ -45,7 +45,7 @@ static class PossibleWorlds
         yield return new PossibleWorld(pod.Name, pod.Set, true, null, unheard, unheard) { Ids = ids };
         foreach (var id in ids)
         {
-            var believed = observation.Members.Select(member => member.Server!.Nodes.Find(id)).OfType<ClusterNode>().Aggregate(SlotSet.Empty, (all, node) => all.Union(node.Slots));
+            var believed = observation.Members.Select(member => member.Server!.NodeTable.Find(id)).OfType<ClusterNode>().Aggregate(SlotSet.Empty, (all, node) => all.Union(node.Slots));
             var gets = Open(observation, id, server => server.Migrating);
             yield return new PossibleWorld(pod.Name, pod.Set, true, id, believed, believed.Union(gets).Union(Open(observation, id, server => server.Importing))) { Ids = ids, Gets = gets };
         }
@@ -56,7 +56,7 @@ static class PossibleWorlds
     {
         var present = new SortedSet<NodeId>(observation.Members.Select(member => member.Server!.Id));
         var ids = new SortedSet<NodeId>();
-        foreach (var entries in observation.Members.SelectMany(member => member.Server!.Nodes.Nodes).Where(node => !node.IsInHandshake && !present.Contains(node.Id)).GroupBy(node => node.Id))
+        foreach (var entries in observation.Members.SelectMany(member => member.Server!.NodeTable.Nodes).Where(node => !node.IsInHandshake && !present.Contains(node.Id)).GroupBy(node => node.Id))
         {
             var hostname = entries.Select(entry => entry.Hostname).FirstOrDefault(name => name.Length > 0) ?? "";
             var announced = new NodeNames(observation.Key).PodOf(entries.Key, hostname);
@@ -70,7 +70,7 @@ static class PossibleWorlds
     }
 
     static SlotSet Believed(ClusterObservation observation) =>
-        observation.Members.SelectMany(member => member.Server!.Nodes.Nodes).Aggregate(SlotSet.Empty, (all, node) => all.Union(node.Slots));
+        observation.Members.SelectMany(member => member.Server!.NodeTable.Nodes).Aggregate(SlotSet.Empty, (all, node) => all.Union(node.Slots));
 
     /// <summary>The slots that are on their way between a node and others, by what the others say.</summary>
     static SlotSet Open(ClusterObservation observation, NodeId id, Func<ClusterNode, IEnumerable<OpenSlot>> marks) =>

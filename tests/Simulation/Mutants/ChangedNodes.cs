@@ -5,7 +5,7 @@ using Slotwise.Redis;
 namespace Slotwise.Simulation.Mutants;
 
 /// <summary>The way to the servers with one thing wrong.</summary>
-sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
+sealed class ChangedNodes(IRedisServers inner) : IRedisServers
 {
     const string State = "cluster_state:fail";
     const string Link = "master_link_status:down";
@@ -30,7 +30,7 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
 
     public bool IgnoresFailedMigrations { get; init; }
 
-    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => new Node(this, inner.Get(endpoint, key, credentials), key);
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => new Node(this, inner.Get(endpoint, key, credentials), key);
 
     public async Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -90,7 +90,7 @@ sealed class ChangedNodes(IRedisNodes inner) : IRedisNodes
         return RespValue.Ok;
     }
 
-    sealed class Node(ChangedNodes nodes, IRedisNode inner, string key) : IRedisNode
+    sealed class Node(ChangedNodes nodes, IRedisServer inner, string key) : IRedisServer
     {
         public RedisEndpoint Endpoint => inner.Endpoint;
 

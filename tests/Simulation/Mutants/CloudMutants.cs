@@ -38,7 +38,7 @@ static class CloudMutants
         let set = view.StatefulSet(lost.Shard)!
         let history = FailoverHistory.Of(set).With(new(lost.Replicas[0].Id, lost.Id, view.Observation.At))
         select new PromoteReplica(
-            lost.Replicas[0].Node, lost.Id, lost.Name, ObjectReference.Of(set), history, FailoverMode.Takeover)
+            lost.Replicas[0].MemberRef, lost.Id, lost.Name, ObjectReference.Of(set), history, FailoverMode.Takeover)
         {
             Fate = "is silent",
             Addresses = lost.Addresses(view),

@@ -36,7 +36,7 @@ static class FailoverMutants
         var members = observation.Members.ToList();
         return observation with
         {
-            Pods = [.. observation.Pods.Select(pod => pod.Server is { } server ? pod with { Server = server with { Nodes = Inform(server.Nodes, members) } } : pod)],
+            Pods = [.. observation.Pods.Select(pod => pod.Server is { } server ? pod with { Server = server with { NodeTable = Inform(server.NodeTable, members) } } : pod)],
         };
     }
 

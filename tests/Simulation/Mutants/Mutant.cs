@@ -17,7 +17,7 @@ public sealed record Mutant(string Name, string Fault)
     public Func<Func<ClusterView, Plan>, Func<ClusterView, Plan>>? Plan { get; init; }
 
     /// <summary>Changes what is asked of servers, or what they answer. Made anew for every process of the operator.</summary>
-    public Func<IRedisNodes, IRedisNodes>? Redis { get; init; }
+    public Func<IRedisServers, IRedisServers>? Redis { get; init; }
 
     /// <summary>Changes what is asked of the API server. Made anew for every process of the operator.</summary>
     public Func<IKubernetesApi, IKubernetesApi>? Kubernetes { get; init; }

@@ -59,13 +59,13 @@ static class PlanMutants
     static Plan With(Plan plan, ClusterObservation observation, IReadOnlyList<IStep> steps) =>
         observation.Cluster.Spec.Paused || steps.Count == 0 ? plan : plan with { Steps = [.. plan.Steps, .. steps] };
 
-    static IEnumerable<ForgetNodes> Forget(ClusterObservation observation)
+    static IEnumerable<ForgetServers> Forget(ClusterObservation observation)
     {
         var present = observation.Members.Select(member => member.Server!.Id).ToList();
         return from member in observation.Members
-               let gone = member.Server!.Nodes.Nodes.Where(node => node.HasFailed && !present.Contains(node.Id) && member.Server.Myself.MasterId != node.Id).Select(node => node.Id).ToList()
+               let gone = member.Server!.NodeTable.Nodes.Where(node => node.HasFailed && !present.Contains(node.Id) && member.Server.Myself.MasterId != node.Id).Select(node => node.Id).ToList()
                where gone.Count > 0
-               select new ForgetNodes(member.Reference!, gone, AreForeign: true);
+               select new ForgetServers(member.Reference!, gone, AreForeign: true);
     }
 
     static IEnumerable<MeetAddress> Meet(ClusterObservation observation) =>

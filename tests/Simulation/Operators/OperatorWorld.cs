@@ -17,7 +17,7 @@ public sealed record OperatorWorld
     public required SimulatedKubernetes Kubernetes { get; init; }
 
     /// <summary>The Redis nodes as a process at an address reaches them.</summary>
-    public required Func<Process, string, IRedisNodes> ConnectRedis { get; init; }
+    public required Func<Process, string, IRedisServers> ConnectRedis { get; init; }
 
     /// <summary>Puts something between a process and the API server; null for nothing.</summary>
     public Func<Process, IKubernetesApi, IKubernetesApi>? WrapApi { get; init; }

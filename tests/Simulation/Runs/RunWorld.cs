@@ -137,7 +137,7 @@ public sealed partial class RunWorld
 
     static string KeyName(int index) => string.Create(CultureInfo.InvariantCulture, $"key-{index}");
 
-    IRedisNodes ConnectRedis(Process process, string address)
+    IRedisServers ConnectRedis(Process process, string address)
     {
         var nodes = Redis.NodesFor(address);
         process.Ended += nodes.Close;

@@ -14,7 +14,7 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
     /// <returns>The safe replicas, and what the chain must record about the others.</returns>
     public (List<Server> Faithful, ReplicaDoubt? Doubt) Find(ServerSample master, StreamChain? chain)
     {
-        var doubt = (chain?.Doubt ?? ReplicaDoubt.None).WithNode(master.Node.Id, isAlike: true);
+        var doubt = (chain?.Doubt ?? ReplicaDoubt.None).WithServer(master.Node.Id, isAlike: true);
         var droppedAt = chain is { Stale.IsEmpty: false } ? chain.StaleAt : 0;
 
         // If a slot has returned, clients may have rewritten the dropped keys, so only the master is safe.
@@ -40,7 +40,7 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
         {
             var node = replica.Ask(ClusterCommands.Nodes, token).Myself!.Id;
             var isAlike = HasSameCounts(replica);
-            doubt = doubt.WithNode(node, isAlike);
+            doubt = doubt.WithServer(node, isAlike);
             droppedAt = isAlike ? droppedAt : master.Second;
             if (!hasReturned && !doubt.Concerns(node, replica.Info))
             {

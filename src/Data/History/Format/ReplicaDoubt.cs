@@ -11,9 +11,9 @@ sealed record ReplicaDoubt(IReadOnlyList<string> Trusted, long At, IReadOnlyList
 {
     public static readonly ReplicaDoubt None = new([], 0, []);
 
-    public ReplicaDoubt WithNode(NodeId node, bool isAlike) =>
-        this with { Unlike = [.. isAlike ? Unlike.Except([$"{node}"]) : Unlike.Union([$"{node}"])] };
+    public ReplicaDoubt WithServer(NodeId nodeId, bool isAlike) =>
+        this with { Unlike = [.. isAlike ? Unlike.Except([$"{nodeId}"]) : Unlike.Union([$"{nodeId}"])] };
 
-    public bool Concerns(NodeId node, RedisInfo info) => Unlike.Contains($"{node}")
+    public bool Concerns(NodeId nodeId, RedisInfo info) => Unlike.Contains($"{nodeId}")
         || (!Trusted.Contains(info.RunId) && (info.ClockMilliseconds / 1000) - info.Uptime.TotalSeconds <= At);
 }

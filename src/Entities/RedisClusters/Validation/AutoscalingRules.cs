@@ -23,12 +23,12 @@ static class AutoscalingRules
                 $"is above maxShards, which is {range.MaxShards}: correct one of them");
         }
 
-        if ((long)range.MaxShards * spec.NodesPerShard > RedisClusterRules.MaxNodes)
+        if ((long)range.MaxShards * spec.NodesPerShard > RedisClusterRules.MaxServers)
         {
             yield return new(
                 "spec.autoscaling.maxShards",
                 $"{range.MaxShards}",
-                $"makes more than {RedisClusterRules.MaxNodes} servers: ask for fewer shards or replicas");
+                $"makes more than {RedisClusterRules.MaxServers} servers: ask for fewer shards or replicas");
         }
 
         if (range.TargetMemoryPercent >= spec.EffectiveMaxMemoryPercent)

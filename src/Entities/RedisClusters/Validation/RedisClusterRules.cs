@@ -8,7 +8,7 @@ public static partial class RedisClusterRules
     /// </summary>
     const int MaxNameLength = 40;
 
-    internal const int MaxNodes = 1000;
+    internal const int MaxServers = 1000;
 
     const string ServiceName = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
 
@@ -54,10 +54,10 @@ public static partial class RedisClusterRules
         {
             Id = "node-limit",
             Path = "spec",
-            Cel = $"self.shards * (1 + self.replicasPerShard) <= {MaxNodes}",
-            Message = $"shards x (1 + replicasPerShard) must not exceed {MaxNodes}, the size up to which the gossip of Redis Cluster is sound: ask for fewer shards or replicas",
+            Cel = $"self.shards * (1 + self.replicasPerShard) <= {MaxServers}",
+            Message = $"shards x (1 + replicasPerShard) must not exceed {MaxServers}, the size up to which the gossip of Redis Cluster is sound: ask for fewer shards or replicas",
             FieldPath = ".shards",
-            Check = cluster => When((long)cluster.Spec.Shards * cluster.Spec.NodesPerShard > MaxNodes, "spec.shards", $"{cluster.Spec.Shards}"),
+            Check = cluster => When((long)cluster.Spec.Shards * cluster.Spec.NodesPerShard > MaxServers, "spec.shards", $"{cluster.Spec.Shards}"),
         },
         new()
         {

@@ -74,7 +74,7 @@ static class AgreementCheck
     [
         .. from witness in view.Members
            from other in view.Members
-           where other != witness && isWrong(other, witness.Server.Nodes.Find(other.Id))
+           where other != witness && isWrong(other, witness.Server.NodeTable.Find(other.Id))
            select (witness, other),
     ];
 

@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 static class GhostCheck
 {
     public static IEnumerable<Finding> Find(Examination exam) =>
-        from known in exam.View.NodesWithoutMember()
+        from known in exam.View.EntriesWithoutMember()
         group known by known.Node.Id into ghost
         where !IsInSilentPod(exam.View, ghost.Key)
         orderby ghost.Key
@@ -24,5 +24,5 @@ static class GhostCheck
 
     /// <summary>Whether the server's pod is merely unresponsive, which the pod check reports.</summary>
     static bool IsInSilentPod(ClusterView view, NodeId node) =>
-        GoneNodes.PodOf(view, node) is not null && GoneNodes.MayReturn(view, node);
+        MissingServers.PodOf(view, node) is not null && MissingServers.MayReturn(view, node);
 }

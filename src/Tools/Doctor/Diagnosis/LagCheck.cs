@@ -29,7 +29,7 @@ static class LagCheck
                 }
             }
 
-            if (view.Spec.ReplicasPerShard > 0 && !others.Exists(other => NodeHealth.IsInSyncWithItsShard(view, other)))
+            if (view.Spec.ReplicasPerShard > 0 && !others.Exists(other => ServerHealth.IsInSyncWithItsShard(view, other)))
             {
                 yield return new(
                     Urgency.Warning,
@@ -62,7 +62,7 @@ static class LagCheck
                 $"wait; if the copy starts again and again, {logs}, and see the condition WritesSlowed");
         }
 
-        if (!NodeHealth.IsInSyncWithItsShard(exam.View, replica))
+        if (!ServerHealth.IsInSyncWithItsShard(exam.View, replica))
         {
             var since = info.MasterLinkDownFor is { } down ? $" for {down.TotalSeconds:0} s" : "";
             return new(

@@ -58,7 +58,7 @@ public sealed class HandoverHookTests
     }
 
     /// <summary>Servers that answer as the scenes of a course say.</summary>
-    sealed class Stage(Simulator simulator, HookCourse course) : IRedisNodes
+    sealed class Stage(Simulator simulator, HookCourse course) : IRedisServers
     {
         int _scene;
 
@@ -73,7 +73,7 @@ public sealed class HandoverHookTests
             ChangeScene(act);
         }
 
-        public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) =>
+        public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) =>
             throw new NotSupportedException();
 
         public async Task<IRedisSession> OpenAsync(

@@ -3,9 +3,9 @@ using Slotwise.Redis;
 namespace Slotwise.Simulation.Kubernetes.Tests;
 
 /// <summary>Redis nodes none of which can be reached.</summary>
-sealed class DeafNodes : IRedisNodes
+sealed class DeafNodes : IRedisServers
 {
-    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => new DeafNode(endpoint);
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => new DeafNode(endpoint);
 
     public Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromException<IRedisSession>(new RedisConnectionException(endpoint, "connection refused"));
@@ -14,7 +14,7 @@ sealed class DeafNodes : IRedisNodes
     {
     }
 
-    sealed class DeafNode(RedisEndpoint endpoint) : IRedisNode
+    sealed class DeafNode(RedisEndpoint endpoint) : IRedisServer
     {
         public RedisEndpoint Endpoint => endpoint;
 

@@ -5,7 +5,7 @@ using Slotwise.Simulation.Redis.Server;
 namespace Slotwise.Simulation.Redis.Clients;
 
 /// <summary>What answers in place of a server: a gate with what it waits for, or an archiver with its report.</summary>
-sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, RedisCredentials? login) : IRedisNode
+sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, RedisCredentials? login) : IRedisServer
 {
     static readonly TimeSpan ThereAndBack = TimeSpan.FromMilliseconds(1);
 

@@ -4,7 +4,7 @@ using Slotwise.Simulation.Redis.Server;
 namespace Slotwise.Simulation.Redis.Clients;
 
 /// <summary>One connection to one server, opened when it is needed and replaced at the next use once it broke; batches take turns.</summary>
-sealed class SimulatedNode(RedisWorld world, string from, RedisEndpoint endpoint, RedisCredentials? credentials) : IRedisNode
+sealed class SimulatedNode(RedisWorld world, string from, RedisEndpoint endpoint, RedisCredentials? credentials) : IRedisServer
 {
     Task _turn = Task.CompletedTask;
     ClientConnection? _connection;

@@ -5,7 +5,7 @@ using Slotwise.Simulation.Redis.Server;
 namespace Slotwise.Simulation.Redis.Clients;
 
 /// <summary>The port through which the code under simulation reaches servers, from one address: as the real pool and connections do, over the simulated network.</summary>
-public sealed class SimulatedNodes : IRedisNodes
+public sealed class SimulatedNodes : IRedisServers
 {
     readonly RedisWorld _world;
     readonly string _from;
@@ -18,7 +18,7 @@ public sealed class SimulatedNodes : IRedisNodes
     }
 
     /// <inheritdoc/>
-    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
     {
         if (endpoint.Port is ClusterPorts.Gate or ClusterPorts.ArchiveReport)
         {

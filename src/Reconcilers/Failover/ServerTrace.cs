@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Failover;
 /// </summary>
 /// <param name="Pod">The name of the server's pod.</param>
 /// <param name="Addresses">The addresses at which other servers list the server.</param>
-public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addresses)
+public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Addresses)
 {
     /// <summary>The UID of the server's pod when it last answered; null if not recorded.</summary>
     public string? PodUid { get; init; }
@@ -31,19 +31,19 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
     public string? PossiblePodUid { get; init; }
 
     /// <summary>Returns the trace of a server; null if its pod is unknown.</summary>
-    public static NodeTrace? Of(ClusterView view, NodeId id)
+    public static ServerTrace? Of(ClusterView view, NodeId id)
     {
         var note = view.Notes.FirstOrDefault(note => note.Id == id);
-        if ((note?.Pod ?? GoneNodes.PodOf(view, id)) is not { } pod)
+        if ((note?.Pod ?? MissingServers.PodOf(view, id)) is not { } pod)
         {
             return null;
         }
 
         var addresses = from member in view.Members
-                        let address = member.Server.Nodes.Find(id)?.Ip
+                        let address = member.Server.NodeTable.Find(id)?.Ip
                         where !string.IsNullOrEmpty(address)
                         select address;
-        return new NodeTrace(id, pod, [.. addresses.Distinct(StringComparer.Ordinal)])
+        return new ServerTrace(id, pod, [.. addresses.Distinct(StringComparer.Ordinal)])
         {
             PodUid = note?.PodUid,
             Host = note?.Host,
@@ -74,7 +74,7 @@ public sealed record NodeTrace(NodeId Id, string Pod, IReadOnlyList<string> Addr
     {
         var service = StartAddresses.Of(view.ConfigMap).ByPod.GetValueOrDefault(name);
         var mayHaveRestarted = view.Spec.Storage is not null && view.Members.Any(member =>
-            member.Server.Nodes.Find(id) is { } line && line.Ip == service && line.BusPort == member.Server.BusPort);
+            member.Server.NodeTable.Find(id) is { } line && line.Ip == service && line.BusPort == member.Server.BusPort);
         return view.Observation.Pods.FirstOrDefault(pod =>
             mayHaveRestarted && pod.Name == name && pod is { Server: null, IsAtGate: false, NeverStarted: false });
     }

@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>Finds what is still known about unresponsive servers, and what depends on them.</summary>
-public static class GoneNodes
+public static class MissingServers
 {
     /// <summary>
     /// Whether the unresponsive server still has a replica. If a failed master is forgotten, its replica is never
@@ -30,7 +30,7 @@ public static class GoneNodes
     public static string? PodOf(ClusterView view, NodeId node)
     {
         var hostname = view.Members
-            .Select(member => member.Server.Nodes.Find(node)?.Hostname)
+            .Select(member => member.Server.NodeTable.Find(node)?.Hostname)
             .FirstOrDefault(name => !string.IsNullOrEmpty(name)) ?? "";
         return new NodeNames(view.Observation.Key).PodOf(node, hostname);
     }

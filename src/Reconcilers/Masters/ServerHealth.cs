@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Masters;
 
 /// <summary>Health checks for a Redis server.</summary>
-public static class NodeHealth
+public static class ServerHealth
 {
     /// <summary>Whether the server is serving and its container is ready. The exporter is ignored.</summary>
     public static bool IsReady(ClusterView view, Member member) => member.Pod.IsServerReady && IsServing(view, member);

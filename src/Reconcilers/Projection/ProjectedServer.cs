@@ -4,7 +4,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Projection;
 
 /// <summary>A simulated pod with a healthy server, which is ready, in sync, and known to all others.</summary>
-public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
+public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId Id, DateTimeOffset StartedAt)
 {
     V1Pod? _readyPod;
     string? _hostname;
@@ -55,7 +55,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     public VolumeLevel Volume { get; set; }
 
-    public void HandOverTo(ProjectedNode successor)
+    public void HandOverTo(ProjectedServer successor)
     {
         successor.IsMaster = true;
         successor.Slots = Slots;
@@ -66,7 +66,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     /// <summary>Returns the server's line in CLUSTER NODES.</summary>
     /// <param name="master">The master that the server replicates; the server itself if it is a master.</param>
-    public ClusterNode Line(RedisCluster cluster, int busPort, ProjectedNode master) => new()
+    public ClusterNode Line(RedisCluster cluster, int busPort, ProjectedServer master) => new()
     {
         Id = Id,
         Ip = Service ?? Name,
@@ -83,7 +83,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
 
     /// <summary>Returns what a reconcile would observe. The pod's name serves as its IP, as nothing connects.</summary>
     public PodObservation Observe(
-        ClusterObservation seen, ProjectedNode master, int replicas, ClusterNodesTable nodes, bool reportsResources)
+        ClusterObservation seen, ProjectedServer master, int replicas, ClusterNodesTable nodes, bool reportsResources)
     {
         var pod = _readyPod ??= MakeReady(reportsResources);
         var identity = new ServerIdentity(seen.ServersUid, pod.Metadata.Uid!);
@@ -117,7 +117,7 @@ public sealed record ProjectedNode(int Shard, int Ordinal, V1Pod Pod, NodeId Id,
         return Pod with { Status = new(PodIP: Name, Conditions: [ready], ContainerStatuses: [container]) };
     }
 
-    RedisInfo Info(ClusterObservation seen, ProjectedNode master, int replicas) =>
+    RedisInfo Info(ClusterObservation seen, ProjectedServer master, int replicas) =>
         RedisInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             {(Version is { IsValkey: true } ? "valkey" : "redis")}_version:{Version?.Major}.{Version?.Minor}
             run_id:{Process}

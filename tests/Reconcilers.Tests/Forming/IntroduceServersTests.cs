@@ -4,9 +4,9 @@ using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Forming;
 
-public sealed class IntroduceNodesTests
+public sealed class IntroduceServersTests
 {
-    static readonly RuleTable Table = new(IntroduceNodes.Plan)
+    static readonly RuleTable Table = new(IntroduceServers.Plan)
     {
         { "all know each other", Given.Cluster(3) },
         {
@@ -186,7 +186,7 @@ public sealed class IntroduceNodesTests
             }
         }).Build();
 
-        var step = Assert.IsType<MeetNodes>(Assert.Single(IntroduceNodes.Plan(view).Steps));
+        var step = Assert.IsType<MeetServers>(Assert.Single(IntroduceServers.Plan(view).Steps));
 
         Assert.Equal(64, step.Peers.Count);
     }

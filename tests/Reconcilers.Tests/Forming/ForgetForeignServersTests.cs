@@ -5,11 +5,11 @@ using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Forming;
 
-public sealed class ForgetForeignNodesTests
+public sealed class ForgetForeignServersTests
 {
     static readonly string Foreign = Given.NodeWithoutPod.Id.ToString();
 
-    static readonly RuleTable Table = new(ForgetForeignNodes.Plan)
+    static readonly RuleTable Table = new(ForgetForeignServers.Plan)
     {
         { "every node has a pod", Given.Cluster(2) },
         {
@@ -67,7 +67,7 @@ public sealed class ForgetForeignNodesTests
     public void Decides(string situation) => Table.Check(situation);
 
     static Given WithNodeOf(string? cluster) => Given.Cluster(2)
-        .Answered(new UnknownNode(Given.NodeWithoutPod.Id, new RedisEndpoint("10.9.9.9", 6379), cluster))
+        .Answered(new UnknownServer(Given.NodeWithoutPod.Id, new RedisEndpoint("10.9.9.9", 6379), cluster))
         .Server("orders-0-0", server => server.AlsoKnows.Add(Given.NodeWithoutPod))
         .Server("orders-1-1", server => server.AlsoKnows.Add(Given.NodeWithoutPod));
 

@@ -4,7 +4,7 @@ using Slotwise.Data.Catalogue;
 namespace Slotwise.Data.Files;
 
 /// <summary>Parses the topology files of a former cluster.</summary>
-static class NodeLists
+static class TopologyFiles
 {
     /// <summary>
     /// Returns the role and slots of the server that wrote a nodes.conf; null if the file lacks them.

@@ -1,9 +1,9 @@
 namespace Slotwise.Redis;
 
-public interface IRedisNodes
+public interface IRedisServers
 {
     /// <summary>Returns a server without connecting. The key identifies its process, such as by the pod UID.</summary>
-    IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials);
+    IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials);
 
     /// <summary>Opens a dedicated connection. The timeout includes queueing behind other connection attempts.</summary>
     Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken);
@@ -20,6 +20,6 @@ public interface IRedisSession : IAsyncDisposable
 {
     RedisEndpoint Endpoint { get; }
 
-    /// <summary>Like <see cref="IRedisNode.ExecuteAsync"/>, but a cancellation closes the session.</summary>
+    /// <summary>Like <see cref="IRedisServer.ExecuteAsync"/>, but a cancellation closes the session.</summary>
     Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken);
 }

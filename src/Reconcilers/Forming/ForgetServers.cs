@@ -10,27 +10,27 @@ namespace Slotwise.Reconcilers.Forming;
 /// <param name="AreForeign">
 /// Whether the IDs belong to another cluster, and are forgotten even if they own slots.
 /// </param>
-public sealed record ForgetNodes(ServerReference Server, IReadOnlyList<NodeId> Nodes, bool AreForeign) : IRepair
+public sealed record ForgetServers(ServerReference Server, IReadOnlyList<NodeId> NodeIds, bool AreForeign) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
     public StepLabel Label => new("forget-servers", Server.Pod);
 
-    public string Description => $"have {Server} forget {string.Join(", ", Nodes)}";
+    public string Description => $"have {Server} forget {string.Join(", ", NodeIds)}";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        RedisCommand[] commands = [.. Nodes.Select(ClusterCommands.Forget)];
+        RedisCommand[] commands = [.. NodeIds.Select(ClusterCommands.Forget)];
         return StepOutcome.Of(
             await context.ExecuteAsync(Server, CheckPrecondition, commands, cancellationToken),
-            $"{Server} did not forget {string.Join(", ", Nodes)}",
-            StepOutcome.Done("NodesForgotten", $"{Server} forgot {string.Join(", ", Nodes)}"),
+            $"{Server} did not forget {string.Join(", ", NodeIds)}",
+            StepOutcome.Done("NodesForgotten", $"{Server} forgot {string.Join(", ", NodeIds)}"),
             WasForgotten);
     }
 
     string? CheckPrecondition(ClusterNodesTable nodes)
     {
-        foreach (var id in Nodes)
+        foreach (var id in NodeIds)
         {
             if (nodes.Myself is not { } myself || myself.Id == id || myself.MasterId == id)
             {

@@ -1,7 +1,7 @@
 namespace Slotwise.Redis;
 
 /// <summary>A Redis server. All cluster logic uses this interface, so it can run against simulated servers.</summary>
-public interface IRedisNode
+public interface IRedisServer
 {
     RedisEndpoint Endpoint { get; }
 
@@ -25,12 +25,12 @@ public interface IRedisNode
         CancellationToken cancellationToken);
 }
 
-public static class RedisNodeExtensions
+public static class RedisServerExtensions
 {
     public static async Task<T> ExecuteAsync<T>(
-        this IRedisNode node, RedisCommand<T> command, TimeSpan timeout, CancellationToken cancellationToken)
+        this IRedisServer server, RedisCommand<T> command, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var replies = await node.ExecuteAsync([command], timeout, cancellationToken);
+        var replies = await server.ExecuteAsync([command], timeout, cancellationToken);
         return command.Read(replies[0]);
     }
 }

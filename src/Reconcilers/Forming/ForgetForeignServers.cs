@@ -10,13 +10,13 @@ namespace Slotwise.Reconcilers.Forming;
 /// with another cluster's UID, not if it is unknown or unresponsive. Slots that it took are unowned once it is
 /// forgotten, and the slot rules reassign them.
 /// </summary>
-public static class ForgetForeignNodes
+public static class ForgetForeignServers
 {
     public static RuleResult Plan(ClusterView view)
     {
         var uid = view.Observation.ServersUid;
-        var intruders = view.Observation.UnknownNodes
-            .Where(node => node.ClusterUid is { } proved && proved != uid)
+        var intruders = view.Observation.UnknownServers
+            .Where(server => server.ClusterUid is { } proved && proved != uid)
             .ToList();
         if (intruders.Count == 0)
         {
@@ -36,10 +36,10 @@ public static class ForgetForeignNodes
     /// <summary>Redis does not let a replica forget its master.</summary>
     static IEnumerable<IStep> Forget(ClusterView view, List<NodeId> intruders) =>
         from member in view.Members
-        let nodes = member.Server.Nodes
+        let nodes = member.Server.NodeTable
         let known = intruders.FindAll(id => nodes.Find(id) is not null && member.Server.Myself.MasterId != id)
         where known.Count > 0
-        select new ForgetNodes(member.Reference, known, AreForeign: true);
+        select new ForgetServers(member.Reference, known, AreForeign: true);
 
     /// <summary>
     /// Recovers shards whose servers became replicas of a foreign server that took all their slots. They cannot log in
@@ -57,14 +57,14 @@ public static class ForgetForeignNodes
         where best is not null
         select new LeaveForeignMaster(best.Reference, best.Server.Myself.MasterId!.Value);
 
-    static Refusal Report(List<UnknownNode> intruders)
+    static Refusal Report(List<UnknownServer> intruders)
     {
-        var nodes =
+        var servers =
             from intruder in intruders
             select $"server {intruder.Id} at {intruder.Endpoint} of cluster {intruder.ClusterUid}";
         return new Refusal(
             "Intruder",
-            $"{string.Join(", ", nodes)} got into the gossip of this cluster and is forgotten on all servers; "
+            $"{string.Join(", ", servers)} got into the gossip of this cluster and is forgotten on all servers; "
                 + "look for what lets clusters reach each other's bus ports, such as a missing NetworkPolicy");
     }
 

@@ -13,7 +13,7 @@ namespace Slotwise.Reconcilers.Forming;
 /// Only servers that answer, are not loading and have proved their identity meet, and the step verifies it again.
 /// Servers with a new address are introduced too: when all pods restart at once, none finds another on its own.
 /// </remarks>
-public static class IntroduceNodes
+public static class IntroduceServers
 {
     /// <summary>The most MEETs that one server sends per reconcile. Gossip and later reconciles do the rest.</summary>
     const int MaxGreetings = 64;
@@ -63,7 +63,7 @@ public static class IntroduceNodes
 
             if (peers.Count > 0)
             {
-                steps.Add(new MeetNodes(sender.Reference, peers));
+                steps.Add(new MeetServers(sender.Reference, peers));
             }
         }
 
@@ -80,8 +80,8 @@ public static class IntroduceNodes
         table.Find(member.Id) is { } entry && LeadsTo(entry, member) && member.Server.Slots.IsSubsetOf(entry.Slots);
 
     /// <summary>Whether a server's CLUSTER NODES lists the other at its current address.</summary>
-    static bool Knows(Member node, Member other) =>
-        node.Server.Nodes.Find(other.Id) is { } entry && LeadsTo(entry, other);
+    static bool Knows(Member server, Member other) =>
+        server.Server.NodeTable.Find(other.Id) is { } entry && LeadsTo(entry, other);
 
     static bool LeadsTo(ClusterNode entry, Member member) =>
         entry is { IsInHandshake: false, HasNoAddress: false } && member.IsAt(entry);
@@ -96,14 +96,14 @@ public static class IntroduceNodes
             : sender.Server.Slots.IsEmpty;
 
     static bool IsGreeting(Member sender, Member receiver) =>
-        sender.Server.Nodes.Nodes.Any(node => node.IsInHandshake && node.Ip == receiver.Address);
+        sender.Server.NodeTable.Nodes.Any(node => node.IsInHandshake && node.Ip == receiver.Address);
 
     /// <summary>
     /// Whether a server has an outdated view of the other's role or slots, which a MEET would correct.
     /// </summary>
-    static bool IsBehind(ClusterView view, Member node, Member other)
+    static bool IsBehind(ClusterView view, Member server, Member other)
     {
-        if (node.Server.Nodes.Find(other.Id) is not { IsInHandshake: false } believed)
+        if (server.Server.NodeTable.Find(other.Id) is not { IsInHandshake: false } believed)
         {
             return false;
         }
@@ -112,19 +112,19 @@ public static class IntroduceNodes
         if (believed.IsMaster != truth.IsMaster || believed.MasterId != truth.MasterId)
         {
             // Voters must learn a replica's master first. Informing all servers at once would flood a large cluster.
-            return node.Server is { IsMaster: true, Slots.IsEmpty: false } || view.IsFormed;
+            return server.Server is { IsMaster: true, Slots.IsEmpty: false } || view.IsFormed;
         }
 
         // A server ignores claims to slots that it imports, or that another server claims with a higher epoch.
         var missing = truth.Slots
             .Except(believed.Slots)
-            .Except(SlotSet.Of([.. node.Server.Myself.Importing.Select(open => open.Slot)]));
-        return !missing.IsEmpty && !missing.Overlaps(node.Server.Nodes.CoveredSlots);
+            .Except(SlotSet.Of([.. server.Server.Myself.Importing.Select(open => open.Slot)]));
+        return !missing.IsEmpty && !missing.Overlaps(server.Server.NodeTable.CoveredSlots);
     }
 }
 
 /// <summary>Has a server send CLUSTER MEET to its peers, so that they learn its address, role and slots.</summary>
-public sealed record MeetNodes(ServerReference Sender, IReadOnlyList<Peer> Peers) : IRepair
+public sealed record MeetServers(ServerReference Sender, IReadOnlyList<Peer> Peers) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Sender];
 

@@ -4,7 +4,7 @@ namespace Slotwise.Redis;
 
 /// <summary>A pooled server with one connection. Once retired, it still works but closes it after each use.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "a semaphore that was never asked for a wait handle holds nothing to dispose")]
-sealed class PooledRedisNode(RedisEndpoint endpoint, RedisCredentials? credentials, RedisConnectionOptions options, SemaphoreSlim dials, Action onLost) : IRedisNode
+sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credentials, RedisConnectionOptions options, SemaphoreSlim dials, Action onLost) : IRedisServer
 {
     readonly SemaphoreSlim _turn = new(1);
     readonly Lock _lock = new();

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Failover;
 /// </summary>
 /// <param name="End">How certain the exit is.</param>
 /// <param name="Description">The evidence, for messages such as "POD does not answer (DESCRIPTION)".</param>
-public sealed record NodeFate(ProcessEnd End, string Description)
+public sealed record ServerFate(ProcessEnd End, string Description)
 {
     /// <summary>An allowance for clock skew and late kubelet reports.</summary>
     static readonly TimeSpan Margin = TimeSpan.FromSeconds(60);
@@ -28,11 +28,11 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     public bool RulesOutConnection => End == ProcessEnd.Proven && !MayRunAgain;
 
     /// <summary>Returns the fate of an unresponsive server, based on this reconcile's observation.</summary>
-    public static NodeFate Of(ClusterView view, NodeId id)
+    public static ServerFate Of(ClusterView view, NodeId id)
     {
-        if (NodeTrace.Of(view, id) is not { } trace)
+        if (ServerTrace.Of(view, id) is not { } trace)
         {
-            return new NodeFate(ProcessEnd.Unknown, $"it is unknown in which pod server {id} ran");
+            return new ServerFate(ProcessEnd.Unknown, $"it is unknown in which pod server {id} ran");
         }
 
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == trace.Pod);
@@ -43,8 +43,8 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     /// <param name="pod">The pod that now has the name of the server's pod; null if there is none.</param>
     /// <param name="find">Looks up a Kubernetes node by name.</param>
     /// <param name="endsBefore">See <see cref="EndsBefore"/>.</param>
-    public static NodeFate Judge(
-        NodeTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
+    public static ServerFate Judge(
+        ServerTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
     {
         if (pod is not null && trace.IsIn(pod))
         {
@@ -70,11 +70,11 @@ public sealed record NodeFate(ProcessEnd End, string Description)
     /// </summary>
     public static DateTimeOffset EndsBefore(ClusterView view) => view.Observation.At - EndsWithin(view);
 
-    static NodeFate JudgePresent(NodeTrace trace, PodObservation pod, HostObservation? host)
+    static ServerFate JudgePresent(ServerTrace trace, PodObservation pod, HostObservation? host)
     {
         if (host is { IsOutOfService: true })
         {
-            return new NodeFate(ProcessEnd.Proven, $"its node {pod.Host} is out of service");
+            return new ServerFate(ProcessEnd.Proven, $"its node {pod.Host} is out of service");
         }
 
         var isReporting = host is { IsReady: true };
@@ -85,45 +85,45 @@ public sealed record NodeFate(ProcessEnd End, string Description)
         if (isReporting && !hasEnded && pod.Uid == trace.PodUid
             && pod is { IsRefused: true, IsTerminating: false, IsRunning: true })
         {
-            return new NodeFate(ProcessEnd.Likely, "nothing listens on its port any more");
+            return new ServerFate(ProcessEnd.Likely, "nothing listens on its port any more");
         }
 
         return (hasEnded || trace.IsAnother(pod), isReporting) switch
         {
-            (false, true) => new NodeFate(ProcessEnd.Unknown, "its container runs"),
-            (false, false) => new NodeFate(ProcessEnd.Unknown, $"its node {pod.Host} does not report"),
-            (true, true) => new NodeFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process exited")
+            (false, true) => new ServerFate(ProcessEnd.Unknown, "its container runs"),
+            (false, false) => new ServerFate(ProcessEnd.Unknown, $"its node {pod.Host} does not report"),
+            (true, true) => new ServerFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process exited")
             {
                 RanOutOfMemory = pod.RanOutOfMemory,
                 MayRunAgain = pod.IsRunning && !trace.IsAnother(pod),
             },
-            (true, false) => new NodeFate(
+            (true, false) => new ServerFate(
                 ProcessEnd.Likely, $"its process exited, and its node {pod.Host} does not report any more"),
         };
     }
 
-    static NodeFate JudgeGone(
-        NodeTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
+    static ServerFate JudgeGone(
+        ServerTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
     {
         if (trace.HasEnded)
         {
-            return new NodeFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.Host} exited");
+            return new ServerFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.Host} exited");
         }
 
         var what = pod is null ? "its pod is gone" : "its pod was replaced";
         if (trace.Host is not { } name)
         {
-            return new NodeFate(ProcessEnd.Likely, what);
+            return new ServerFate(ProcessEnd.Likely, what);
         }
 
         return find(name) switch
         {
-            null => new NodeFate(ProcessEnd.Proven, $"{what}, and its node {name} does not exist any more"),
+            null => new ServerFate(ProcessEnd.Proven, $"{what}, and its node {name} does not exist any more"),
             { IsOutOfService: true } =>
-                new NodeFate(ProcessEnd.Proven, $"{what}, and its node {name} is out of service"),
+                new ServerFate(ProcessEnd.Proven, $"{what}, and its node {name} is out of service"),
             { ReadySince: { } since } when since < endsBefore && pod?.Pod.Metadata.CreationTimestamp < endsBefore =>
-                new NodeFate(ProcessEnd.Proven, $"{what} long ago, and its node {name} has since killed the process"),
-            var host => new NodeFate(ProcessEnd.Likely, $"{what}, and its node {name} may still run the process")
+                new ServerFate(ProcessEnd.Proven, $"{what} long ago, and its node {name} has since killed the process"),
+            var host => new ServerFate(ProcessEnd.Likely, $"{what}, and its node {name} may still run the process")
             {
                 IsProvenInTime = pod is not null && host.IsReady,
             },

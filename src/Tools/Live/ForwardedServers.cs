@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Live;
 /// <summary>
 /// Reaches servers through the API server. Like <c>kubectl port-forward</c>, it listens on a loopback port for each.
 /// </summary>
-sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposable
+sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDisposable
 {
     /// <summary>Longer than a reconcile's timeout, as connections cross the API server, kubelet and runtime.</summary>
     public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
@@ -59,7 +59,7 @@ sealed class ForwardedNodes(LiveApi api, string ns) : IRedisNodes, IAsyncDisposa
         return false;
     }
 
-    public IRedisNode Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => _pool.Get(Map(endpoint), key, credentials);
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => _pool.Get(Map(endpoint), key, credentials);
 
     public Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken) =>
         _pool.OpenAsync(Map(endpoint), credentials, timeout, cancellationToken);

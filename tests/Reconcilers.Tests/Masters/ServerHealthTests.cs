@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Tests.Observed;
 
 namespace Slotwise.Reconcilers.Tests.Masters;
 
-public sealed class NodeHealthTests
+public sealed class ServerHealthTests
 {
     static readonly SortedDictionary<string, (string Pod, Action<GivenServer> Change, string Health)> Situations =
         new(StringComparer.Ordinal)
@@ -33,8 +33,8 @@ public sealed class NodeHealthTests
         var view = Given.Cluster(3).Server(pod, change).Build();
         var member = view.Members.Single(member => member.Pod.Name == pod);
 
-        Assert.Equal(health is "ready", NodeHealth.IsReady(view, member));
-        Assert.Equal(health is "ready" or "serving", NodeHealth.IsServing(view, member));
+        Assert.Equal(health is "ready", ServerHealth.IsReady(view, member));
+        Assert.Equal(health is "ready" or "serving", ServerHealth.IsServing(view, member));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class NodeHealthTests
     {
         var view = Given.Cluster(3).Server("orders-1-0", master => master.Info["connected_slaves"] = "0").Build();
 
-        var inSync = view.Members.Where(member => NodeHealth.IsInSyncWithItsShard(view, member));
+        var inSync = view.Members.Where(member => ServerHealth.IsInSyncWithItsShard(view, member));
 
         Assert.Equal(["orders-0-1", "orders-2-1"], inSync.Select(member => member.Pod.Name));
     }

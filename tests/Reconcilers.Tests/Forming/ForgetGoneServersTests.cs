@@ -5,11 +5,11 @@ using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Forming;
 
-public sealed class ForgetGoneNodesTests
+public sealed class ForgetGoneServersTests
 {
     static readonly string Gone = Given.NodeWithoutPod.Id.ToString();
 
-    static readonly RuleTable Table = new(ForgetGoneNodes.Plan)
+    static readonly RuleTable Table = new(ForgetGoneServers.Plan)
     {
         { "every node has a pod", Given.Cluster(2) },
         {
