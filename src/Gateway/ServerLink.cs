@@ -15,7 +15,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
     static readonly TimeSpan Late = TimeSpan.FromSeconds(1);
     static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
-    static readonly TimeSpan HostTimeout = TimeSpan.FromSeconds(2.5);
+    static readonly TimeSpan NodeProbeTimeout = TimeSpan.FromSeconds(2.5);
 
     /// <summary>How long a busy server on a live node may be unresponsive, unless the cluster fails it first.</summary>
     static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
@@ -88,9 +88,9 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         while (!IsIdle)
         {
             await Task.Delay(WatchInterval, cancellationToken);
-            var (isSilent, hasHost) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
+            var (isSilent, isNodeUp) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
             heardAt = isSilent ? heardAt : TimeProvider.System.GetTimestamp();
-            var loss = !hasHost ? "its node does not answer"
+            var loss = !isNodeUp ? "its node does not answer"
                 : isSilent && finder.Map.Find(pod) is { HasFailed: true } ? "it does not answer, and the cluster has declared it failed"
                 : TimeProvider.System.GetElapsedTime(heardAt) > MaxSilence ? $"it has not answered for {MaxSilence.TotalSeconds} s"
                 : null;
@@ -106,7 +106,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     /// <summary>
     /// Probes the server and its node. A live node resets a dead server's connections; a lost one cannot.
     /// </summary>
-    async Task<(bool IsSilent, bool HasHost)> ProbeAsync(CancellationToken cancellationToken)
+    async Task<(bool IsSilent, bool IsNodeUp)> ProbeAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -115,15 +115,15 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         }
         catch (RedisException error)
         {
-            return (error is RedisTimeoutException, await HasHostAsync(cancellationToken));
+            return (error is RedisTimeoutException, await IsNodeUpAsync(cancellationToken));
         }
     }
 
-    async Task<bool> HasHostAsync(CancellationToken cancellationToken)
+    async Task<bool> IsNodeUpAsync(CancellationToken cancellationToken)
     {
         try
         {
-            using var socket = await TcpSockets.ConnectAsync(ip, settings.Current.ServerPort, HostTimeout, cancellationToken);
+            using var socket = await TcpSockets.ConnectAsync(ip, settings.Current.ServerPort, NodeProbeTimeout, cancellationToken);
             return true;
         }
         catch (SocketException error)

@@ -65,7 +65,7 @@ public static class RecordState
         var isForming = !view.IsFormed && !view.Observation.WasFormed;
         var master = view.MasterOf(shard);
         var present = from member in view.MembersOf(shard)
-                      where member.Pod.Host.Length > 0
+                      where member.Pod.NodeName.Length > 0
                       where !isForming || member.Id == master?.Id
                       select NoteFor(view, member, master, before);
         var absent = from note in before
@@ -89,7 +89,7 @@ public static class RecordState
     static MemberNote NoteFor(ClusterView view, Member member, Member? master, IReadOnlyList<MemberNote> before)
     {
         var known = before.Where(note => note.Id == member.Id);
-        return new MemberNote(member.Pod.Name, member.Pod.Uid, member.Pod.Host, member.Id)
+        return new MemberNote(member.Pod.Name, member.Pod.Uid, member.Pod.NodeName, member.Id)
         {
             IsMaster = master is null ? known.Any(note => note.IsMaster) : member.Id == master.Id,
             IsInSync = master is null
@@ -114,7 +114,7 @@ public static class RecordState
         || view.Observation.Pods.Any(pod =>
             pod.Uid == note.PodUid
             && pod is { IsTerminating: true, HasEnded: true }
-            && view.Observation.Host(pod.Host) is { IsReady: true });
+            && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
 
     /// <summary>Records a failover that the operator did not request in the shard's failover history.</summary>
     static void NoteFailover(

@@ -71,7 +71,7 @@ public static class Routes
                 : way;
         }
 
-        return nodePort is not null && (name ?? ChooseHost(view, way, before)) is { } host
+        return nodePort is not null && (name ?? ChooseNodeAddress(view, way, before)) is { } host
             ? way with { Host = host, Port = nodePort.Value }
             : way;
     }
@@ -87,7 +87,7 @@ public static class Routes
     /// Returns the address of the node to publish for a NodePort route. The pod's own node is preferred: if that node
     /// is lost, so is the server, and clients learn of its successor. Otherwise the address is kept while it works.
     /// </summary>
-    static string? ChooseHost(ClusterView view, GatewayRoute way, GatewayRoute? before)
+    static string? ChooseNodeAddress(ClusterView view, GatewayRoute way, GatewayRoute? before)
     {
         var (seen, gateway) = (view.Observation, view.Observation.Gateway);
         if (!gateway.IsRead && before is not null)
@@ -96,13 +96,13 @@ public static class Routes
         }
 
         var candidates = view.Spec.Access!.ExternalTrafficPolicy == TrafficPolicy.Local
-            ? gateway.Hosts.Where(host => gateway.ReadyPods.Any(pod => pod.Spec?.NodeName == host.Name))
-            : seen.Hosts.Union(gateway.Hosts);
-        var hosts = candidates.Where(host => host is { IsReady: true, Address: not null }).ToList();
-        var own = seen.Pods.FirstOrDefault(pod => pod.Name == way.Pod)?.Host;
-        var chosen = hosts.Find(host => host.Name == own)
-            ?? hosts.Find(host => host.Address == before?.Host)
-            ?? (hosts.Count == 0 ? null : hosts[way.ListenPort % hosts.Count]);
+            ? gateway.Nodes.Where(node => gateway.ReadyPods.Any(pod => pod.Spec?.NodeName == node.Name))
+            : seen.Nodes.Union(gateway.Nodes);
+        var nodes = candidates.Where(node => node is { IsReady: true, Address: not null }).ToList();
+        var own = seen.Pods.FirstOrDefault(pod => pod.Name == way.Pod)?.NodeName;
+        var chosen = nodes.Find(node => node.Name == own)
+            ?? nodes.Find(node => node.Address == before?.Host)
+            ?? (nodes.Count == 0 ? null : nodes[way.ListenPort % nodes.Count]);
         return chosen?.Address ?? before?.Host;
     }
 }

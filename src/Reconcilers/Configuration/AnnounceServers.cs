@@ -51,7 +51,7 @@ public static class AnnounceServers
     /// <summary>Sets the zone on servers that support the directive, unless <c>spec.config</c> sets it.</summary>
     static IEnumerable<IStep> GiveZones(ClusterView view) =>
         from member in view.Members
-        let zone = view.Observation.Host(member.Pod.Host)?.Zone
+        let zone = view.Observation.FindNode(member.Pod.NodeName)?.Zone
         where zone is not null && member.Server.Config.GetValueOrDefault(RedisConfig.Zone, zone) != zone
         where ConfigState.Of(view).LiveValues.All(directive => directive.Key != RedisConfig.Zone)
         select new Announce(member.Reference, RedisConfig.Zone, zone);

@@ -31,7 +31,7 @@ public static class Handovers
 
         if (shard.FirstOrDefault(view.IsShuttingDown) is { } doomed)
         {
-            return Await(view, $"{master} does not hand over while node {doomed.Host} shuts down");
+            return Await(view, $"{master} does not hand over while node {doomed.NodeName} shuts down");
         }
 
         if (master.Server.Slots.IsEmpty)

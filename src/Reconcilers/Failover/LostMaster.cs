@@ -122,7 +122,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         if (pod is null ? view.Spec.Storage is not null : view.HasVolume(pod))
         {
             return pod is null or { IsStarting: true }
-                || (pod.IsTerminating && view.Observation.Host(pod.Host) is { IsReady: true });
+                || (pod.IsTerminating && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
         }
 
         // Without a volume an append-only file lasts as long as the pod.
@@ -135,8 +135,8 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         var hasItsVolume = view.HasVolume(pod)
             && seen.ClaimOf(pod.Name)?.Metadata is { DeletionTimestamp: null } claim
             && (pod.Uid == trace.PodUid || claim.CreationTimestamp?.AddSeconds(1) < pod.Pod.Metadata.CreationTimestamp);
-        var hasNode = pod.Host.Length > 0
-            ? seen.Host(pod.Host) is { IsReady: true }
+        var hasNode = pod.NodeName.Length > 0
+            ? seen.FindNode(pod.NodeName) is { IsReady: true }
             : seen.VolumePlaces.GetValueOrDefault(pod.Name)?.Required is null;
         return hasItsVolume && hasNode && pod.Server is null && !HasTriedForLong(view, trace, pod);
     }

@@ -280,15 +280,15 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             return $"Wait for {lost.Name}, whose volume has the keys: {lack}";
         }
 
-        var host = lost.Trace?.Host ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.Host;
+        var node = lost.Trace?.NodeName ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.NodeName;
         var age = ServerFate.EndsWithin(view).TotalSeconds;
         var wait = lost.Fate.IsProvenInTime
             ? $"If its node keeps reporting, it is replaced when its new pod is {age:0} s old. "
             : "";
-        var taint = string.IsNullOrEmpty(host)
+        var taint = string.IsNullOrEmpty(node)
             ? ""
-            : $"If node {host} is off for good, delete its Node or run "
-                + $"kubectl taint nodes {host} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "
+            : $"If node {node} is off for good, delete its Node or run "
+                + $"kubectl taint nodes {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "
                 + "(either is proof). ";
         return $"{wait}{taint}If you know that {lost.Name} does not run any more, {HowToPromote(replica)}";
     }

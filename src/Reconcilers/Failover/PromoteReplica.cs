@@ -159,12 +159,12 @@ public sealed record PromoteReplica(
             var pod = await LiveObjects.FindAsync<V1Pod>(kubernetes, metadata, cancellationToken) is { } live
                 ? new PodObservation(live, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null)
                 : null;
-            string?[] names = pod is not null && trace.IsIn(pod) ? [pod.Host]
-                : [trace.Host, pod?.Uid == trace.PossiblePodUid ? pod?.Host : null];
+            string?[] names = pod is not null && trace.IsIn(pod) ? [pod.NodeName]
+                : [trace.NodeName, pod?.Uid == trace.PossiblePodUid ? pod?.NodeName : null];
             var nodes = await Task.WhenAll(names.Where(name => !string.IsNullOrEmpty(name)).Select(name =>
                 LiveObjects.FindAsync<V1Node>(kubernetes, new V1ObjectMeta { Name = name }, cancellationToken)));
-            var hosts = nodes.OfType<V1Node>().Select(HostObservation.Of).ToList();
-            var fate = ServerFate.Judge(trace, pod, name => hosts.Find(host => host.Name == name), EndsBefore);
+            var observed = nodes.OfType<V1Node>().Select(NodeObservation.Of).ToList();
+            var fate = ServerFate.Judge(trace, pod, name => observed.Find(node => node.Name == name), EndsBefore);
             return fate.End != ProcessEnd.Proven
                 ? $"it is no longer certain that {MasterName} has exited: {fate.Description}"
                 : IsConnected && fate.MayRunAgain ? $"{MasterName} runs again, and {Candidate} is connected to it"

@@ -36,7 +36,7 @@ public sealed record ServerFate(ProcessEnd End, string Description)
         }
 
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == trace.Pod);
-        return Judge(trace, pod, view.Observation.Host, EndsBefore(view));
+        return Judge(trace, pod, view.Observation.FindNode, EndsBefore(view));
     }
 
     /// <summary>Returns the fate of a server, based on the given pod and nodes, which may be read live.</summary>
@@ -44,17 +44,17 @@ public sealed record ServerFate(ProcessEnd End, string Description)
     /// <param name="find">Looks up a Kubernetes node by name.</param>
     /// <param name="endsBefore">See <see cref="EndsBefore"/>.</param>
     public static ServerFate Judge(
-        ServerTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
+        ServerTrace trace, PodObservation? pod, Func<string, NodeObservation?> find, DateTimeOffset endsBefore)
     {
         if (pod is not null && trace.IsIn(pod))
         {
-            return JudgePresent(trace, pod, find(pod.Host));
+            return JudgePresent(trace, pod, find(pod.NodeName));
         }
 
         // The server may run in either pod, so the less certain result counts.
         var gone = JudgeGone(trace, pod, find, endsBefore);
         var present = pod?.Uid == trace.PossiblePodUid && pod is not null
-            ? JudgePresent(trace, pod, find(pod.Host))
+            ? JudgePresent(trace, pod, find(pod.NodeName))
             : gone;
         return present.End < gone.End ? present : gone;
     }
@@ -70,14 +70,14 @@ public sealed record ServerFate(ProcessEnd End, string Description)
     /// </summary>
     public static DateTimeOffset EndsBefore(ClusterView view) => view.Observation.At - EndsWithin(view);
 
-    static ServerFate JudgePresent(ServerTrace trace, PodObservation pod, HostObservation? host)
+    static ServerFate JudgePresent(ServerTrace trace, PodObservation pod, NodeObservation? node)
     {
-        if (host is { IsOutOfService: true })
+        if (node is { IsOutOfService: true })
         {
-            return new ServerFate(ProcessEnd.Proven, $"its node {pod.Host} is out of service");
+            return new ServerFate(ProcessEnd.Proven, $"its node {pod.NodeName} is out of service");
         }
 
-        var isReporting = host is { IsReady: true };
+        var isReporting = node is { IsReady: true };
         var hasEnded = trace.HasEndedIn(pod);
 
         // The kubelet reports an exit a second late. A firewall can also refuse connections, so this is no proof. A
@@ -91,27 +91,27 @@ public sealed record ServerFate(ProcessEnd End, string Description)
         return (hasEnded || trace.IsAnother(pod), isReporting) switch
         {
             (false, true) => new ServerFate(ProcessEnd.Unknown, "its container runs"),
-            (false, false) => new ServerFate(ProcessEnd.Unknown, $"its node {pod.Host} does not report"),
-            (true, true) => new ServerFate(ProcessEnd.Proven, $"node {pod.Host} reports that its process exited")
+            (false, false) => new ServerFate(ProcessEnd.Unknown, $"its node {pod.NodeName} does not report"),
+            (true, true) => new ServerFate(ProcessEnd.Proven, $"node {pod.NodeName} reports that its process exited")
             {
                 RanOutOfMemory = pod.RanOutOfMemory,
                 MayRunAgain = pod.IsRunning && !trace.IsAnother(pod),
             },
             (true, false) => new ServerFate(
-                ProcessEnd.Likely, $"its process exited, and its node {pod.Host} does not report any more"),
+                ProcessEnd.Likely, $"its process exited, and its node {pod.NodeName} does not report any more"),
         };
     }
 
     static ServerFate JudgeGone(
-        ServerTrace trace, PodObservation? pod, Func<string, HostObservation?> find, DateTimeOffset endsBefore)
+        ServerTrace trace, PodObservation? pod, Func<string, NodeObservation?> find, DateTimeOffset endsBefore)
     {
         if (trace.HasEnded)
         {
-            return new ServerFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.Host} exited");
+            return new ServerFate(ProcessEnd.Proven, $"its pod is gone, and its process on node {trace.NodeName} exited");
         }
 
         var what = pod is null ? "its pod is gone" : "its pod was replaced";
-        if (trace.Host is not { } name)
+        if (trace.NodeName is not { } name)
         {
             return new ServerFate(ProcessEnd.Likely, what);
         }
@@ -123,9 +123,9 @@ public sealed record ServerFate(ProcessEnd End, string Description)
                 new ServerFate(ProcessEnd.Proven, $"{what}, and its node {name} is out of service"),
             { ReadySince: { } since } when since < endsBefore && pod?.Pod.Metadata.CreationTimestamp < endsBefore =>
                 new ServerFate(ProcessEnd.Proven, $"{what} long ago, and its node {name} has since killed the process"),
-            var host => new ServerFate(ProcessEnd.Likely, $"{what}, and its node {name} may still run the process")
+            var node => new ServerFate(ProcessEnd.Likely, $"{what}, and its node {name} may still run the process")
             {
-                IsProvenInTime = pod is not null && host.IsReady,
+                IsProvenInTime = pod is not null && node.IsReady,
             },
         };
     }

@@ -13,7 +13,7 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     public string? PodUid { get; init; }
 
     /// <summary>The server's Kubernetes node when it last answered; null if not recorded.</summary>
-    public string? Host { get; init; }
+    public string? NodeName { get; init; }
 
     /// <summary>The container's restart count when the server last answered.</summary>
     public int Restarts { get; init; }
@@ -46,7 +46,7 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
         return new ServerTrace(id, pod, [.. addresses.Distinct(StringComparer.Ordinal)])
         {
             PodUid = note?.PodUid,
-            Host = note?.Host,
+            NodeName = note?.NodeName,
             Restarts = note?.Restarts ?? 0,
             HasEnded = note is not null && HasProcessEnded(view, note),
             PossiblePodUid = FindPossiblePod(view, id, pod)?.Uid,
@@ -89,6 +89,6 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// </summary>
     static bool HasLockOf(MemberNote note, PodObservation successor) =>
         successor.EndedPredecessor == note.PodUid
-        && successor.Host == note.Host
+        && successor.NodeName == note.NodeName
         && successor.Pod.Spec?.RuntimeClassName is null;
 }

@@ -65,8 +65,8 @@ static class SurvivingCopies
     /// </summary>
     static bool IsBeingEnded(ClusterView view, NodeId id, ServerFate fate) =>
         fate.End == ProcessEnd.Likely
-        && ServerTrace.Of(view, id) is { Host: { } host } trace
-        && view.Observation.Host(host) is { IsReady: true }
+        && ServerTrace.Of(view, id) is { NodeName: { } nodeName } trace
+        && view.Observation.FindNode(nodeName) is { IsReady: true }
         && view.Observation.Pods.Any(successor =>
             successor.Name == trace.Pod
             && successor.Uid != trace.PodUid

@@ -107,10 +107,10 @@ public static class ReportFollower
             var since = seen.Follower.Deployment?.Metadata.CreationTimestamp ?? seen.At;
             var isUsual = seen.Follower.Trouble is null && UsualStart.Covers(seen.At - since);
             var starting = isUsual ? "starting the follower" : $"the follower has not reported yet: {why}";
-            var awaitsHost = seen.Follower.Pods?.Any(pod =>
+            var awaitsNode = seen.Follower.Pods?.Any(pod =>
                 NodeWait.Covers(pod, seen.At) || NodeWait.PendingFor(pod, seen.At) < StartsWithin);
             var placed = seen.Follower.Pods?.Max(NodeWait.EndOf) ?? since;
-            return awaitsHost == true || (state.Report is null && seen.At - placed < StartsWithin)
+            return awaitsNode == true || (state.Report is null && seen.At - placed < StartsWithin)
                 ? new("FollowerStarting", starting)
                 : Refuse("FollowerSilent", $"the follower does not report{Since(state.Report)}: {why}");
         }

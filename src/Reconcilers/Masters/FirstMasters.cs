@@ -41,7 +41,7 @@ public static class FirstMasters
         [
             .. from pod in view.Observation.PodsOf(shard)
                where pod.Ordinal < view.Spec.NodesPerShard
-               where !pod.IsTerminating && pod.Host.Length > 0
+               where !pod.IsTerminating && pod.NodeName.Length > 0
                orderby pod.Ordinal
                select pod,
         ];

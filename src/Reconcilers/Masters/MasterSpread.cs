@@ -77,7 +77,7 @@ public static class MasterSpread
     /// <summary>The number of masters on each node and in each zone.</summary>
     sealed class MasterCounts
     {
-        readonly SortedDictionary<string, int> _hosts = new(StringComparer.Ordinal);
+        readonly SortedDictionary<string, int> _nodes = new(StringComparer.Ordinal);
         readonly SortedDictionary<string, int> _zones = new(StringComparer.Ordinal);
 
         public MasterCounts(IEnumerable<MasterPlace> masters)
@@ -98,14 +98,14 @@ public static class MasterSpread
                 Add(place, 0);
             }
 
-            return IsLevel(_hosts) && IsLevel(_zones);
+            return IsLevel(_nodes) && IsLevel(_zones);
         }
 
         /// <summary>
         /// Returns the change in the number of master pairs sharing a node or zone if a master moves.
         /// </summary>
         public int ChangeOfScore(MasterPlace from, MasterPlace to) =>
-            ChangeOfScore(_hosts, from.Host, to.Host) + ChangeOfScore(_zones, from.Zone, to.Zone);
+            ChangeOfScore(_nodes, from.Node, to.Node) + ChangeOfScore(_zones, from.Zone, to.Zone);
 
         public void Move(MasterPlace from, MasterPlace to)
         {
@@ -130,7 +130,7 @@ public static class MasterSpread
 
         void Add(MasterPlace place, int masters)
         {
-            Add(_hosts, place.Host, masters);
+            Add(_nodes, place.Node, masters);
             Add(_zones, place.Zone, masters);
         }
 
@@ -145,16 +145,16 @@ public static class MasterSpread
 }
 
 /// <summary>Where a server runs.</summary>
-/// <param name="Host">The Kubernetes node; null if masters need not be spread over nodes.</param>
+/// <param name="Node">The Kubernetes node; null if masters need not be spread over nodes.</param>
 /// <param name="Zone">The zone; null if it is unknown or masters need not be spread over zones.</param>
-public readonly record struct MasterPlace(string? Host, string? Zone)
+public readonly record struct MasterPlace(string? Node, string? Zone)
 {
     public static MasterPlace Of(ClusterObservation observation, PodObservation pod)
     {
         var scheduling = observation.Cluster.Spec.Scheduling;
         return new MasterPlace(
-            scheduling.Hosts == Spread.None ? null : pod.Host,
-            scheduling.Zones == Spread.None ? null : observation.ZoneOf(pod.Host));
+            scheduling.Hosts == Spread.None ? null : pod.NodeName,
+            scheduling.Zones == Spread.None ? null : observation.ZoneOf(pod.NodeName));
     }
 }
 

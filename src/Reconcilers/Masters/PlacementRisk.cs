@@ -5,7 +5,7 @@ public sealed class PlacementRisk
 {
     readonly List<ShardPlaces> _shards;
     readonly int _mostMasters;
-    readonly ILookup<string?, ShardPlaces> _byHost;
+    readonly ILookup<string?, ShardPlaces> _byNode;
     readonly ILookup<string?, ShardPlaces> _byZone;
 
     /// <param name="shards">Where the servers run now.</param>
@@ -23,7 +23,7 @@ public sealed class PlacementRisk
         }
 
         Risk = Measure();
-        _byHost = _shards.ToLookup(shard => shard.Master.Host);
+        _byNode = _shards.ToLookup(shard => shard.Master.Node);
         _byZone = _shards.ToLookup(shard => shard.Master.Zone);
     }
 
@@ -36,7 +36,7 @@ public sealed class PlacementRisk
         List<MasterPlace> places = [_shards[shard].Master, .. _shards[shard].Candidates, to];
         places.Remove(from);
         return Risk + places.Min(master =>
-            ChangeOf(_shards[shard], new(master, places), _byHost, place => place.Host)
+            ChangeOf(_shards[shard], new(master, places), _byNode, place => place.Node)
             + ChangeOf(_shards[shard], new(master, places), _byZone, place => place.Zone));
     }
 
@@ -52,7 +52,7 @@ public sealed class PlacementRisk
         return burden - relief + CountIfLone(after, placeOf) - CountIfLone(before, placeOf);
     }
 
-    int Measure() => Measure(place => place.Host) + Measure(place => place.Zone);
+    int Measure() => Measure(place => place.Node) + Measure(place => place.Zone);
 
     int Measure(Func<MasterPlace, string?> placeOf) => _shards.Sum(shard => CountIfLone(shard, placeOf))
         + _shards.Select(shard => placeOf(shard.Master)).OfType<string>().CountBy(place => place)

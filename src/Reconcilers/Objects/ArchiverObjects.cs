@@ -96,7 +96,7 @@ public static class ArchiverObjects
             ServiceAccountName = settings.ServiceAccountName,
             TerminationGracePeriodSeconds = (long)Lingers.TotalSeconds + LastUploadSeconds,
             PriorityClassName = spec.Scheduling.PriorityClassName,
-            Tolerations = [.. spec.Scheduling.Tolerations ?? [], FollowerObjects.LeavesLostHost],
+            Tolerations = [.. spec.Scheduling.Tolerations ?? [], FollowerObjects.LostNodeToleration],
         };
     }
 

@@ -27,7 +27,7 @@ public static class FollowerObjects
     const string Application = "redis-follower";
 
     /// <summary>Replaces a pod on an unreachable node after 30 s, instead of the default five minutes.</summary>
-    internal static V1Toleration LeavesLostHost { get; } = new()
+    internal static V1Toleration LostNodeToleration { get; } = new()
     {
         Key = "node.kubernetes.io/unreachable",
         OperatorProperty = "Exists",
@@ -101,7 +101,7 @@ public static class FollowerObjects
         var pod = JobObjects.BuildPod(cluster.Spec, container, [.. VolumesOf(task)], user: null) with
         {
             PriorityClassName = cluster.Spec.Scheduling.PriorityClassName,
-            Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], LeavesLostHost],
+            Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], LostNodeToleration],
         };
         return PodAdditions.Apply(cluster.Spec, task.Follow, labels, pod);
     }

@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// </summary>
 public static class Placement
 {
-    const string HostTopology = "kubernetes.io/hostname";
+    const string NodeTopology = "kubernetes.io/hostname";
     const string ZoneTopology = "topology.kubernetes.io/zone";
 
     /// <summary>
@@ -18,12 +18,12 @@ public static class Placement
         List<V1PodAffinityTerm> required = [.. given?.RequiredDuringSchedulingIgnoredDuringExecution ?? []];
         List<V1WeightedPodAffinityTerm> preferred = [.. given?.PreferredDuringSchedulingIgnoredDuringExecution ?? []];
 
-        Add(scheduling.Hosts, HostTopology, weight: 100);
+        Add(scheduling.Hosts, NodeTopology, weight: 100);
         Add(scheduling.Zones, ZoneTopology, weight: 50);
         if (scheduling.Hosts != Spread.None)
         {
             // Prefer to separate different shards too, so that a lost node takes few masters with it.
-            preferred.Add(Weighted(ClusterMetadata.Selector(cluster), HostTopology, weight: 10));
+            preferred.Add(Weighted(ClusterMetadata.Selector(cluster), NodeTopology, weight: 10));
         }
 
         if (required.Count == 0 && preferred.Count == 0)
@@ -62,7 +62,7 @@ public static class Placement
         {
             PreferredDuringSchedulingIgnoredDuringExecution =
             [
-                Weighted(GatewayObjects.Selector(cluster), HostTopology, weight: 100),
+                Weighted(GatewayObjects.Selector(cluster), NodeTopology, weight: 100),
                 Weighted(GatewayObjects.Selector(cluster), ZoneTopology, weight: 50),
             ],
         },

@@ -26,7 +26,7 @@ public sealed class ProjectedCluster
         Seen = view.Observation with
         {
             Keys = SlotKeys.None,
-            AllHosts = new([]),
+            AllNodes = new([]),
             VolumePlaces = new SortedDictionary<string, VolumePlace>(),
             UnknownServers = [],
             EarlierPods = [],
@@ -223,7 +223,7 @@ public sealed class ProjectedCluster
                 Labels = template.Metadata?.Labels,
                 Annotations = template.Metadata?.Annotations,
             },
-            Spec = template.Spec! with { NodeName = Seen.Pod(shard, ordinal)?.Host },
+            Spec = template.Spec! with { NodeName = Seen.Pod(shard, ordinal)?.NodeName },
         };
     }
 

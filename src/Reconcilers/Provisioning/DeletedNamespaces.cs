@@ -35,14 +35,14 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
         }
 
         // Skip pods on unready nodes: there, the pod object is the only sign that its server may still run.
-        var pods = caches.Pods.OwnedBy(cluster).Concat(caches.GatewayPods(cluster) ?? []).Where(IsOnReadyHost).ToList();
+        var pods = caches.Pods.OwnedBy(cluster).Concat(caches.GatewayPods(cluster) ?? []).Where(IsOnReadyNode).ToList();
         await Task.Delay(KubeletsBeginWithin, time, cancellationToken);
         await Task.WhenAll(pods.Select(pod => TryAsync(() => RemoveAsync(ns, pod.Metadata.Name!, cancellationToken))));
     }
 
-    bool IsOnReadyHost(V1Pod pod) =>
-        caches.Hosts.Get(new NamespacedName("", pod.Spec?.NodeName ?? "")) is { } host
-        && HostObservation.Of(host).IsReady;
+    bool IsOnReadyNode(V1Pod pod) =>
+        caches.Nodes.Get(new NamespacedName("", pod.Spec?.NodeName ?? "")) is { } node
+        && NodeObservation.Of(node).IsReady;
 
     async Task RemoveAsync(string ns, string name, CancellationToken cancellationToken)
     {

@@ -41,7 +41,7 @@ public static class UnreadyPods
             .. pod.Container is { Ready: false } ? [ExplainProbe(view, pod)] : Array.Empty<string>(),
         ];
         return causes.Count > 0 ? string.Join(", and ", causes)
-            : view.Observation.Host(pod.Host) is { IsReady: false } ? $"its node {pod.Host} does not report"
+            : view.Observation.FindNode(pod.NodeName) is { IsReady: false } ? $"its node {pod.NodeName} does not report"
             : ready is { Reason: "ReadinessGatesNotReady" } ? $"a readiness gate holds it back: {ready.Message}"
             : ready?.Message ?? "its kubelet has not reported it as ready yet";
     }

@@ -42,7 +42,7 @@ public static class WaitForPods
                 Slow),
             { IsTerminating: true } pod => new Wait(
                 WaitingForPods,
-                $"{name} is being deleted{HintOnLostHost(view, pod)}",
+                $"{name} is being deleted{HintOnLostNode(view, pod)}",
                 Slow),
             { Server: null } pod => new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", LookAgain(view, pod)),
 
@@ -104,9 +104,9 @@ public static class WaitForPods
     /// Returns advice for a pod on a lost node. Kubernetes does not replace a pod until its node confirms that it has
     /// terminated.
     /// </summary>
-    static string HintOnLostHost(ClusterView view, PodObservation pod) =>
-        view.Observation.Host(pod.Host) is { IsReady: false, IsOutOfService: false } host
-            ? $", but its node {host.Name} does not report: if it is off for good, delete its Node or taint it with "
+    static string HintOnLostNode(ClusterView view, PodObservation pod) =>
+        view.Observation.FindNode(pod.NodeName) is { IsReady: false, IsOutOfService: false } node
+            ? $", but its node {node.Name} does not report: if it is off for good, delete its Node or taint it with "
             + "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute, so that the pod is replaced"
             + (OtherCopy.Find(view, pod) is null ? "" : $". {HowToReplace(view, pod)}")
             : "";

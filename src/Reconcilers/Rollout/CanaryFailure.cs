@@ -44,8 +44,8 @@ static class CanaryFailure
                 && (stuck > PatienceWithReadiness || (isUrgent && !MayTakeOver(pod))),
             { StartProblem: null } => !isInitializing
                 && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
-            { Host.Length: 0 } when isUrgent => age > UrgentPatienceWithNode,
-            { Host.Length: 0 } => age > patience && !NodeWait.Covers(pod.Pod, view.Observation.At),
+            { NodeName.Length: 0 } when isUrgent => age > UrgentPatienceWithNode,
+            { NodeName.Length: 0 } => age > patience && !NodeWait.Covers(pod.Pod, view.Observation.At),
             _ => isUrgent
                 || (age > patience && (pod.NeverStarted || pod.Restarts >= ManyRestarts || HasDeadSidecar(pod))),
         };

@@ -79,19 +79,19 @@ public static class MoveReplicas
             .. from master in masters
                from replica in view.ReplicasOf(master.Id)
                from target in targets
-               let after = placement.After(master.Shard, PlaceOf(replica), Place(view, HostObservation.Of(target)))
+               let after = placement.After(master.Shard, PlaceOf(replica), Place(view, NodeObservation.Of(target)))
                where after < placement.Risk
                orderby after
                select new ReplicaMove(replica, target, placement.Risk),
         ];
 
         MasterPlace PlaceOf(Member member) =>
-            Place(view, seen.Host(member.Pod.Host) ?? new(member.Pod.Host, null, false, null));
+            Place(view, seen.FindNode(member.Pod.NodeName) ?? new(member.Pod.NodeName, null, false, null));
     }
 
-    static MasterPlace Place(ClusterView view, HostObservation host) => new(
-        view.Spec.Scheduling.Hosts == Spread.None ? null : host.Name,
-        view.Spec.Scheduling.Zones == Spread.None || !view.Observation.HasZones ? null : host.Zone);
+    static MasterPlace Place(ClusterView view, NodeObservation node) => new(
+        view.Spec.Scheduling.Hosts == Spread.None ? null : node.Name,
+        view.Spec.Scheduling.Zones == Spread.None || !view.Observation.HasZones ? null : node.Zone);
 
     static bool IsWhole(ClusterView view) => view is { IsFormed: true, Spec.ReplicasPerShard: > 0 }
         && Enumerable.Range(0, view.Spec.Shards).All(shard => view.MasterOf(shard) is not null)
@@ -107,27 +107,27 @@ public static class MoveReplicas
     /// <summary>Returns each zone's two eligible nodes with the fewest pods, as one may run the master.</summary>
     static List<V1Node> FindTargets(ClusterView view)
     {
-        var pods = view.Observation.Pods.ToLookup(pod => pod.Host);
+        var pods = view.Observation.Pods.ToLookup(pod => pod.NodeName);
         return
         [
-            .. from host in view.Observation.AllHosts.Value
-               where Takes(view, host)
-               orderby pods[host.Metadata.Name!].Count()
-               group host by HostObservation.ZoneOf(host) into zone
-               from host in zone.Take(2)
-               select host,
+            .. from node in view.Observation.AllNodes.Value
+               where Takes(view, node)
+               orderby pods[node.Metadata.Name!].Count()
+               group node by NodeObservation.ZoneOf(node) into zone
+               from node in zone.Take(2)
+               select node,
         ];
     }
 
-    static bool Takes(ClusterView view, V1Node host) =>
-        view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && HostFit.Takes(host, pod);
+    static bool Takes(ClusterView view, V1Node node) =>
+        view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && NodeFit.Takes(node, pod);
 
     /// <summary>Returns the step for a move; null if the replica could end up with no node, volume or sync.</summary>
     static ReplacePod? Replace(ClusterView view, ReplicaMove move)
     {
         var (seen, pod) = (view.Observation, move.Replica.Pod);
         if (RollState.Of(view).Find(pod.Shard) is not { IsDue: false } shard
-            || !seen.AllHosts.Value.Any(host => host.Metadata.Name == pod.Host && Takes(view, host))
+            || !seen.AllNodes.Value.Any(node => node.Metadata.Name == pod.NodeName && Takes(view, node))
             || ForkRoom.FindLack(view.MasterOf(pod.Shard)!) is not null
             || view.MembersOf(pod.Shard).Any(member => AofRepair.IsDue(view, member)))
         {
@@ -135,7 +135,7 @@ public static class MoveReplicas
         }
 
         var (claim, place) = (seen.ClaimOf(pod.Name), seen.VolumePlaces.GetValueOrDefault(pod.Name));
-        if (!view.HasVolume(pod) || (place is not null && HostFit.Matches(move.Target, place.Required)))
+        if (!view.HasVolume(pod) || (place is not null && NodeFit.Matches(move.Target, place.Required)))
         {
             return RollSteps.Replace(view, shard, pod) with { Reason = Reason };
         }

@@ -53,10 +53,10 @@ public static class RenewBrokenPods
         {
             var isClaimLeftBehind = renewal.Claim is { Metadata.DeletionTimestamp: null };
             var isDeletedGracefully = pod.Pod.Metadata.DeletionGracePeriodSeconds > 0;
-            return isClaimLeftBehind || (isDeletedGracefully && RollSteps.IsOnLostHost(view, pod));
+            return isClaimLeftBehind || (isDeletedGracefully && RollSteps.IsOnLostNode(view, pod));
         }
 
-        return !pod.IsReady && (pod.Server is not { IsInSync: true } || RollSteps.IsOnLostHost(view, pod));
+        return !pod.IsReady && (pod.Server is not { IsInSync: true } || RollSteps.IsOnLostNode(view, pod));
     }
 
     /// <summary>

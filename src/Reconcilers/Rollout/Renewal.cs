@@ -9,7 +9,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     /// <summary>
     /// How long to wait for a deleted Node, which may register again under its name after an upgrade.
     /// </summary>
-    static readonly TimeSpan HostReturnsWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan NodeReturnsWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>The human-readable reason for the replacement.</summary>
     public string Reason => Cause switch
@@ -54,9 +54,9 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     /// For a zonal volume, the cluster autoscaler first gets time to add a node to that zone.
     /// </summary>
     static bool IsLost(ClusterObservation seen, PodObservation pod) =>
-        pod.Host.Length == 0
-        && seen.VolumePlaces.GetValueOrDefault(pod.Name) is { Required: { } hosts, HasNoHostSince: { } since }
-        && seen.At - since > (IsZonal(hosts) ? NodeWait.Patience : HostReturnsWithin);
+        pod.NodeName.Length == 0
+        && seen.VolumePlaces.GetValueOrDefault(pod.Name) is { Required: { } affinity, HasNoNodeSince: { } since }
+        && seen.At - since > (IsZonal(affinity) ? NodeWait.Patience : NodeReturnsWithin);
 
     /// <summary>Whether the affinity names no node, not even by a label such as topology.topolvm.io/node.</summary>
     static bool IsZonal(V1NodeSelector place) => place.NodeSelectorTerms.All(term =>

@@ -28,5 +28,5 @@ public static class ReplaceHungStarts
         pod is { Server: null, IsTerminating: false, IsRunning: true, Restarts: > 0, Container.Started: false }
         && pod.IsMute
         && view.Observation.At - pod.StartedAt > Patience
-        && view.Observation.Host(pod.Host) is { IsReady: true };
+        && view.Observation.FindNode(pod.NodeName) is { IsReady: true };
 }

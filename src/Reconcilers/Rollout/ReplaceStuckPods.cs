@@ -77,7 +77,7 @@ public static class ReplaceStuckPods
         // If another container is the one that fails, the server may be running unreachably with keys only in memory.
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
         var failsToStart = pod.StartProblem is not null && isHarmless;
-        var isStuckCreating = pod is { NeverStarted: true, Host.Length: > 0 } && AgeOf(view, pod) > Creation;
+        var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > Creation;
         return failsToStart || isStuckCreating || IsFailedTrial(view, shard, pod) || IsLeavingMesh(view, shard, pod);
     }
 
@@ -137,7 +137,7 @@ public static class ReplaceStuckPods
 
         // The old pod may be terminating or gone before the new one exists.
         var isAwaited = shard.LacksPods
-            || shard.Pods.Any(pod => pod.IsTerminating && view.Observation.Host(pod.Host) is { IsReady: true });
+            || shard.Pods.Any(pod => pod.IsTerminating && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
         return (shard.IsTemplateCurrent && isAwaited)
             || shard.Pods.Any(pod =>
                 shard.IsCurrent(pod) && pod is { StartProblem: not null } or { Server: null, IsRunning: false });
@@ -152,7 +152,7 @@ public static class ReplaceStuckPods
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
            where shard.RenewalOf(pod) is null or { Cause: DeletionCause.Storage }
-           where pod.Host.Length > 0 || HasWaitedForPlace(view, shard, pod)
+           where pod.NodeName.Length > 0 || HasWaitedForPlace(view, shard, pod)
            let isNoted = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
            where !isNoted || LastWords.FindDamagedFile(pod.LastEnd) is null
            let past = isNoted && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "

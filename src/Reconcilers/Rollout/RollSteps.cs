@@ -86,14 +86,14 @@ public static class RollSteps
             Reason = reason,
             Claim = claim?.Metadata,
             Copy = OtherCopy.Find(view, pod),
-            IsForced = IsOnLostHost(view, pod),
+            IsForced = IsOnLostNode(view, pod),
             Successor = replacement.Successor! with { HasNewClaim = claim is not null },
         };
         return RuleResult.Of([step]);
     }
 
-    public static bool IsOnLostHost(ClusterView view, PodObservation pod) =>
-        pod.Host.Length > 0 && view.Observation.Host(pod.Host) is not { IsReady: true };
+    public static bool IsOnLostNode(ClusterView view, PodObservation pod) =>
+        pod.NodeName.Length > 0 && view.Observation.FindNode(pod.NodeName) is not { IsReady: true };
 
     /// <summary>Returns the step that evicts or deletes a pod, so that its StatefulSet recreates it.</summary>
     public static ReplacePod Replace(ClusterView view, ShardRoll shard, PodObservation pod)

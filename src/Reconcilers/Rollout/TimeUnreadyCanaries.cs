@@ -31,7 +31,7 @@ public static class TimeUnreadyCanaries
     public static bool IsStuck(ClusterView view, PodObservation pod) =>
         pod is { IsServerReady: false, IsRunning: true, IsStarting: false, IsAtGate: false }
         && view.Observation.At - pod.Container?.State?.Running?.StartedAt > Joining
-        && view.Observation.Host(pod.Host) is not { IsReady: false }
+        && view.Observation.FindNode(pod.NodeName) is not { IsReady: false }
         && (pod.ReadinessBlocker is not null || !MayBeSyncing(view, pod));
 
     /// <summary>Whether a replica loads keys or catches up, or its master prepares or sends a copy.</summary>

@@ -25,7 +25,7 @@ public sealed record ClusterCaches
 
     public required IObjectCache<V1PersistentVolumeClaim> Claims { get; init; }
 
-    public required IObjectCache<V1Node> Hosts { get; init; }
+    public required IObjectCache<V1Node> Nodes { get; init; }
 
     /// <summary>
     /// Returns the Secrets that a spec references and that have synced; null for one that does not exist.

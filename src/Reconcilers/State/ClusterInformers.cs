@@ -20,10 +20,10 @@ public sealed class ClusterInformers
         Random random,
         ILogger logger)
     {
-        var hostOptions = new InformerOptions<V1Node> { Transform = HostObservation.Trim };
-        var hosts = new Informer<V1Node>(api, hostOptions, time, random, logger);
-        _all.Add(hosts);
-        _attachments.Add(controller => controller.WatchRelated(hosts, FindClustersOn));
+        var nodeOptions = new InformerOptions<V1Node> { Transform = NodeObservation.Trim };
+        var nodes = new Informer<V1Node>(api, nodeOptions, time, random, logger);
+        _all.Add(nodes);
+        _attachments.Add(controller => controller.WatchRelated(nodes, FindClustersOn));
 
         Action<RedisCluster?, RedisCluster?>? followNames =
             (old, current) => ClusterChanged?.Invoke(NamespacedName.Of((current ?? old)!));
@@ -75,7 +75,7 @@ public sealed class ClusterInformers
             DisruptionBudgets = AddOwned<V1PodDisruptionBudget>(isReport: IsReport),
             StatefulSets = AddOwned<V1StatefulSet>(Trim, IsReport),
             Claims = AddOwned<V1PersistentVolumeClaim>(),
-            Hosts = hosts,
+            Nodes = nodes,
             NamedSecrets = cluster => NamedSecretValues.Read(secrets, cluster),
             Certificates = certificates,
             Gateways = gateways,
@@ -161,16 +161,16 @@ public sealed class ClusterInformers
     /// </summary>
     IEnumerable<NamespacedName> FindClustersOn(V1Node? old, V1Node? current)
     {
-        if (old is not null && current is not null && HostObservation.Of(old) == HostObservation.Of(current))
+        if (old is not null && current is not null && NodeObservation.Of(old) == NodeObservation.Of(current))
         {
             return [];
         }
 
-        var host = (current ?? old)!.Metadata.Name;
-        var pods = Caches.Pods.List().Where(pod => pod.Spec?.NodeName == host);
-        var noted = Caches.StatefulSets.List().Where(set => MemberNote.ReadAll(set).Any(note => note.Host == host));
+        var nodeName = (current ?? old)!.Metadata.Name;
+        var pods = Caches.Pods.List().Where(pod => pod.Spec?.NodeName == nodeName);
+        var noted = Caches.StatefulSets.List().Where(set => MemberNote.ReadAll(set).Any(note => note.NodeName == nodeName));
         var gateways = Caches.Clusters.List().Select(cluster => NamespacedName.Of(cluster))
-            .Where(cluster => Caches.GatewayPods(cluster)?.Any(pod => pod.Spec?.NodeName == host) == true);
+            .Where(cluster => Caches.GatewayPods(cluster)?.Any(pod => pod.Spec?.NodeName == nodeName) == true);
         return pods.Select(pod => ClusterCaches.OwnerOf(pod))
             .Concat(noted.Select(set => ClusterCaches.OwnerOf(set)))
             .OfType<NamespacedName>()

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed record ClusterObservation
 {
     readonly ILookup<int, PodObservation> _podsByShard = null!;
-    readonly ILookup<string, HostObservation>? _hostsByName;
+    readonly ILookup<string, NodeObservation>? _nodesByName;
     readonly ILookup<string?, V1PersistentVolumeClaim> _claimsByName = null!;
     readonly bool _spansZones;
 
@@ -76,19 +76,19 @@ public sealed record ClusterObservation
     public IReadOnlyList<string> EndedPods { get; init; } = [];
 
     /// <summary>The existing nodes that run the cluster's pods, or did so by the member annotations.</summary>
-    public IReadOnlyList<HostObservation> Hosts
+    public IReadOnlyList<NodeObservation> Nodes
     {
         get;
         init
         {
             field = value;
-            _hostsByName = value.ToLookup(host => host.Name);
-            _spansZones = HostObservation.SpanZones(value.Select(host => host.Zone));
+            _nodesByName = value.ToLookup(node => node.Name);
+            _spansZones = NodeObservation.SpanZones(value.Select(node => node.Zone));
         }
     } = [];
 
     /// <summary>All Kubernetes nodes, even those without a pod of this cluster. They are listed lazily.</summary>
-    public Lazy<IReadOnlyList<V1Node>> AllHosts { get; init; } = new([]);
+    public Lazy<IReadOnlyList<V1Node>> AllNodes { get; init; } = new([]);
 
     /// <summary>The node affinity of each pod's volume, by pod name, for the volumes that were read.</summary>
     public IReadOnlyDictionary<string, VolumePlace> VolumePlaces { get; init; } =
@@ -208,12 +208,12 @@ public sealed record ClusterObservation
         AskedShards = resource.Spec.Shards,
     };
 
-    public ClusterObservation WithAllHosts(Lazy<IReadOnlyList<V1Node>> hosts) => this with
+    public ClusterObservation WithAllNodes(Lazy<IReadOnlyList<V1Node>> nodes) => this with
     {
-        AllHosts = hosts,
+        AllNodes = nodes,
         HasZones = HasZones
             || (Cluster.Spec.Scheduling.Zones != Spread.None
-                && HostObservation.SpanZones(hosts.Value.Select(HostObservation.ZoneOf))),
+                && NodeObservation.SpanZones(nodes.Value.Select(NodeObservation.ZoneOf))),
     };
 
     /// <summary>The pods of a shard, by ordinal.</summary>
@@ -224,8 +224,8 @@ public sealed record ClusterObservation
     public V1PersistentVolumeClaim? ClaimOf(string pod) =>
         _claimsByName[$"{ClusterNames.DataVolume}-{pod}"].FirstOrDefault();
 
-    public HostObservation? Host(string name) => _hostsByName?[name].FirstOrDefault();
+    public NodeObservation? FindNode(string name) => _nodesByName?[name].FirstOrDefault();
 
     /// <summary>Returns the zone of a Kubernetes node; null if it is unknown.</summary>
-    public string? ZoneOf(string host) => Host(host)?.Zone;
+    public string? ZoneOf(string node) => FindNode(node)?.Zone;
 }

@@ -102,7 +102,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             Pods = pods,
             EarlierPods = FindEarlierPods(cluster, objects, labelled),
             EndedPods = [.. notes.Select(note => note.PodUid).Where(caches.EndedPods.Contains)],
-            Hosts = FindHosts(notes, pods),
+            Nodes = FindNodes(notes, pods),
             Doors = doors,
             Published = published,
             Archiver = archiver,
@@ -120,7 +120,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var unknownServers = details.QueryUnknownServersAsync(key, doors);
         var missingBytes = details.MeasureMissingBytesAsync();
         var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
-        observation = observation.WithAllHosts(new(caches.Hosts.List)) with
+        observation = observation.WithAllNodes(new(caches.Nodes.List)) with
         {
             Keys = await keys,
             UnknownServers = await unknownServers,
@@ -229,11 +229,11 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
            select pod.Metadata.Name!,
     ];
 
-    List<HostObservation> FindHosts(IReadOnlyList<MemberNote> notes, IReadOnlyList<PodObservation> pods)
+    List<NodeObservation> FindNodes(IReadOnlyList<MemberNote> notes, IReadOnlyList<PodObservation> pods)
     {
-        var names = new SortedSet<string>(pods.Select(pod => pod.Host), StringComparer.Ordinal);
-        names.UnionWith(notes.Select(note => note.Host));
-        var hosts = names.Select(name => caches.Hosts.Get(new NamespacedName("", name))).OfType<V1Node>();
-        return [.. hosts.Select(HostObservation.Of)];
+        var names = new SortedSet<string>(pods.Select(pod => pod.NodeName), StringComparer.Ordinal);
+        names.UnionWith(notes.Select(note => note.NodeName));
+        var nodes = names.Select(name => caches.Nodes.Get(new NamespacedName("", name))).OfType<V1Node>();
+        return [.. nodes.Select(NodeObservation.Of)];
     }
 }

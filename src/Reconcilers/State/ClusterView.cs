@@ -199,7 +199,7 @@ public sealed class ClusterView
     /// <summary>Whether the pod has a persistent volume, so that its replacement will find its files.</summary>
     public bool HasVolume(PodObservation pod) => Spec.Storage is not null && !pod.LacksVolume;
 
-    public bool IsShuttingDown(PodObservation pod) => Observation.Host(pod.Host) is { IsShuttingDown: true };
+    public bool IsShuttingDown(PodObservation pod) => Observation.FindNode(pod.NodeName) is { IsShuttingDown: true };
 
     /// <summary>The members of a shard, by ordinal.</summary>
     public IEnumerable<Member> MembersOf(int shard) => _byShard[shard];

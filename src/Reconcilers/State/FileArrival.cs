@@ -15,7 +15,7 @@ public static class FileArrival
 
     public static bool HaveArrived(ClusterView view, PodObservation pod)
     {
-        var isTrusted = ReportOf(pod) is null && view.Observation.Host(pod.Host) is not { IsReady: false };
+        var isTrusted = ReportOf(pod) is null && view.Observation.FindNode(pod.NodeName) is not { IsReady: false };
         var patience = isTrusted ? UnreportedWithin : ConfigMaps.FilesAreUpdatedWithin;
         return StampOf(view) is { } stamp
             && (ReportOf(pod) == stamp || AskedAt(view, pod) + patience <= view.Observation.At);

@@ -17,7 +17,7 @@ public sealed record GatewayObservation
     public IReadOnlyList<V1Pod> Pods { get; init; } = [];
 
     /// <summary>The nodes of <see cref="Pods"/>, and the node whose address clients first connect to.</summary>
-    public IReadOnlyList<HostObservation> Hosts { get; init; } = [];
+    public IReadOnlyList<NodeObservation> Nodes { get; init; } = [];
 
     /// <summary>The image that the operator itself runs; null where that is unknown.</summary>
     public string? OperatorImage { get; init; }

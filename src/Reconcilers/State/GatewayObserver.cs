@@ -20,14 +20,14 @@ public sealed class GatewayObserver(
         }
 
         var pods = all.Where(pod => pod.Metadata.DeletionTimestamp is null).ToList();
-        var hosts = pods.Select(pod => caches.Hosts.Get(new NamespacedName("", pod.Spec?.NodeName ?? "")))
-            .Append(FindFirstHost(cluster.Spec.Access, published));
+        var nodes = pods.Select(pod => caches.Nodes.Get(new NamespacedName("", pod.Spec?.NodeName ?? "")))
+            .Append(FindBootstrapNode(cluster.Spec.Access, published));
         var gateway = new GatewayObservation
         {
             IsRead = true,
             Deployment = deployment,
             Pods = pods,
-            Hosts = [.. hosts.OfType<V1Node>().Select(HostObservation.Of).Distinct()],
+            Nodes = [.. nodes.OfType<V1Node>().Select(NodeObservation.Of).Distinct()],
             OperatorImage = image,
         };
 
@@ -45,9 +45,9 @@ public sealed class GatewayObserver(
     /// Returns the node with the published bootstrap address of a NodePort gateway. Clients are configured with that
     /// address, so it is kept when our pods leave the node.
     /// </summary>
-    V1Node? FindFirstHost(RedisClusterAccess access, PublishedRoutes? published) =>
+    V1Node? FindBootstrapNode(RedisClusterAccess access, PublishedRoutes? published) =>
         access is { Type: AccessType.NodePort, Hostname: null } && published?.Find(pod: null) is { } first
-            ? caches.Hosts.List().FirstOrDefault(host => HostObservation.FindAddress(host)?.Address == first.Host)
+            ? caches.Nodes.List().FirstOrDefault(node => NodeObservation.FindAddress(node)?.Address == first.Host)
             : null;
 }
 

@@ -85,7 +85,7 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
 
     /// <summary>Returns the time since a pod last made progress, less the allowance for a new node.</summary>
     public TimeSpan? IdleFor(DateTimeOffset now) =>
-        now - ChangedAt - (Pods.Any(NodeWait.LacksHost) ? NodeWait.Patience : TimeSpan.Zero);
+        now - ChangedAt - (Pods.Any(NodeWait.NeedsNewNode) ? NodeWait.Patience : TimeSpan.Zero);
 
     /// <summary>Whether the last pod is stuck terminating on a lost node, so Kubernetes starts no other.</summary>
     public bool IsStranded(DateTimeOffset now) => End is null

@@ -9,8 +9,8 @@ namespace Slotwise.Reconcilers.State;
 /// The format is <c>POD POD-UID NODE-NAME NODE-ID [master] [in-sync] [older] [ended] [restarts=N]
 /// [stood=VOTE-REQUESTS@TIME]</c>.
 /// </remarks>
-/// <param name="Host">The name of the pod's Kubernetes node.</param>
-public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId Id)
+/// <param name="NodeName">The name of the pod's Kubernetes node.</param>
+public sealed record MemberNote(string Pod, string PodUid, string NodeName, NodeId Id)
 {
     public static readonly Annotation<IReadOnlyList<MemberNote>> Annotation =
         new("slotwise.dev/members", Carrier.StatefulSet, Lasts.WithObject, Codecs.List(", ", Codecs.Of(Parse)));
@@ -56,7 +56,7 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
     {
         string?[] words =
         [
-            Pod, PodUid, Host, Id.ToString(),
+            Pod, PodUid, NodeName, Id.ToString(),
             IsMaster ? Master : null,
             IsInSync ? InSync : null,
             IsOlder ? Older : null,
@@ -70,8 +70,8 @@ public sealed record MemberNote(string Pod, string PodUid, string Host, NodeId I
     }
 
     static MemberNote? Parse(string text) =>
-        text.Split(' ') is [var pod, var uid, var host, var id, .. var marks] && NodeId.TryParse(id, out var nodeId)
-            ? new MemberNote(pod, uid, host, nodeId)
+        text.Split(' ') is [var pod, var uid, var nodeName, var id, .. var marks] && NodeId.TryParse(id, out var nodeId)
+            ? new MemberNote(pod, uid, nodeName, nodeId)
             {
                 IsMaster = marks.Contains(Master),
                 IsInSync = marks.Contains(InSync),

@@ -8,10 +8,10 @@ public static class NodeWait
 
     /// <summary>Whether the pod is unschedulable, and recent enough that a new node may still arrive.</summary>
     public static bool Covers(V1Pod pod, DateTimeOffset now) =>
-        LacksHost(pod) && now - pod.Metadata.CreationTimestamp < Patience;
+        NeedsNewNode(pod) && now - pod.Metadata.CreationTimestamp < Patience;
 
     /// <summary>Whether the pod fits on no existing node, for a reason other than a missing PVC.</summary>
-    public static bool LacksHost(V1Pod pod) =>
+    public static bool NeedsNewNode(V1Pod pod) =>
         pod.Metadata.DeletionTimestamp is null
         && new PodObservation(pod, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null) is var seen
         && seen.StartProblem is { Reason: "Unschedulable" }

@@ -52,7 +52,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
         : null;
 
     /// <summary>The name of the pod's Kubernetes node; empty until the pod is scheduled.</summary>
-    public string Host => Pod.Spec?.NodeName ?? "";
+    public string NodeName => Pod.Spec?.NodeName ?? "";
 
     /// <summary>The image of the server's container.</summary>
     public string? Image =>

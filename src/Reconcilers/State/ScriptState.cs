@@ -106,8 +106,8 @@ public sealed class ScriptState
     ScriptSet FollowNewGate(ScriptSet set)
     {
         var since = set.NewGateSince ?? _observation.At;
-        var areHostsReady = _observation.Pods.All(pod => _observation.Host(pod.Host) is not { IsReady: false });
-        return _observation.At - since > (areHostsReady ? GateArrivesWithin : ConfigMaps.FilesAreUpdatedWithin)
+        var areNodesReady = _observation.Pods.All(pod => _observation.FindNode(pod.NodeName) is not { IsReady: false });
+        return _observation.At - since > (areNodesReady ? GateArrivesWithin : ConfigMaps.FilesAreUpdatedWithin)
             ? set with { HasNewGate = false, NewGateSince = null }
             : set with { NewGateSince = since };
     }

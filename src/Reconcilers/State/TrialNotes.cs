@@ -75,7 +75,7 @@ public sealed record Trial(
 /// <param name="Restarts">The restart count of the server's container.</param>
 /// <param name="WasInSync">Whether the server was an in-sync replica.</param>
 /// <param name="Since">When the test began.</param>
-/// <param name="HostReadySince">Since when the pod's node had been Ready.</param>
+/// <param name="NodeReadySince">Since when the pod's node had been Ready.</param>
 /// <param name="WatchedFrom">
 /// The server's uptime, in seconds, since which it has been healthy with the value; null while it is not. Uptime is
 /// used because the operator's clock may jump, and the next operator has another clock.
@@ -89,7 +89,7 @@ public sealed record TrialRun(
     int Restarts,
     bool WasInSync,
     DateTimeOffset Since,
-    [property: JsonPropertyName("hostReadySince")] DateTimeOffset? HostReadySince = null,
+    [property: JsonPropertyName("hostReadySince")] DateTimeOffset? NodeReadySince = null,
     [property: JsonPropertyName("watchedFrom")] long? WatchedFrom = null,
     [property: JsonPropertyName("isUnanswered")] bool IsUnanswered = false,
     int Lapses = 0);

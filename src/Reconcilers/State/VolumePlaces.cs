@@ -2,8 +2,8 @@ namespace Slotwise.Reconcilers.State;
 
 /// <summary>The node affinity of a pod's PersistentVolume.</summary>
 /// <param name="Required">Selects the nodes that can mount the volume; null for all nodes.</param>
-/// <param name="HasNoHostSince">Since when this operator has seen no matching node; null while one exists.</param>
-public sealed record VolumePlace(V1NodeSelector? Required, DateTimeOffset? HasNoHostSince);
+/// <param name="HasNoNodeSince">Since when this operator has seen no matching node; null while one exists.</param>
+public sealed record VolumePlace(V1NodeSelector? Required, DateTimeOffset? HasNoNodeSince);
 
 /// <summary>Reads which nodes can mount the volumes of pods that are unschedulable or may be moved.</summary>
 public static class VolumePlaces
@@ -29,9 +29,9 @@ public static class VolumePlaces
         {
             if (await reading is { } place)
             {
-                var hasHost = seen.AllHosts.Value.Any(host => HostFit.Matches(host, place.Required));
-                var since = lasting.GetOrDerive($"{nameof(VolumePlace)} {pod.Name}", (pod.Uid, hasHost), () => seen.At);
-                places[pod.Name] = new(place.Required, hasHost ? null : since);
+                var hasNode = seen.AllNodes.Value.Any(node => NodeFit.Matches(node, place.Required));
+                var since = lasting.GetOrDerive($"{nameof(VolumePlace)} {pod.Name}", (pod.Uid, hasNode), () => seen.At);
+                places[pod.Name] = new(place.Required, hasNode ? null : since);
             }
         }
 

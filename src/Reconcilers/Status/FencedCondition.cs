@@ -69,8 +69,8 @@ static class FencedCondition
         var replicas = view.MembersOf(shard).Where(member => member.Server.IsInSync).ToList();
         var isNoted = FenceNote.Of(view.StatefulSet(shard)) is { Proof: not null } note && note.Master == master.Id;
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
-            : replicas.Exists(replica => replica.Pod.Host == master.Pod.Host)
-                ? $"has its master and a replica on node {master.Pod.Host}: see spec.scheduling.hosts"
+            : replicas.Exists(replica => replica.Pod.NodeName == master.Pod.NodeName)
+                ? $"has its master and a replica on node {master.Pod.NodeName}: see spec.scheduling.hosts"
             : Fence.HasStrangers(master.Server.Info, replicas.Count) ? $"has an extra replication client on {master}"
             : isNoted && IsRaised(master) ? null
             : "waits for its fence";

@@ -22,11 +22,11 @@ static class QuorumCondition
 
         var seen = view.Observation;
         var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
-        var hosts = new Places("node", member => member.Pod.Host);
-        var zones = new Places("zone", member => seen.HasZones ? seen.ZoneOf(member.Pod.Host) : null);
-        if (FindCrowd(view, masters, hosts) is { } host)
+        var nodes = new Places("node", member => member.Pod.NodeName);
+        var zones = new Places("zone", member => seen.HasZones ? seen.ZoneOf(member.Pod.NodeName) : null);
+        if (FindCrowd(view, masters, nodes) is { } node)
         {
-            return new(QuorumSafe, false, "OneHost", host);
+            return new(QuorumSafe, false, "OneHost", node);
         }
 
         if (FindCrowd(view, masters, zones) is { } zone)
@@ -42,7 +42,7 @@ static class QuorumCondition
         }
 
         var survived = seen.HasZones ? "node or zone" : "node";
-        return (FindLoneMaster(view, masters, hosts) ?? FindLoneMaster(view, masters, zones)) is { } lone
+        return (FindLoneMaster(view, masters, nodes) ?? FindLoneMaster(view, masters, zones)) is { } lone
             ? new(QuorumSafe, false, "NoReplicaElsewhere", lone)
             : new(QuorumSafe, true, "Spread", $"{count}, all slots survive the loss of any {survived}");
     }

@@ -51,7 +51,7 @@ public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
     static bool StartsAsUsual(ClusterView view, PodObservation pod) =>
         UsualStart.Covers(view.Observation.At - pod.Pod.Metadata.CreationTimestamp)
         && pod is { IsTerminating: false, HasRestarted: false, HasEnded: false }
-        && view.Observation.Host(pod.Host) is not { IsReady: false }
+        && view.Observation.FindNode(pod.NodeName) is not { IsReady: false }
         && !UnreadyPods.FaultsOf(pod).Any()
         && (pod.StartProblem is null
             ? pod.Server is not null || (pod.IsStarting && !HasServed(view, pod))

@@ -57,7 +57,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         }
 
         // After a node reboot, the kubelet does not know why the earlier containers terminated.
-        if (view.Observation.Host(pod.Host)?.ReadySince != Run.HostReadySince
+        if (view.Observation.FindNode(pod.NodeName)?.ReadySince != Run.NodeReadySince
             || end?.Reason is "Unknown" or "ContainerStatusUnknown")
         {
             return Interrupt($"the node of {Run.Pod} was lost");

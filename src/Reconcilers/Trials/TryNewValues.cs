@@ -88,7 +88,7 @@ public static class TryNewValues
         var (pod, info) = (first.Pod, first.Server.Info);
         var run = new TrialRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, first.Server.IsInSync, view.Observation.At)
         {
-            HostReadySince = view.Observation.Host(pod.Host)?.ReadySince,
+            NodeReadySince = view.Observation.FindNode(pod.NodeName)?.ReadySince,
         };
         var earlier = value.FindTrial(view) ?? new Trial(value.Field, value.Fingerprint, PassedOn: []);
         var trial = earlier with { Run = run, Failure = null };

@@ -57,7 +57,7 @@ public static class FirstPassword
     /// </summary>
     static bool MayStartOpen(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, NeverStarted: false }
-        && view.Observation.Host(pod.Host) is { IsReady: true };
+        && view.Observation.FindNode(pod.NodeName) is { IsReady: true };
 
     static bool IsInSecret(ClusterView view) =>
         IsOpen(ClientUsers.Read(view.Observation.CredentialsSecret)?.Users) == false;

@@ -95,7 +95,7 @@ public static class ReplacePasswords
             : null;
     }
 
-    static bool IsUnsettled(PodObservation pod) => pod.Host.Length > 0 && (pod.Server is null || pod.IsTerminating);
+    static bool IsUnsettled(PodObservation pod) => pod.NodeName.Length > 0 && (pod.Server is null || pod.IsTerminating);
 
     /// <summary>Whether all servers reject the operator's password. The edit may restore the right one.</summary>
     static bool IsLockedOut(ClusterView view, OwnLogin login) =>

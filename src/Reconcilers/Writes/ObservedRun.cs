@@ -21,12 +21,12 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
             : null;
 
     /// <summary>How long no Job pod has been running in the current stage.</summary>
-    public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null || AwaitsHost
+    public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null || AwaitsNode
         ? TimeSpan.Zero
         : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.WatchedSince }.Max()!.Value;
 
     /// <summary>Whether to wait for a node autoscaler, which is only done while clients are not blocked.</summary>
-    bool AwaitsHost => !run.ClosesWrites && Job?.Pods.Any(pod => NodeWait.Covers(pod, _seen.At)) == true;
+    bool AwaitsNode => !run.ClosesWrites && Job?.Pods.Any(pod => NodeWait.Covers(pod, _seen.At)) == true;
 
     public bool IsApproved => run.IsApprovedBy(Order?.Resource);
 

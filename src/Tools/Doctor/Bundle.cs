@@ -56,7 +56,7 @@ sealed class Bundle(LiveApi api, Visit visit)
         AddYaml("objects/gateway-deployment.yaml", _seen.Gateway.Deployment is { } deployment ? [deployment] : Array.Empty<V1Deployment>());
         AddYaml("objects/gateway-pods.yaml", _seen.Gateway.Pods);
         AddYaml("objects/certificates.yaml", _seen.Certificates.Values.OfType<V1Certificate>());
-        Add("objects/hosts.txt", Lines(_seen.Hosts.Select(host => $"{host.Name}: {(host.IsReady ? "ready" : "not ready")}, zone {host.Zone ?? "unknown"}")));
+        Add("objects/hosts.txt", Lines(_seen.Nodes.Select(node => $"{node.Name}: {(node.IsReady ? "ready" : "not ready")}, zone {node.Zone ?? "unknown"}")));
         Add("objects/secrets.txt", Lines(Redaction.SecretsOf(_seen).Select(secret => $"{secret.Metadata.Name} has the keys {string.Join(", ", secret.Data?.Keys ?? [])}").Distinct()));
     }
 

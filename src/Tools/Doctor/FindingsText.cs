@@ -57,7 +57,7 @@ static class FindingsText
             yield return $"users that were created by hand on {Examination.Names(unlisted)}, which refused ACL LIST";
         }
 
-        if (seen.Hosts.Count == 0 && seen.Pods.Any(pod => pod.Host.Length > 0))
+        if (seen.Nodes.Count == 0 && seen.Pods.Any(pod => pod.NodeName.Length > 0))
         {
             yield return "zones and the health of nodes, as no Node could be read";
         }

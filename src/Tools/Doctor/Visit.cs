@@ -42,7 +42,7 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
             obstacle ??= $"the server in pod {late} answered and then stopped answering: try again";
         }
 
-        var examination = new Examination(await WithAllHostsAsync(live, view, cancellationToken))
+        var examination = new Examination(await WithAllNodesAsync(live, view, cancellationToken))
         {
             Context = context,
             HasOperator = hasOperator,
@@ -64,13 +64,13 @@ sealed record Visit(Examination Examination, IReadOnlyDictionary<string, ServerA
     /// <summary>
     /// Adds all nodes. Other commands read only the nodes of the cluster's pods, missing empty zones.
     /// </summary>
-    static async Task<ClusterView> WithAllHostsAsync(LiveCluster live, ClusterView view, CancellationToken token)
+    static async Task<ClusterView> WithAllNodesAsync(LiveCluster live, ClusterView view, CancellationToken token)
     {
         try
         {
             var all = new ListOptions { Limit = null, ResourceVersion = "0" };
-            var hosts = await live.Api.AskAsync((client, limit) => client.ListAsync<V1Node>(null, all, limit), token);
-            return new(view.Observation.WithAllHosts(new(hosts.Items)));
+            var nodes = await live.Api.AskAsync((client, limit) => client.ListAsync<V1Node>(null, all, limit), token);
+            return new(view.Observation.WithAllNodes(new(nodes.Items)));
         }
         catch (Exception error) when (error is KubernetesApiException or UserErrorException)
         {

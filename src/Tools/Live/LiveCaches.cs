@@ -26,8 +26,8 @@ static class LiveCaches
             : [];
         await Task.WhenAll(sets, secrets, maps, services, claims, policies, budgets, named, certificates, gateways);
 
-        var noted = (await sets).List().SelectMany(MemberNote.ReadAll).Select(note => note.Host);
-        var hosts = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(noted).Where(host => !string.IsNullOrEmpty(host)).Distinct();
+        var noted = (await sets).List().SelectMany(MemberNote.ReadAll).Select(note => note.NodeName);
+        var nodes = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(noted).Where(node => !string.IsNullOrEmpty(node)).Distinct();
         return new ClusterCaches
         {
             Clusters = Listed<RedisCluster>.Of([cluster]),
@@ -44,7 +44,7 @@ static class LiveCaches
             Gateways = await gateways,
             GatewayPods = _ => gatewayPods,
             Archivers = ClusterCaches.ArchiversIn(archivers, archiveClaims, _ => archiverPods),
-            Hosts = await FindAsync<V1Node>(hosts.Select(host => new NamespacedName("", host!))),
+            Nodes = await FindAsync<V1Node>(nodes.Select(node => new NamespacedName("", node!))),
         };
 
         async Task<Listed<T>> ListAsync<T>()

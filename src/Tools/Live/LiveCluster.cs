@@ -30,8 +30,8 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) switch
     {
         null => null,
-        var pod when view.Observation.Host(pod.Host) is { IsReady: false } =>
-            $"the server in pod {pod.Name} does not answer, and its node {pod.Host} is not Ready: "
+        var pod when view.Observation.FindNode(pod.NodeName) is { IsReady: false } =>
+            $"the server in pod {pod.Name} does not answer, and its node {pod.NodeName} is not Ready: "
             + "start the node, or delete its Node if it is off for good",
         var pod => $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n "
             + $"{view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced",

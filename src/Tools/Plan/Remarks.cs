@@ -120,7 +120,7 @@ static class Remarks
                 + "(spec.auth.gracePeriod).";
         }
 
-        if (first.Observation.Hosts.Count == 0 && first.Unreachable.Count > 0)
+        if (first.Observation.Nodes.Count == 0 && first.Unreachable.Count > 0)
         {
             yield return "You may not read Nodes, so the operator may know more about pods that do not answer.";
         }

@@ -46,7 +46,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
         FindPending(view) is null
         && view.MembersOf(Pod.Shard).FirstOrDefault(member => member.Ordinal == Pod.Ordinal) is { } successor
         && ServerHealth.IsReady(view, successor)
-            ? $"{successor} runs on node {successor.Pod.Host}{(Claim is null ? "" : " with a new volume")}, "
+            ? $"{successor} runs on node {successor.Pod.NodeName}{(Claim is null ? "" : " with a new volume")}, "
                 + $"and has the keys of shard {Pod.Shard}."
             : null;
 }

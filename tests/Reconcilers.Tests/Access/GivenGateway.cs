@@ -24,7 +24,7 @@ static class GivenGateway
         return seen with
         {
             Objects = seen.Objects with { Secrets = [GivenObjects.Live(secret)] },
-            Hosts = [.. seen.Hosts.Select(host => host with { Address = $"192.0.2.{host.Name[^1]}" })],
+            Nodes = [.. seen.Nodes.Select(host => host with { Address = $"192.0.2.{host.Name[^1]}" })],
             Gateway = new GatewayObservation { IsRead = true, OperatorImage = Image },
         };
     });
@@ -44,7 +44,7 @@ static class GivenGateway
             {
                 Deployment = GivenObjects.Live(GatewayObjects.BuildDeployment(seen.Cluster, Image)),
                 Pods = [NewPod(0), NewPod(1)],
-                Hosts = [.. seen.Hosts.Take(2)],
+                Nodes = [.. seen.Nodes.Take(2)],
             },
         };
     }).Published();

@@ -34,7 +34,7 @@ public sealed class RoutesTests
         },
         {
             "a host is lost",
-            Three(NodePorts).Observed(seen => seen with { Hosts = [seen.Hosts[0], seen.Hosts[1] with { ReadySince = null }, seen.Hosts[2]], Gateway = seen.Gateway with { Hosts = [] } }),
+            Three(NodePorts).Observed(seen => seen with { Nodes = [seen.Nodes[0], seen.Nodes[1] with { ReadySince = null }, seen.Nodes[2]], Gateway = seen.Gateway with { Nodes = [] } }),
             "192.0.2.0:32000 192.0.2.0:32001 192.0.2.2:32002 192.0.2.2:32003"
         },
         { "load balancers have addresses", Three(Balancers), "203.0.113.0:6379 203.0.113.1:6379 203.0.113.2:6379 203.0.113.3:6379" },

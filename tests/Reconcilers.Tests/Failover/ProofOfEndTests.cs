@@ -140,7 +140,7 @@ public sealed class ProofOfEndTests
             LastState = new V1ContainerState { Terminated = new V1ContainerStateTerminated() },
         });
 
-    static HostObservation OutOfService(HostObservation host) => host with { ReadySince = null, IsOutOfService = true };
+    static NodeObservation OutOfService(NodeObservation host) => host with { ReadySince = null, IsOutOfService = true };
 
     static PodObservation Refusing(PodObservation pod) => pod with { IsRefused = true };
 }

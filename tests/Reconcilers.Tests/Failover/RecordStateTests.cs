@@ -51,7 +51,7 @@ public sealed class RecordStateTests
         // where nodes run
         {
             "a master moved to another host",
-            Given.Cluster(1).Server("orders-0-0", master => master.Noted = note => note with { Host = "host-2" }),
+            Given.Cluster(1).Server("orders-0-0", master => master.Noted = note => note with { NodeName = "host-2" }),
             "members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync"
         },
         {

@@ -42,7 +42,7 @@ public sealed class MasterSpreadTests
 
         Assert.Equal(expected, move is { } chosen ? $"{chosen.Shard} to {HostOf(chosen)}" : null);
 
-        string? HostOf(SpreadMove move) => places[move.Shard].Candidates[move.Candidate].Host;
+        string? HostOf(SpreadMove move) => places[move.Shard].Candidates[move.Candidate].Node;
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class MasterSpreadTests
 
     /// <summary>Pairs of masters that share a host, and pairs that share a zone.</summary>
     static int Score(List<ShardPlaces> shards) =>
-        PairsAtOnePlace(shards.Select(shard => shard.Master.Host)) + PairsAtOnePlace(shards.Select(shard => shard.Master.Zone));
+        PairsAtOnePlace(shards.Select(shard => shard.Master.Node)) + PairsAtOnePlace(shards.Select(shard => shard.Master.Zone));
 
     static int PairsAtOnePlace(IEnumerable<string?> places) =>
         places.OfType<string>().CountBy(place => place).Sum(place => place.Value * (place.Value - 1) / 2);

@@ -31,7 +31,7 @@ sealed class Given
     readonly SortedDictionary<string, GivenServer> _servers = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, string> _annotations = new(StringComparer.Ordinal);
     readonly SortedDictionary<(int Shard, string Name), string?> _notes = [];
-    readonly SortedDictionary<string, HostObservation> _hosts = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, NodeObservation> _hosts = new(StringComparer.Ordinal);
     readonly List<UnknownServer> _unknown = [];
     readonly List<Func<ClusterObservation, ClusterObservation>> _changes = [];
     RedisClusterSpec _spec;
@@ -62,7 +62,7 @@ sealed class Given
 
         foreach (var host in (string[])["host-0", "host-1", "host-2"])
         {
-            _hosts[host] = new HostObservation(host, Now.AddDays(-1), IsOutOfService: false, Zone: null);
+            _hosts[host] = new NodeObservation(host, Now.AddDays(-1), IsOutOfService: false, Zone: null);
         }
     }
 
@@ -132,7 +132,7 @@ sealed class Given
     /// <summary>The pod runs and its server does not answer.</summary>
     public Given Silent(string pod) => Server(pod, server => server.WhyNoAnswer = "no answer");
 
-    public Given Host(string name, Func<HostObservation, HostObservation?> change)
+    public Given Host(string name, Func<NodeObservation, NodeObservation?> change)
     {
         var host = change(_hosts[name]);
         _hosts.Remove(name);
@@ -242,7 +242,7 @@ sealed class Given
             Cluster = cluster,
             Objects = objects.Build(pods, Notes),
             Pods = pods,
-            Hosts = [.. _hosts.Values],
+            Nodes = [.. _hosts.Values],
             Keys = topology.Keys,
             UnknownServers = _unknown,
         };

@@ -61,7 +61,7 @@ sealed partial class ClusterCase
             DisruptionBudgets = Kubernetes.Caches.Budgets,
             StatefulSets = Kubernetes.Caches.StatefulSets,
             Claims = Kubernetes.Caches.Claims,
-            Hosts = Kubernetes.Caches.Nodes,
+            Nodes = Kubernetes.Caches.Nodes,
             Certificates = new LiveCache<V1Certificate>(Kubernetes.Store),
             Gateways = new LiveCache<V1Deployment>(Kubernetes.Store),
             NamedSecrets = ClusterCaches.SecretsIn(Kubernetes.Caches.Secrets),

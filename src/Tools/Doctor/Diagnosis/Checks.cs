@@ -40,7 +40,7 @@ public static class Checks
         (DriftCheck.Find, true),
         (ModuleCheck.Find, true),
         (VersionCheck.Find, true),
-        (OperatorCheck.FindSingleHost, false),
+        (OperatorCheck.FindSingleNode, false),
     ];
 
     /// <summary>All findings, the most urgent first.</summary>

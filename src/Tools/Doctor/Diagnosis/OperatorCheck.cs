@@ -92,9 +92,9 @@ static class OperatorCheck
     }
 
     /// <summary>Reports an operator on a single node, at the lowest urgency: one pod is the chart's default.</summary>
-    public static IEnumerable<Finding> FindSingleHost(Examination exam)
+    public static IEnumerable<Finding> FindSingleNode(Examination exam)
     {
-        if (exam.Operators.Select(pod => pod.Spec?.NodeName).Distinct().ToList() is not [{ } host])
+        if (exam.Operators.Select(pod => pod.Spec?.NodeName).Distinct().ToList() is not [{ } node])
         {
             yield break;
         }
@@ -102,7 +102,7 @@ static class OperatorCheck
         yield return new(
             Urgency.Note,
             Name,
-            $"the operator runs only on node {host}: if that is lost, nothing is repaired for over a minute",
+            $"the operator runs only on node {node}: if that is lost, nothing is repaired for over a minute",
             exam.Operators.Count == 1
                 ? "run two operator pods, with replicas: 2 in the chart's values"
                 : "let the operator's pods run on a second node, and delete one of them");

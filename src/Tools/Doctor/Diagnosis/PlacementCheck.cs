@@ -15,14 +15,14 @@ static class PlacementCheck
     {
         var seen = exam.View.Observation;
         var scheduling = exam.View.Spec.Scheduling;
-        var placed = seen.Pods.Where(pod => pod.Host.Length > 0 && pod.Shard < exam.View.Spec.Shards);
+        var placed = seen.Pods.Where(pod => pod.NodeName.Length > 0 && pod.Shard < exam.View.Spec.Shards);
         foreach (var shard in placed.GroupBy(pod => pod.Shard).Where(shard => shard.Count() > 1))
         {
-            if (shard.Select(pod => pod.Host).Distinct().ToList() is [var host])
+            if (shard.Select(pod => pod.NodeName).Distinct().ToList() is [var node])
             {
-                yield return Together(shard, "node", host, scheduling.Hosts);
+                yield return Together(shard, "node", node, scheduling.Hosts);
             }
-            else if (seen.HasZones && shard.Select(pod => seen.ZoneOf(pod.Host)).Distinct().ToList() is [{ } zone])
+            else if (seen.HasZones && shard.Select(pod => seen.ZoneOf(pod.NodeName)).Distinct().ToList() is [{ } zone])
             {
                 yield return Together(shard, "zone", zone, scheduling.Zones);
             }
@@ -51,10 +51,10 @@ static class PlacementCheck
                 yield return new(Urgency.Note, Name, message, "set spec.shards to 3 or more");
                 break;
             case { Reason: ("OneHost" or "OneZone") and var reason, Message: { } message }:
-                var isHost = reason == "OneHost";
-                var spread = AdviseOnMove(exam, $"add {(isHost ? "nodes" : "zones")}");
+                var isNode = reason == "OneHost";
+                var spread = AdviseOnMove(exam, $"add {(isNode ? "nodes" : "zones")}");
                 yield return new(
-                    UrgencyOf(isHost ? view.Spec.Scheduling.Hosts : view.Spec.Scheduling.Zones),
+                    UrgencyOf(isNode ? view.Spec.Scheduling.Hosts : view.Spec.Scheduling.Zones),
                     Name,
                     message,
                     SpreadMasters.CanSpread(view)
@@ -73,13 +73,13 @@ static class PlacementCheck
         }
     }
 
-    static string AdviseOnMove(Examination exam, string withoutHost, int? shard = null)
+    static string AdviseOnMove(Examination exam, string withoutTarget, int? shard = null)
     {
         var isAutomatic = MoveReplicas.IsAllowed(exam.View);
         var moves = exam.View.GetOrDerive(nameof(MoveReplicas), MoveReplicas.Find);
         if (moves.Find(move => move.Replica.Shard == (shard ?? move.Replica.Shard)) is not { } best)
         {
-            return $"{withoutHost}, {(isAutomatic ? "so that replicas can move" : "then run slotwise doctor again")}";
+            return $"{withoutTarget}, {(isAutomatic ? "so that replicas can move" : "then run slotwise doctor again")}";
         }
 
         var byHand = $"check that node {best.Target.Metadata.Name} has room, and run "

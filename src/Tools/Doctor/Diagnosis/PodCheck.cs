@@ -21,9 +21,9 @@ static class PodCheck
     public static IEnumerable<Finding> FindPastTrouble(Examination exam)
     {
         var seen = exam.View.Observation;
-        foreach (var pods in seen.Pods.GroupBy(pod => pod.Host))
+        foreach (var pods in seen.Pods.GroupBy(pod => pod.NodeName))
         {
-            if (seen.Host(pods.Key) is { IsReady: false })
+            if (seen.FindNode(pods.Key) is { IsReady: false })
             {
                 yield return new(
                     Urgency.Warning,

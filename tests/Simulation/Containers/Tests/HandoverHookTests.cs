@@ -51,7 +51,7 @@ public sealed class HandoverHookTests
             pod.Pod,
             PodTemplates.Build(observation.Cluster, shard: 0).Spec!.Containers[0],
             pod.Address!,
-            pod.Host,
+            pod.NodeName,
             new SortedDictionary<string, Volume>(),
             (_, file) => files.GetValueOrDefault(file),
             host => stage.Scene.Denied.Contains(host) ? null : pod.Address);

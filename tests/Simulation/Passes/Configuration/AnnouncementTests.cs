@@ -196,7 +196,7 @@ public sealed class AnnouncementTests
 
         void AssertZonesOfHosts() => Assert.All(world.Servers, server =>
         {
-            var host = world.Caches.Hosts.Get(new("", world.HostOf(server.Name).Name))!;
+            var host = world.Caches.Nodes.Get(new("", world.HostOf(server.Name).Name))!;
             Assert.Equal(host.Metadata.Labels!["topology.kubernetes.io/zone"], server.Config.Find(RedisConfig.Zone));
         });
     }

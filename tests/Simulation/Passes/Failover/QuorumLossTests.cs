@@ -37,7 +37,7 @@ public sealed class QuorumLossTests
         world.Delete<V1Pod>(world.Caches.Pods.List().Single(pod => pod.Spec!.NodeName == host.Name).Metadata.Name!, grace: 0);
         world.Wait(60);
         host.TurnOn();
-        world.WaitUntil(() => world.Caches.Hosts.Get(new NamespacedName("", host.Name))!.Status!.Conditions![0].Status == "True");
+        world.WaitUntil(() => world.Caches.Nodes.Get(new NamespacedName("", host.Name))!.Status!.Conditions![0].Status == "True");
 
         world.Wait(140);
         world.Pass();
@@ -188,7 +188,7 @@ public sealed class QuorumLossTests
 
         world.Pass(() =>
         {
-            var node = world.Caches.Hosts.Get(new NamespacedName("", host.Name))!;
+            var node = world.Caches.Nodes.Get(new NamespacedName("", host.Name))!;
             world.Kubernetes.Store.Write(node with { Status = node.Status! with { Conditions = [node.Status.Conditions![0] with { Status = "Unknown" }] } });
         });
 

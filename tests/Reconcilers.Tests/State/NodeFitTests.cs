@@ -4,9 +4,9 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Tests.State;
 
-public sealed class HostFitTests
+public sealed class NodeFitTests
 {
-    static readonly V1Node Host = HostObservation.Trim(JsonSerializer.Deserialize(
+    static readonly V1Node Host = NodeObservation.Trim(JsonSerializer.Deserialize(
         """
         {"metadata": {"name": "a1", "labels": {"zone": "a", "disks": "2"}},
          "spec": {"taints": [{"key": "pool", "value": "redis", "effect": "NoSchedule"}]},
@@ -44,6 +44,6 @@ public sealed class HostFitTests
         "tolerations": [{"key": "pool", "value": "{{pool}}"}], "nodeSelector": {"zone": "{{zone}}"}
         """));
 
-    static bool Takes(string fields) => HostFit.Takes(Host, JsonSerializer.Deserialize(
+    static bool Takes(string fields) => NodeFit.Takes(Host, JsonSerializer.Deserialize(
         $$"""{"metadata": {}, "spec": {"containers": [], {{fields}} } }""", V1Pod.JsonTypeInfo)!.Spec!);
 }

@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.State;
 /// the node becomes Ready again, and is then ignored, as Kubernetes does.
 /// </param>
 /// <param name="Zone">The node's zone; null if it is unknown.</param>
-public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bool IsOutOfService, string? Zone)
+public sealed record NodeObservation(string Name, DateTimeOffset? ReadySince, bool IsOutOfService, string? Zone)
 {
     const string OutOfServiceTaint = "node.kubernetes.io/out-of-service";
     const string ZoneLabel = "topology.kubernetes.io/zone";
@@ -22,11 +22,11 @@ public sealed record HostObservation(string Name, DateTimeOffset? ReadySince, bo
 
     public bool IsReady => ReadySince is not null;
 
-    public static HostObservation Of(V1Node node)
+    public static NodeObservation Of(V1Node node)
     {
         var conditions = node.Status?.Conditions;
         var ready = conditions?.FirstOrDefault(condition => condition is { Type: "Ready", Status: "True" });
-        return new HostObservation(
+        return new NodeObservation(
             node.Metadata.Name ?? "",
             ready is null ? null : ready.LastTransitionTime ?? DateTimeOffset.MaxValue,
             ready is null && node.Spec?.Taints?.Any(taint => taint.Key == OutOfServiceTaint) == true,

@@ -1,21 +1,21 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>Checks which nodes suit a pod or volume, like the scheduler but ignoring free resources.</summary>
-public static class HostFit
+public static class NodeFit
 {
     /// <summary>Whether the node is ready and schedulable, and fits the pod's tolerations and selectors.</summary>
-    public static bool Takes(V1Node host, V1PodSpec pod) =>
-        host.Spec?.Unschedulable != true
-        && HostObservation.Of(host).IsReady
-        && (host.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule" || Tolerates(pod, taint))
-        && pod.NodeSelector?.All(label => host.Metadata.Labels?.GetValueOrDefault(label.Key) == label.Value) != false
-        && Matches(host, pod.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution);
+    public static bool Takes(V1Node node, V1PodSpec pod) =>
+        node.Spec?.Unschedulable != true
+        && NodeObservation.Of(node).IsReady
+        && (node.Spec?.Taints ?? []).All(taint => taint.Effect == "PreferNoSchedule" || Tolerates(pod, taint))
+        && pod.NodeSelector?.All(label => node.Metadata.Labels?.GetValueOrDefault(label.Key) == label.Value) != false
+        && Matches(node, pod.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution);
 
     /// <summary>Whether the node matches the selector. A null selector matches every node.</summary>
-    public static bool Matches(V1Node host, V1NodeSelector? selector) =>
+    public static bool Matches(V1Node node, V1NodeSelector? selector) =>
         selector is null || selector.NodeSelectorTerms.Any(term =>
-            (term.MatchExpressions ?? []).All(one => Holds(one, host.Metadata.Labels?.GetValueOrDefault(one.Key)))
-            && (term.MatchFields ?? []).All(one => Holds(one, host.Metadata.Name)));
+            (term.MatchExpressions ?? []).All(one => Holds(one, node.Metadata.Labels?.GetValueOrDefault(one.Key)))
+            && (term.MatchFields ?? []).All(one => Holds(one, node.Metadata.Name)));
 
     static bool Tolerates(V1PodSpec pod, V1Taint taint) => (pod.Tolerations ?? []).Any(one =>
         (string.IsNullOrEmpty(one.Key) || one.Key == taint.Key)
