@@ -19,7 +19,7 @@ sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressB
             pod = finder.Map.PodAt(ip);
             if (pod is null)
             {
-                NoteAsUnknown(ip);
+                RecordUnknown(ip);
             }
         }
 
@@ -36,7 +36,7 @@ sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressB
         }
     }
 
-    void NoteAsUnknown(string ip)
+    void RecordUnknown(string ip)
     {
         lock (_unknownSince)
         {

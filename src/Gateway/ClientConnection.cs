@@ -19,7 +19,7 @@ sealed class ClientConnection(GatewayRoute route)
 
     public CancellationToken Ending => _cut.Token;
 
-    public void NoteAsPlain() => _isPlain = true;
+    public void MarkAsPlaintext() => _isPlain = true;
 
     /// <summary>Whether these settings would admit the client, and route it to the same pod.</summary>
     public bool Fits(LoadedSettings settings) => settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);

@@ -57,7 +57,7 @@ sealed class Reception(GatewayOptions options, SettingsFile settings, SlowClient
         }
 
         // Set the flag before the check, so that a concurrent settings reload sees it.
-        client.NoteAsPlain();
+        client.MarkAsPlaintext();
         if (settings.Current.RequiresTls)
         {
             log.Refused(network.Socket.RemoteEndPoint, "it came without TLS, but spec.tls.mode is Required");

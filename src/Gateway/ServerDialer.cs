@@ -72,7 +72,7 @@ sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog
                 _ = KeepAsync(key, link);
             }
 
-            link.NoteUse();
+            link.RecordUse();
             return link;
         }
     }

@@ -35,7 +35,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
 
     public bool IsIdle => Clients().Length == 0 && TimeProvider.System.GetElapsedTime(_usedAt) > IdleTimeout;
 
-    public void NoteUse() => _usedAt = TimeProvider.System.GetTimestamp();
+    public void RecordUse() => _usedAt = TimeProvider.System.GetTimestamp();
 
     /// <summary>
     /// Connects a client. Those queued behind a timed-out dial fail too, so none waits for a lost server.
@@ -54,7 +54,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         }
         catch (Exception error) when (error is RedisException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            NoteFailure();
+            RecordFailure();
             _timedOutAt = TimeProvider.System.GetElapsedTime(startedAt) > Late ? _failedAt : _timedOutAt;
             throw error as RedisException ?? NoAnswer();
         }
@@ -74,7 +74,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
 
     public void Remove(ClientConnection client)
     {
-        NoteUse();
+        RecordUse();
         lock (_clients)
         {
             _clients.Remove(client);
@@ -97,7 +97,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
             if (loss is not null && Clients() is { Length: > 0 } clients)
             {
                 log.ServerLost(pod, ip, loss);
-                NoteFailure();
+                RecordFailure();
                 Array.ForEach(clients, client => client.Cut());
             }
         }
@@ -132,7 +132,7 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         }
     }
 
-    void NoteFailure() => _failedAt = TimeProvider.System.GetTimestamp();
+    void RecordFailure() => _failedAt = TimeProvider.System.GetTimestamp();
 
     RedisTimeoutException NoAnswer() => new(new RedisEndpoint(ip, settings.Current.ServerPort), "no answer in time");
 

@@ -27,39 +27,39 @@ public static class RecordState
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
         foreach (var set in sets.ExceptBy(recreated, set => set.Metadata.Name))
         {
-            var notes = new List<NoteChange>();
-            if (view.IsFormed && !ShardNotes.Formed.Read(set))
+            var changes = new List<AnnotationChange>();
+            if (view.IsFormed && !ShardAnnotations.Formed.Read(set))
             {
-                notes.Add(ShardNotes.Formed.To(true));
+                changes.Add(ShardAnnotations.Formed.To(true));
             }
 
             if (ClusterMetadata.ShardOf(set.Metadata) is { } shard)
             {
-                var before = view.NotesOn(set);
-                NoteMembers(view, before, shard, notes);
-                NoteFailover(view, set, before, shard, notes);
-                NoteTemplate(view, set, shard, notes);
-                if (notes.Count > 0 && !ShardNotes.Placed.Read(set) && HasNewPod(view, before, shard))
+                var before = view.AnnotationsOn(set);
+                RecordMembers(view, before, shard, changes);
+                RecordFailover(view, set, before, shard, changes);
+                RecordTemplate(view, set, shard, changes);
+                if (changes.Count > 0 && !ShardAnnotations.Placed.Read(set) && HasNewPod(view, before, shard))
                 {
-                    notes.Add(ShardNotes.Placed.To(true));
+                    changes.Add(ShardAnnotations.Placed.To(true));
                 }
             }
 
-            if (notes.Count > 0)
+            if (changes.Count > 0)
             {
                 var purpose = $"record on StatefulSet {set.Metadata.Name} where its servers run";
-                steps.Add(new ChangeStatefulSet(ObjectReference.Of(set), notes, purpose) { Stage = Stages.Last });
+                steps.Add(new ChangeStatefulSet(ObjectReference.Of(set), changes, purpose) { Stage = Stages.Last });
             }
         }
 
         return RuleResult.Of(steps);
     }
 
-    static bool HasNewPod(ClusterView view, IReadOnlyList<MemberNote> before, int shard) =>
-        view.MembersOf(shard).Any(member => before.All(note => note.PodUid != member.Pod.Uid));
+    static bool HasNewPod(ClusterView view, IReadOnlyList<MemberAnnotation> before, int shard) =>
+        view.MembersOf(shard).Any(member => before.All(entry => entry.PodUid != member.Pod.Uid));
 
-    static void NoteMembers(
-        ClusterView view, IReadOnlyList<MemberNote> before, int shard, List<NoteChange> notes)
+    static void RecordMembers(
+        ClusterView view, IReadOnlyList<MemberAnnotation> before, int shard, List<AnnotationChange> changes)
     {
         // While the cluster forms, record only masters with slots: if one exits before it is formed, slots are lost.
         var isForming = !view.IsFormed && !view.Observation.WasFormed;
@@ -67,33 +67,33 @@ public static class RecordState
         var present = from member in view.MembersOf(shard)
                       where member.Pod.NodeName.Length > 0
                       where !isForming || member.Id == master?.Id
-                      select NoteFor(view, member, master, before);
-        var absent = from note in before
-                     where view.Find(note.Id) is null && IsStillNeeded(view, note, master)
-                     select note with
+                      select BuildEntry(view, member, master, before);
+        var absent = from entry in before
+                     where view.Find(entry.Id) is null && IsStillNeeded(view, entry, master)
+                     select entry with
                      {
-                         IsMaster = note.IsMaster && master is null,
-                         HasEnded = note.HasEnded || IsEnding(view, note),
+                         IsMaster = entry.IsMaster && master is null,
+                         HasEnded = entry.HasEnded || IsEnding(view, entry),
                      };
-        List<MemberNote> after =
-            [.. present.Concat(absent).OrderBy(note => note.Pod, StringComparer.Ordinal).ThenBy(note => note.Id)];
+        List<MemberAnnotation> after =
+            [.. present.Concat(absent).OrderBy(entry => entry.Pod, StringComparer.Ordinal).ThenBy(entry => entry.Id)];
         if (after.Count > 0
             && !after.SequenceEqual(before)
-            && MemberNote.Annotation.To(after) != MemberNote.Annotation.To(before))
+            && MemberAnnotation.Annotation.To(after) != MemberAnnotation.Annotation.To(before))
         {
-            notes.Add(MemberNote.Annotation.To(after));
+            changes.Add(MemberAnnotation.Annotation.To(after));
         }
     }
 
     /// <summary>Builds a server's record. If no master responds, the last known role and sync state are kept.</summary>
-    static MemberNote NoteFor(ClusterView view, Member member, Member? master, IReadOnlyList<MemberNote> before)
+    static MemberAnnotation BuildEntry(ClusterView view, Member member, Member? master, IReadOnlyList<MemberAnnotation> before)
     {
-        var known = before.Where(note => note.Id == member.Id);
-        return new MemberNote(member.Pod.Name, member.Pod.Uid, member.Pod.NodeName, member.Id)
+        var known = before.Where(entry => entry.Id == member.Id);
+        return new MemberAnnotation(member.Pod.Name, member.Pod.Uid, member.Pod.NodeName, member.Id)
         {
-            IsMaster = master is null ? known.Any(note => note.IsMaster) : member.Id == master.Id,
+            IsMaster = master is null ? known.Any(entry => entry.IsMaster) : member.Id == master.Id,
             IsInSync = master is null
-                ? known.Any(note => note.IsInSync)
+                ? known.Any(entry => entry.IsInSync)
                 : ServerHealth.IsInSyncWithItsShard(view, member),
             IsOlder = ExcludeReplicas.IsOlderThanItsMaster(view, member),
             Restarts = member.Pod.Restarts,
@@ -102,39 +102,39 @@ public static class RecordState
     }
 
     /// <summary>Whether to keep an absent server's record: a peer still lists it, or its shard has no master.</summary>
-    static bool IsStillNeeded(ClusterView view, MemberNote note, Member? master) =>
-        master is null || view.Members.Any(member => member.Server.NodeTable.Find(note.Id) is not null);
+    static bool IsStillNeeded(ClusterView view, MemberAnnotation entry, Member? master) =>
+        master is null || view.Members.Any(member => member.Server.NodeTable.Find(entry.Id) is not null);
 
     /// <summary>
     /// Whether the recorded server has exited in a pod that is being deleted. No process will restart in that pod, and
     /// the evidence of the exit disappears with the pod object a moment later.
     /// </summary>
-    static bool IsEnding(ClusterView view, MemberNote note) =>
-        view.Observation.EndedPods.Contains(note.PodUid)
+    static bool IsEnding(ClusterView view, MemberAnnotation entry) =>
+        view.Observation.EndedPods.Contains(entry.PodUid)
         || view.Observation.Pods.Any(pod =>
-            pod.Uid == note.PodUid
+            pod.Uid == entry.PodUid
             && pod is { IsTerminating: true, HasEnded: true }
             && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
 
     /// <summary>Records a failover that the operator did not request in the shard's failover history.</summary>
-    static void NoteFailover(
+    static void RecordFailover(
         ClusterView view,
         V1StatefulSet set,
-        IReadOnlyList<MemberNote> before,
+        IReadOnlyList<MemberAnnotation> before,
         int shard,
-        List<NoteChange> notes)
+        List<AnnotationChange> changes)
     {
         if (view.MasterOf(shard) is { } master
-            && before.FirstOrDefault(note => note.IsMaster) is { } former
+            && before.FirstOrDefault(entry => entry.IsMaster) is { } former
             && former.Id != master.Id
             && FailoverHistory.Of(set) is var history
             && !WasAskedFor(view, history, master, former))
         {
-            var note = new FailoverNote(master.Id, former.Id, view.Observation.At)
+            var entry = new FailoverEntry(master.Id, former.Id, view.Observation.At)
             {
                 CandidateClock = master.Server.Info.ClockMilliseconds,
             };
-            notes.Add(FailoverHistory.Annotation.To(history.With(note).Notes));
+            changes.Add(FailoverHistory.Annotation.To(history.With(entry).Entries));
         }
     }
 
@@ -142,24 +142,24 @@ public static class RecordState
     /// Whether the operator requested this change of master. It records each failover before requesting it, so a change
     /// that comes after the server's attempt would have timed out was caused by someone else.
     /// </summary>
-    static bool WasAskedFor(ClusterView view, FailoverHistory history, Member master, MemberNote former) =>
+    static bool WasAskedFor(ClusterView view, FailoverHistory history, Member master, MemberAnnotation former) =>
         history.Last is { } last
         && last.Candidate == master.Id
         && last.Master == former.Id
         && view.Observation.At - last.At < 2 * HandoverLimits.Duration;
 
-    static void NoteTemplate(ClusterView view, V1StatefulSet set, int shard, List<NoteChange> notes)
+    static void RecordTemplate(ClusterView view, V1StatefulSet set, int shard, List<AnnotationChange> changes)
     {
         if (SeenTemplate.IsNew(set))
         {
-            notes.Add(SeenTemplate.NoteFor(set));
+            changes.Add(SeenTemplate.AnnotationFor(set));
         }
 
         var pods = view.Observation.PodsOf(shard).Select(pod => pod.Pod);
-        var former = RollState.Of(view).Stamps.NoteFor(set, pods);
+        var former = RollState.Of(view).Stamps.AnnotationFor(set, pods);
         if (former.Changes(set))
         {
-            notes.Add(former);
+            changes.Add(former);
         }
     }
 }

@@ -40,7 +40,7 @@ public sealed class RedisBackupController(
                     || jobs.OpenRestores.Any(one => BackupPlan.MayRestoreFrom(one, cluster, now) && !IsResting(one))),
             IsRestoring =
                 secrets.Any(secret => WriteRecord.Read(secret) is { IsRestoring: true } or { CatchUp: not null }),
-            KeysLostAt = secrets.Max(secret => LossNote.Of(secret)?.At),
+            KeysLostAt = secrets.Max(secret => KeyLossAnnotation.Of(secret)?.At),
         };
         var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);
         string? refusal = null;
@@ -49,7 +49,7 @@ public sealed class RedisBackupController(
             var outcome = await ExecuteAsync(step, cancellationToken);
             var isRefused = outcome.Result == StepResult.Refused;
             refusal ??= isRefused ? outcome.Message : null;
-            if (cluster is not null && outcome.Event is { } reason && (isRefused || step is NoteResult))
+            if (cluster is not null && outcome.Event is { } reason && (isRefused || step is RecordBackupResult))
             {
                 var type = outcome.IsWarning || isRefused ? EventType.Warning : EventType.Normal;
                 events.Record(cluster, type, reason, "Backup", outcome.Message);

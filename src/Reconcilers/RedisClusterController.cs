@@ -165,9 +165,9 @@ public sealed partial class RedisClusterController(
     /// <summary>Records events for OOM kills and start gate decisions. The recorder drops duplicates.</summary>
     void AnnounceStarts(ClusterObservation observation)
     {
-        foreach (var (type, reason, note) in StartReport.Of(observation))
+        foreach (var (type, reason, message) in StartReport.Of(observation))
         {
-            events.Record(observation.Cluster, type, reason, "Start", note);
+            events.Record(observation.Cluster, type, reason, "Start", message);
         }
     }
 
@@ -175,10 +175,10 @@ public sealed partial class RedisClusterController(
     {
         foreach (var intervention in observation.Memory.Interventions)
         {
-            var (reason, note) = MemoryConditions.Describe(intervention);
+            var (reason, message) = MemoryConditions.Describe(intervention);
             using var scope = logger.BeginPodScope(observation.Key, intervention.Pod);
-            LogRefusal(note);
-            events.Record(observation.Cluster, EventType.Warning, reason, "Report", note);
+            LogRefusal(message);
+            events.Record(observation.Cluster, EventType.Warning, reason, "Report", message);
         }
     }
 
@@ -245,17 +245,17 @@ public sealed partial class RedisClusterController(
         catch (KubernetesApiException e)
         {
             // Do not rethrow: a failing status write must not delay the reconciles that repair the cluster.
-            var note = $"could not write the status: {e.Message}";
+            var message = $"could not write the status: {e.Message}";
             LogDetail(e.Message);
-            events.Record(cluster, EventType.Warning, "StatusNotWritten", "Report", note);
+            events.Record(cluster, EventType.Warning, "StatusNotWritten", "Report", message);
             return e.IsInvalid || e.IsForbidden ? Settled : AfterFailure;
         }
 
-        _pace.Note(cluster, status);
-        foreach (var (type, reason, note) in StatusReport.Transitions(view, cluster.Status, status))
+        _pace.Record(cluster, status);
+        foreach (var (type, reason, message) in StatusReport.Transitions(view, cluster.Status, status))
         {
-            LogTransition(note);
-            events.Record(cluster, type, reason, "Report", note);
+            LogTransition(message);
+            events.Record(cluster, type, reason, "Report", message);
         }
 
         return TimeSpan.Zero;

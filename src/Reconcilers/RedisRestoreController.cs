@@ -43,8 +43,8 @@ public sealed class RedisRestoreController(
             {
                 if (order.IsOpen && run is { Stage: RestoreStage.Ended })
                 {
-                    var note = RestoreRun.Annotation.To(run);
-                    await ObjectReference.Of(order.Resource).NoteAsync<RedisRestore>(api, note, cancellationToken);
+                    var annotation = RestoreRun.Annotation.To(run);
+                    await ObjectReference.Of(order.Resource).AnnotateAsync<RedisRestore>(api, annotation, cancellationToken);
                     Announce(cluster!, run, status);
                 }
 
@@ -64,14 +64,14 @@ public sealed class RedisRestoreController(
 
     void Announce(RedisCluster cluster, RestoreRun run, RedisRestoreStatus status)
     {
-        var note = $"RedisRestore {run.Name}: {status.Conditions[0].Message}";
+        var message = $"RedisRestore {run.Name}: {status.Conditions[0].Message}";
         if (status.State == RestoreStatus.Failed)
         {
-            events.Record(cluster, EventType.Warning, "RestoreFailed", "Restore", note);
+            events.Record(cluster, EventType.Warning, "RestoreFailed", "Restore", message);
         }
         else
         {
-            events.Record(cluster, EventType.Normal, "RestoreCompleted", "Restore", note);
+            events.Record(cluster, EventType.Normal, "RestoreCompleted", "Restore", message);
         }
     }
 

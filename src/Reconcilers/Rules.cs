@@ -174,14 +174,14 @@ public static class Rules
         TimeUnreadyCanaries.Plan,
         RecordState.Plan,
         RecordOperation.Plan,
-        NoteFence.Plan,
+        RecordInheritedFence.Plan,
         MarkHandover.Plan,
     ];
 
     /// <summary>The rules that record what the <see cref="Healing"/> rules are about to do.</summary>
     static readonly LateRule[] Recording =
     [
-        (view, plan) => NoteLoss.Plan(view, plan.Build().Steps),
+        (view, plan) => RecordLoss.Plan(view, plan.Build().Steps),
     ];
 
     /// <summary>
@@ -245,7 +245,7 @@ public static class Rules
     /// <summary>The rules that run after all others, so that their refusals and waits block none of those.</summary>
     static readonly LateRule[] Finishing =
     [
-        (view, _) => RestoreCluster.NoteOnClaims(view),
+        (view, _) => RestoreCluster.AnnotateClaims(view),
         (view, plan) => RestoreCluster.Plan(view, isSettled: plan.Build() is { Steps: [], Waits: [] }),
         (view, _) => RestoreInPlace.Plan(view),
         (view, _) => ServeJobs.Plan(view),

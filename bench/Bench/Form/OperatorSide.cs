@@ -227,7 +227,7 @@ sealed class OperatorSide : IAsyncDisposable
 
     sealed class NoEvents : IEventRecorder
     {
-        public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string note)
+        public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string message)
         {
         }
     }

@@ -40,11 +40,11 @@ public sealed record Spared(
     /// <param name="archived">The backups in an archive tier, which keep their pins and holds.</param>
     public static Spared Of(List<Manifest> own, SpareOrders orders, IReadOnlyList<BackupId>? archived = null)
     {
-        var noted = own.FindLastIndex(backup => backup.Spared is not null);
-        var last = noted < 0 ? new Spared([], []) : own[noted].Spared!;
+        var recordIndex = own.FindLastIndex(backup => backup.Spared is not null);
+        var last = recordIndex < 0 ? new Spared([], []) : own[recordIndex].Spared!;
         var held = last.Held.ToHashSet();
         var fellAt = last.FellAt;
-        for (var index = Math.Max(1, noted + 1); index < own.Count; index++)
+        for (var index = Math.Max(1, recordIndex + 1); index < own.Count; index++)
         {
             if (FindFuller(own, index, fellAt) is [_, ..] fuller)
             {
@@ -63,7 +63,7 @@ public sealed record Spared(
         string[] away = [.. (archived ?? []).Select(id => $"{id}")];
 
         // If the newest record is archived too, any archived backup may be pinned.
-        var isRecordAway = archived?.Any(id => noted < 0 || id.StartedAt > own[noted].TakenAt) == true;
+        var isRecordAway = archived?.Any(id => recordIndex < 0 || id.StartedAt > own[recordIndex].TakenAt) == true;
         var pinned = last.Pinned.Union(isRecordAway ? away : [])
             .Except(orders.Unpinned).Except(orders.Released).Union(orders.Pinned);
         return new Spared(

@@ -34,7 +34,7 @@ sealed class FollowLoop(
                 var failure = TransferException.Catch(() => Step(switchover, feeds, reporter));
                 var isRecovering = switchover.State.Stage == Stage.Recovering;
                 var problem = isRecovering ? switchover.Problem ?? failure : failure ?? switchover.Problem;
-                _board.NoteProblem(problem);
+                _board.RecordProblem(problem);
                 context.Ports.Rest(problem is null || isRecovering ? Second / 4 : Second, context.Token);
             }
         }
@@ -119,7 +119,7 @@ sealed class FollowLoop(
         var answering = _board.Feeds.Where(feed => feed.Problem is null).Select(feed => feed.Shard);
         if (SourceSurvey.HasVectorSets(master) && answering.Any(MayHideVectorChanges))
         {
-            _board.Note(Hazard.VectorChanges);
+            _board.RecordHazard(Hazard.VectorChanges);
         }
     }
 

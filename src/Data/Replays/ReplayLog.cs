@@ -42,7 +42,7 @@ sealed class ReplayLog
             else if ((line.Split(OfLoading, 2).ElementAtOrDefault(1)
                 ?? line.Split(OfReplica, 2).ElementAtOrDefault(1)?.Split(": ", 2)[^1]) is { } error)
             {
-                NoteFailure(error);
+                RecordFailure(error);
             }
             else if (line.EndsWith("DB saved on disk", StringComparison.Ordinal))
             {
@@ -93,7 +93,7 @@ sealed class ReplayLog
     static string Quote(string text) =>
         string.Concat(text.Split(", with args")[0].Where(one => !char.IsControl(one)).Take(LongestQuote));
 
-    void NoteFailure(string error)
+    void RecordFailure(string error)
     {
         var command = error.Split(BeforeCommand) is [_, .., var end] ? end.Split('\'')[0].ToUpperInvariant() : "";
         var before = Failures.GetValueOrDefault(command) ?? new FailedCommand(0, Quote(error), FirstGrave: null);

@@ -11,7 +11,7 @@ public interface IEventRecorder
     /// Queues an event without blocking or throwing. A repeat within ten minutes is only counted. Reason and action are
     /// CamelCase words. The message, which the Event API calls note, is truncated to 1 kB and must hold no secrets.
     /// </summary>
-    void Record(IKubernetesObject regarding, EventType type, string reason, string action, string note);
+    void Record(IKubernetesObject regarding, EventType type, string reason, string action, string message);
 }
 
 public enum EventType
@@ -26,7 +26,7 @@ public enum EventType
 /// </summary>
 public sealed partial class EventRecorder(IKubernetesApi api, string controller, string instance, TimeProvider time, ILogger logger) : IEventRecorder
 {
-    const int MaxNoteBytes = 1024;
+    const int MaxMessageBytes = 1024;
     const int MaxPending = 500;
     const int MaxRemembered = 2000;
 
@@ -35,14 +35,14 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
 
     readonly Lock _lock = new();
     readonly Queue<Occurrence> _pending = new();
-    readonly SortedDictionary<(string Regarding, string Reason, string Note), Occurrence> _remembered = [];
+    readonly SortedDictionary<(string Regarding, string Reason, string Message), Occurrence> _remembered = [];
     readonly Signal _added = new();
     long _written;
 
-    public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string note)
+    public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string message)
     {
-        note = Cut(note ?? "");
-        var key = (regarding.Metadata.Uid ?? $"{regarding.Kind}/{NamespacedName.Of(regarding)}", reason, note);
+        message = Cut(message ?? "");
+        var key = (regarding.Metadata.Uid ?? $"{regarding.Kind}/{NamespacedName.Of(regarding)}", reason, message);
         lock (_lock)
         {
             var now = time.GetUtcNow();
@@ -58,7 +58,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
             else
             {
                 MakeRoom();
-                _remembered[key] = known = new Occurrence(Build(regarding, type, reason, action, note, now)) { LastSeen = now };
+                _remembered[key] = known = new Occurrence(Build(regarding, type, reason, action, message, now)) { LastSeen = now };
             }
 
             known.LastWritten = now;
@@ -169,7 +169,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         return name[..Math.Min(name.Length, 253 - suffix.Length)] + suffix;
     }
 
-    EventsV1Event Build(IKubernetesObject regarding, EventType type, string reason, string action, string note, DateTimeOffset now)
+    EventsV1Event Build(IKubernetesObject regarding, EventType type, string reason, string action, string message, DateTimeOffset now)
     {
         var ns = regarding.Metadata.NamespaceProperty;
         return new EventsV1Event
@@ -179,7 +179,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
             Type = type == EventType.Warning ? "Warning" : "Normal",
             Reason = reason,
             Action = action,
-            Note = note,
+            Note = message,
             ReportingController = controller,
             ReportingInstance = instance,
             Regarding = new V1ObjectReference
@@ -194,19 +194,19 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         };
     }
 
-    static string Cut(string note)
+    static string Cut(string message)
     {
-        if (Encoding.UTF8.GetByteCount(note) <= MaxNoteBytes)
+        if (Encoding.UTF8.GetByteCount(message) <= MaxMessageBytes)
         {
-            return note;
+            return message;
         }
 
         var text = new StringBuilder();
         var bytes = Encoding.UTF8.GetByteCount("…");
-        foreach (var rune in note.EnumerateRunes())
+        foreach (var rune in message.EnumerateRunes())
         {
             bytes += rune.Utf8SequenceLength;
-            if (bytes > MaxNoteBytes)
+            if (bytes > MaxMessageBytes)
             {
                 break;
             }

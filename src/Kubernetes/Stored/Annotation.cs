@@ -6,7 +6,7 @@ public sealed class Annotation<T>(string name, Carrier carrier, Lasts lifetime, 
 {
     public Codec<T> Codec => codec;
 
-    public NoteChange Removal => new(Name, text: null);
+    public AnnotationChange Removal => new(Name, text: null);
 
     public T? Read(IKubernetesObject? obj) => Read(obj?.Metadata);
 
@@ -16,5 +16,5 @@ public sealed class Annotation<T>(string name, Carrier carrier, Lasts lifetime, 
     public bool IsOn(IKubernetesObject? obj) => Removal.Changes(obj);
 
     /// <summary>The change that stores this value; null removes the annotation.</summary>
-    public NoteChange To(T? value) => new(Name, codec.Write(value));
+    public AnnotationChange To(T? value) => new(Name, codec.Write(value));
 }

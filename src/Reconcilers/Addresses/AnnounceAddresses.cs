@@ -61,7 +61,7 @@ public static class AnnounceAddresses
             return new RuleResult(isAtPod ? [] : [AnnounceAddress.Of(member, service: null)], [wait], [refusal]);
         }
 
-        var isDue = state.File.AreAnnounced && state.MayAnnounce(member) && IsNoted(view, member);
+        var isDue = state.File.AreAnnounced && state.MayAnnounce(member) && IsRecorded(view, member);
         return new RuleResult(isDue ? [AnnounceAddress.Of(member, service.Spec!.ClusterIP)] : [], [wait], []);
     }
 
@@ -69,8 +69,8 @@ public static class AnnounceAddresses
     /// Whether the member's current pod is recorded. NodeTrace detects a restart by the initial bus port, so that port
     /// must not change earlier.
     /// </summary>
-    static bool IsNoted(ClusterView view, Member member) =>
-        view.Notes.All(note => note.Id != member.Id || note.PodUid == member.Pod.Uid);
+    static bool IsRecorded(ClusterView view, Member member) =>
+        view.MemberAnnotations.All(recorded => recorded.Id != member.Id || recorded.PodUid == member.Pod.Uid);
 
     /// <summary>Delays Ready until all servers know the new address, because replicas reconnect then.</summary>
     static Wait[] AwaitNews(ClusterView view, Member member) =>

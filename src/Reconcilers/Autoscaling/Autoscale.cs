@@ -25,16 +25,16 @@ public static class Autoscale
     public static RuleResult Plan(ClusterView view, bool isSettled) =>
         view.ConfigMap is not null && Decide(view, isSettled) is { } step ? RuleResult.Of([step]) : RuleResult.Nothing;
 
-    public static AutoscaledShards? NoteOf(ClusterView view) =>
+    public static AutoscaledShards? AnnotationOf(ClusterView view) =>
         AutoscaledShards.Read(view.Observation.Cluster, view.Observation.Objects);
 
-    static NoteShards? Decide(ClusterView view, bool isSettled)
+    static RecordShardCount? Decide(ClusterView view, bool isSettled)
     {
-        var (seen, note, shards) = (view.Observation, NoteOf(view), view.Spec.Shards);
+        var (seen, recorded, shards) = (view.Observation, AnnotationOf(view), view.Spec.Shards);
         var map = view.ConfigMap!.Metadata;
         if (view.Spec.Autoscaling is null)
         {
-            return note is not null && shards == seen.AskedShards ? new(map, null, "forget autoscaling") : null;
+            return recorded is not null && shards == seen.AskedShards ? new(map, null, "forget autoscaling") : null;
         }
 
         // A restore has checked that its keys fit the current shards, so their number must not change.
@@ -44,13 +44,13 @@ public static class Autoscale
             return null;
         }
 
-        if (note?.Shards != shards || note.Asked != seen.AskedShards)
+        if (recorded?.Shards != shards || recorded.Asked != seen.AskedShards)
         {
-            var kept = note?.Shards == shards ? note with { Asked = seen.AskedShards } : null;
+            var kept = recorded?.Shards == shards ? recorded with { Asked = seen.AskedShards } : null;
             return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "record the number of shards");
         }
 
-        if (FindUnstarted(view, seen.At - note.At) is { } unstarted && unstarted >= demand.Range.MinShards)
+        if (FindUnstarted(view, seen.At - recorded.At) is { } unstarted && unstarted >= demand.Range.MinShards)
         {
             // Later shards may have taken the capacity that one shard needs, so retry soon after removing several.
             var rest = shards - unstarted > 1 ? 1 : RetrySeconds;
@@ -60,16 +60,16 @@ public static class Autoscale
         if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
         {
             // No slot moves while pods start, so further shards would keep the newly added ones empty.
-            return demand.IsScalingOut && seen.At - note.At < FillsWithin ? null
-                : note.RetryAfter is not { } seconds ? To(needed, demand.Figures)
-                : demand.IsAtRest && seen.At > note.At.AddSeconds(seconds)
+            return demand.IsScalingOut && seen.At - recorded.At < FillsWithin ? null
+                : recorded.RetryAfter is not { } seconds ? To(needed, demand.Figures)
+                : demand.IsAtRest && seen.At > recorded.At.AddSeconds(seconds)
                     ? To(shards + 1, demand.Figures, needed > shards + 1 ? 0 : null)
                 : null;
         }
 
         return isSettled && demand.HasBeenCalm() && demand.FitsFewer() ? To(shards - 1, demand.Figures) : null;
 
-        NoteShards To(int next, string why, int? retryAfter = null) =>
+        RecordShardCount To(int next, string why, int? retryAfter = null) =>
             new(
                 map,
                 new(next, seen.AskedShards, seen.At, retryAfter),

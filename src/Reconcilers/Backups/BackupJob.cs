@@ -25,7 +25,7 @@ public static class BackupJob
         var job = JobObjects.Build(cluster, backup, task, seen.Complete(spec.Job)!, isOpenShift);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
         var spared = keep is null ? null : ContentHash.Of($"{keep} {spare.LostAt:O} {string.Join(' ', spare.Pinned)}");
-        var metadata = job.Metadata.With(JobNotes.MadeFrom.To(ContentHash.Of(pod)), JobNotes.Deletes.To(spared));
+        var metadata = job.Metadata.With(JobAnnotations.MadeFrom.To(ContentHash.Of(pod)), JobAnnotations.Deletes.To(spared));
         return StoreAffinity.Prefer(job with { Metadata = metadata }, task.Store, seen.HeldStores);
     }
 
@@ -36,12 +36,12 @@ public static class BackupJob
     public static bool IsOutdated(JobRun run, V1Job wanted)
     {
         // Jobs of an earlier operator (commit f3a98a99) have "true" in this annotation instead of a hash.
-        var isSpareChanged = JobNotes.Deletes.Read(run.Job) == "true"
-            ? !JobNotes.Deletes.IsOn(wanted)
-            : Differs(JobNotes.Deletes);
-        return isSpareChanged || (!run.IsRunning && run.EndedAt is null && Differs(JobNotes.MadeFrom));
+        var isSpareChanged = JobAnnotations.Deletes.Read(run.Job) == "true"
+            ? !JobAnnotations.Deletes.IsOn(wanted)
+            : Differs(JobAnnotations.Deletes);
+        return isSpareChanged || (!run.IsRunning && run.EndedAt is null && Differs(JobAnnotations.MadeFrom));
 
-        bool Differs(Annotation<string> note) => note.Read(run.Job) is { } hash && hash != note.Read(wanted);
+        bool Differs(Annotation<string> annotation) => annotation.Read(run.Job) is { } hash && hash != annotation.Read(wanted);
     }
 
     public static BackupsToSpare SpareOf(

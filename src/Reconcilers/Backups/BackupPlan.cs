@@ -131,7 +131,7 @@ public sealed class BackupPlan
         }
         else if (hasFailed || run.Report is { MayPass: false })
         {
-            Steps.Add(new NoteResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
+            Steps.Add(new RecordBackupResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
         }
         else if (wanted is not null && (BackupJob.IsOutdated(run, wanted) || run.IsStranded(_now)))
         {
@@ -224,7 +224,7 @@ public sealed class BackupPlan
     {
         // Record the expiry in an annotation first, because the RedisBackup that reports it will be deleted too.
         var expired = _backups.FindAll(one => one.Report?.Backup is { } stored && HasExpired(stored));
-        Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new NoteResult(
+        Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new RecordBackupResult(
             ObjectReference.Of(one.Resource),
             new JobReport(JobReport.Expired, "spec.backup.keep has deleted the files"))));
         var ended = _backups.FindAll(one => IsScheduled(one.Resource) && one.Report is not null);

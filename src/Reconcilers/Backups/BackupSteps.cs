@@ -25,7 +25,7 @@ public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
 }
 
 /// <summary>Records the result of a RedisBackup in an annotation on it.</summary>
-public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
+public sealed record RecordBackupResult(ObjectReference Backup, JobReport Report) : IObjectStep, IRepair
 {
     public StepLabel Label => new("record-backup-result");
 
@@ -33,8 +33,8 @@ public sealed record NoteResult(ObjectReference Backup, JobReport Report) : IObj
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var note = JobReport.Annotation.To(Report with { Resource = Backup.Name });
-        await Backup.NoteAsync<RedisBackup>(api, note, cancellationToken);
+        var annotation = JobReport.Annotation.To(Report with { Resource = Backup.Name });
+        await Backup.AnnotateAsync<RedisBackup>(api, annotation, cancellationToken);
         return Report.Backup is { Consistent: var isConsistent }
             ? StepOutcome.Done("BackedUp", $"RedisBackup {Backup}: {Report.Message}") with { IsWarning = !isConsistent }
             : Report.Reason == JobReport.Expired ? new StepOutcome(StepResult.Done, Description)

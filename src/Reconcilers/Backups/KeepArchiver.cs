@@ -31,7 +31,7 @@ public static class KeepArchiver
         {
             Days = view.Spec.Backup!.Continuous!.Days,
             IsOfStandby = servers.IsStandby,
-            LostAt = LossNote.Of(seen.CredentialsSecret)?.At,
+            LostAt = KeyLossAnnotation.Of(seen.CredentialsSecret)?.At,
             RestoredFrom = servers.RestoredFrom,
             Released = BackupJob.ReleasedBy(seen.Cluster),
             BasesAfter = RedisClusterAnnotations.BasesAfter.Read(seen.Cluster),

@@ -30,7 +30,7 @@ public sealed class ConfigState
     {
         _view = view;
         Map = view.ConfigMap;
-        Notes = DirectiveNotes.Of(Map);
+        Learned = DirectiveAnnotation.Of(Map);
         var cluster = WithMemoryShareInEffect(WithoutRefusedTls(view.Observation));
         var directives = RedisConfig.Directives(cluster, SmallestLimit(view));
         if (directives.ContainsKey(EvictionPolicy) && WriteState.Of(view).Next?.Stage == FollowStage.Following)
@@ -44,9 +44,9 @@ public sealed class ConfigState
         // Also read these from the pod templates. Otherwise deleting the ConfigMap would replace every pod.
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
         var lines = sets.SelectMany(set => FixedConfig.Parse(set.Spec?.Template)).ToList();
-        _fixed = new SortedSet<string>(Notes.Fixed, StringComparer.Ordinal);
+        _fixed = new SortedSet<string>(Learned.Fixed, StringComparer.Ordinal);
         _fixed.UnionWith(lines.Where(line => line.Value is not null).Select(line => line.Name));
-        _removed = new SortedSet<string>(Notes.Removed, StringComparer.Ordinal);
+        _removed = new SortedSet<string>(Learned.Removed, StringComparer.Ordinal);
         _removed.UnionWith(lines.Where(line => line.Value is null).Select(line => line.Name));
         File = ReadFile();
         FixedLines = WriteFixedLines(lines);
@@ -64,7 +64,7 @@ public sealed class ConfigState
     public V1ConfigMap? Map { get; }
 
     /// <summary>What the operator has learned from the servers about directives, such as their defaults.</summary>
-    public DirectiveNotes Notes { get; }
+    public DirectiveAnnotation Learned { get; }
 
     /// <summary>The directives that the servers should have.</summary>
     public IReadOnlyDictionary<string, string> Wanted { get; }
@@ -89,7 +89,7 @@ public sealed class ConfigState
     /// rollback, that release would replace every pod to remove the line.
     /// </summary>
     public bool LacksClientDefault =>
-        File?.ContainsKey(MemoryDefaults.Clients) == false && !Notes.Defaults.ContainsKey(MemoryDefaults.Clients);
+        File?.ContainsKey(MemoryDefaults.Clients) == false && !Learned.Defaults.ContainsKey(MemoryDefaults.Clients);
 
     /// <summary>The directives in redis.conf; null if the file does not exist yet.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
@@ -170,7 +170,7 @@ public sealed class ConfigState
     public string? DefaultOf(string name) => name == BusProtection.Directive ? BusProtection.Off
         : Fence.Periods.Contains(name) ? Fence.DefaultPeriod
         : MemoryDefaults.ServerDefaultOf(name)
-            ?? Notes.Defaults.GetValueOrDefault(name)
+            ?? Learned.Defaults.GetValueOrDefault(name)
             ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
     /// <summary>Returns the responding servers that do not have this value.</summary>
@@ -216,9 +216,9 @@ public sealed class ConfigState
         if (member.Server.Config.TryGetValue(name, out var reading))
         {
             return DirectiveText.IsSame(name, value, reading)
-                || (Notes.Readings.GetValueOrDefault(name) is { } noted
-                    && noted.Value == value
-                    && noted.Readings.Contains(reading, StringComparer.Ordinal));
+                || (Learned.Readings.GetValueOrDefault(name) is { } recorded
+                    && recorded.Value == value
+                    && recorded.Readings.Contains(reading, StringComparer.Ordinal));
         }
 
         // Assume that an unreported directive has the file's value. Otherwise it would be set in every reconcile.
@@ -241,7 +241,7 @@ public sealed class ConfigState
     /// </summary>
     bool KeepsBar(Member member, string wanted) =>
         WriteState.Of(_view).NeedsBar(member)
-        || (WriteBar.Read(member.Server.Config) == Fence.Raised && FenceNote.AreKept(_view))
+        || (WriteBar.Read(member.Server.Config) == Fence.Raised && FenceAnnotation.AreKept(_view))
         || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
 
     /// <summary>
@@ -249,7 +249,7 @@ public sealed class ConfigState
     /// </summary>
     bool IsReplacedBehindFence(Member member) =>
         member.Server is { IsMaster: true, Slots.IsEmpty: false, Info.GoodReplicas: 0 }
-        && _view.Notes.Any(note => note.Id == member.Id && !note.IsMaster);
+        && _view.MemberAnnotations.Any(annotation => annotation.Id == member.Id && !annotation.IsMaster);
 
     /// <summary>Returns the directives that the operator last wrote to redis.conf, ignoring edits by others.</summary>
     SortedDictionary<string, string>? ReadFile()
@@ -325,7 +325,7 @@ public sealed class ConfigState
             select pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
 
         // A kubelet may not have resized its pod yet, and a replacement pod would come from the template.
-        var resized = view.Observation.Pods.Where(pod => ResizeNote.Of(pod) is not null).ToList();
+        var resized = view.Observation.Pods.Where(pod => ResizeAnnotation.Of(pod) is not null).ToList();
         var templates = resized.Select(pod => view.StatefulSet(pod.Shard)?.Spec?.Template).OfType<V1PodTemplateSpec>();
         var resources = containers.Concat(templates.Select(PodTemplates.RedisOf))
             .Select(container => container?.Resources)

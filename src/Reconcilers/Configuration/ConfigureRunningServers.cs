@@ -48,33 +48,33 @@ public static class ConfigureRunningServers
         var removed = view.Observation.WasFormed ? config.RemovedWithoutDefault() : [];
         if (removed.Count > 0)
         {
-            yield return new ChangeDirectiveNotes(
+            yield return new RecordDirectives(
                 map,
-                config.Notes.WithRemoved(removed),
+                config.Learned.WithRemoved(removed),
                 $"{string.Join(", ", removed)} goes back to its default, which servers know only when they start");
             yield break;
         }
 
         if ((view.Spec.AnnouncesServices || StartAddresses.Of(live).ByPod.Count > 0)
-            && RollbackDirectives.Defaults.Except(config.Notes.Defaults).Any())
+            && RollbackDirectives.Defaults.Except(config.Learned.Defaults).Any())
         {
-            var notes = RollbackDirectives.Defaults.Aggregate(
-                config.Notes, (noted, entry) => noted.WithDefault(entry.Key, entry.Value));
-            yield return new ChangeDirectiveNotes(map, notes, "record the defaults that an operator rollback needs");
+            var learned = RollbackDirectives.Defaults.Aggregate(
+                config.Learned, (recorded, entry) => recorded.WithDefault(entry.Key, entry.Value));
+            yield return new RecordDirectives(map, learned, "record the defaults that an operator rollback needs");
             yield break;
         }
 
         if (config.LacksClientDefault)
         {
-            var notes = config.Notes.WithDefault(MemoryDefaults.Clients, "0");
-            yield return new ChangeDirectiveNotes(map, notes, $"record the default of {MemoryDefaults.Clients}");
+            var learned = config.Learned.WithDefault(MemoryDefaults.Clients, "0");
+            yield return new RecordDirectives(map, learned, $"record the default of {MemoryDefaults.Clients}");
             yield break;
         }
 
         var changes = NewDirectives.Of(view).Changes();
         if (changes.Count > 0)
         {
-            yield return new ConfigureServers(changes, map, config.Notes);
+            yield return new ConfigureServers(changes, map, config.Learned);
         }
     }
 }

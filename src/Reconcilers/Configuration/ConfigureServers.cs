@@ -9,11 +9,11 @@ namespace Slotwise.Reconcilers.Configuration;
 /// startup-only, and how values are normalized. If it rejects a value, the user sees its error verbatim.
 /// </summary>
 /// <param name="Map">The ConfigMap on which these findings are recorded.</param>
-/// <param name="Notes">The findings so far.</param>
+/// <param name="Learned">The findings so far.</param>
 public sealed record ConfigureServers(
     IReadOnlyList<DirectiveChange> Changes,
     ObjectReference Map,
-    DirectiveNotes Notes) : IStep
+    DirectiveAnnotation Learned) : IStep
 {
     /// <summary>The errors with which CONFIG SET rejects a startup-only directive.</summary>
     static readonly string[] StartOnly = ["can't set immutable config", "can't set protected config"];
@@ -35,11 +35,11 @@ public sealed record ConfigureServers(
             return StepOutcome.Skipped($"{first} is not the same server any more");
         }
 
-        var notes = AddDefaults(before);
-        if (notes != Notes
-            && await NoteAsync(context, notes, "record the defaults of settings", cancellationToken) is { } notNoted)
+        var learned = AddDefaults(before);
+        if (learned != Learned
+            && await RecordAsync(context, learned, "record the defaults of settings", cancellationToken) is { } recordFailure)
         {
-            return notNoted;
+            return recordFailure;
         }
 
         var changes = Changes.ToList();
@@ -60,13 +60,13 @@ public sealed record ConfigureServers(
             }
 
             changes.Remove(startOnly);
-            notes = notes.WithFixed(startOnly.Name);
+            learned = learned.WithFixed(startOnly.Name);
         }
 
         var readings = changes.Count == 0 ? before : await ReadAsync(context, first, cancellationToken) ?? before;
-        notes = AddReadings(notes, changes, readings);
-        if (notes.ToString() != Notes.ToString()
-            && await NoteAsync(context, notes, "record how servers take settings", cancellationToken) is { } failure)
+        learned = AddReadings(learned, changes, readings);
+        if (learned.ToString() != Learned.ToString()
+            && await RecordAsync(context, learned, "record how servers take settings", cancellationToken) is { } failure)
         {
             return failure;
         }
@@ -87,8 +87,8 @@ public sealed record ConfigureServers(
             cluster.Configure(change.Servers, [new(change.Name, change.Value)]);
         }
 
-        var notes = startOnly.Aggregate(Notes, (known, change) => known.WithFixed(change.Name));
-        new ChangeDirectiveNotes(Map, notes, Description).Project(cluster);
+        var learned = startOnly.Aggregate(Learned, (known, change) => known.WithFixed(change.Name));
+        new RecordDirectives(Map, learned, Description).Project(cluster);
     }
 
     /// <summary>Lists the live changes. A startup-only directive appears as the reason for new pods instead.</summary>
@@ -109,25 +109,25 @@ public sealed record ConfigureServers(
     /// <summary>
     /// Records the current values as defaults, which can be read only before a directive is first set.
     /// </summary>
-    DirectiveNotes AddDefaults(IReadOnlyDictionary<string, string> readings)
+    DirectiveAnnotation AddDefaults(IReadOnlyDictionary<string, string> readings)
     {
-        var notes = Notes;
+        var learned = Learned;
         foreach (var (name, value, isNew, _) in Changes)
         {
             if (isNew
-                && !Notes.Defaults.ContainsKey(name)
+                && !Learned.Defaults.ContainsKey(name)
                 && readings.TryGetValue(name, out var reading)
                 && !DirectiveText.IsSame(name, value, reading))
             {
-                notes = notes.WithDefault(name, reading);
+                learned = learned.WithDefault(name, reading);
             }
         }
 
-        return notes;
+        return learned;
     }
 
-    static DirectiveNotes AddReadings(
-        DirectiveNotes notes,
+    static DirectiveAnnotation AddReadings(
+        DirectiveAnnotation learned,
         IReadOnlyList<DirectiveChange> changes,
         IReadOnlyDictionary<string, string> readings)
     {
@@ -135,11 +135,11 @@ public sealed record ConfigureServers(
         {
             if (readings.TryGetValue(name, out var reading) && !DirectiveText.IsSame(name, value, reading))
             {
-                notes = notes.WithReading(name, value, reading);
+                learned = learned.WithReading(name, value, reading);
             }
         }
 
-        return notes;
+        return learned;
     }
 
     async Task<StepOutcome> SetOnOthersAsync(
@@ -233,13 +233,13 @@ public sealed record ConfigureServers(
     }
 
     /// <summary>Writes the findings to the ConfigMap. Returns the failed outcome, or null on success.</summary>
-    async Task<StepOutcome?> NoteAsync(
+    async Task<StepOutcome?> RecordAsync(
         StepContext context,
-        DirectiveNotes notes,
+        DirectiveAnnotation learned,
         string purpose,
         CancellationToken cancellationToken)
     {
-        var outcome = await new ChangeDirectiveNotes(Map, notes, purpose)
+        var outcome = await new RecordDirectives(Map, learned, purpose)
             .ExecuteAsync(context.Kubernetes, cancellationToken);
         return outcome.Result == StepResult.Done ? null : outcome;
     }

@@ -25,7 +25,7 @@ public static class KeepHostnames
 
     /// <summary>Checks once for Lettuce clients, after release 1's pods, which deny CLIENT LIST, are gone.</summary>
     public static RuleResult Plan(ClusterView view) =>
-        AreEnding(view) && NoteOf(view) is null && view.ConfigMap is { } map && ScriptState.Of(view).KnowServices
+        AreEnding(view) && ReadAnnotation(view) is null && view.ConfigMap is { } map && ScriptState.Of(view).KnowServices
             ? RuleResult.Of([new LookForLettuce(
                 [.. view.Masters.Take(MastersAsked).Select(master => master.Reference)], ObjectReference.Of(map))])
             : RuleResult.Nothing;
@@ -36,9 +36,9 @@ public static class KeepHostnames
         && view.Masters.Any() && view.Masters.All(master => master.Server.Myself.Hostname.Length > 0)
         && !ConfigState.Of(view).KeepsHostnames;
 
-    public static bool AreKept(ClusterView view) => view.Spec is { Announce: null, Tls: null } && NoteOf(view) == true;
+    public static bool AreKept(ClusterView view) => view.Spec is { Announce: null, Tls: null } && ReadAnnotation(view) == true;
 
-    static bool? NoteOf(ClusterView view) => AreNeeded.Read(view.ConfigMap);
+    static bool? ReadAnnotation(ClusterView view) => AreNeeded.Read(view.ConfigMap);
 }
 
 /// <summary>Records on the ConfigMap whether a Lettuce client is connected to one of the masters.</summary>
@@ -85,12 +85,12 @@ public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, Obje
             isFound |= reply.ErrorCode is "ERR" or "NOPERM" || IsAmong(reply.ThrowIfError().AsMemory().Span);
         }
 
-        await Map.NoteAsync<V1ConfigMap>(context.Kubernetes, KeepHostnames.AreNeeded.To(isFound), cancellationToken);
+        await Map.AnnotateAsync<V1ConfigMap>(context.Kubernetes, KeepHostnames.AreNeeded.To(isFound), cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Note<V1ConfigMap>(Map.Name, KeepHostnames.AreNeeded.To(false));
+        cluster.Objects.Annotate<V1ConfigMap>(Map.Name, KeepHostnames.AreNeeded.To(false));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

@@ -109,7 +109,7 @@ public sealed class NewDirectives
         _view.Members,
         lacking,
         first => new ConfigureServers(
-            [_config.Change(name, value, [first])], ObjectReference.Of(_config.Map!), _config.Notes))
+            [_config.Change(name, value, [first])], ObjectReference.Of(_config.Map!), _config.Learned))
     {
         Objection = FatalDirectives.Refuse(_view.Spec, name, value, _config.MaxMemory)
             ?? ClientLimits.Refuse(name, value, lacking),

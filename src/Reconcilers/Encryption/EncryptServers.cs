@@ -148,15 +148,15 @@ public static class EncryptServers
     static IEnumerable<IStep> RefreshFiles(ClusterView view, TlsState tls)
     {
         var isAwaited = tls.Stored.Newest is { } newest && tls.Config?.Settings?.Certificate != newest;
-        var note = FileRequest.Files.To(new(ContentHash.Of($"{tls.Stored}{tls.Config}")));
+        var annotation = FileRequest.Files.To(new(ContentHash.Of($"{tls.Stored}{tls.Config}")));
         return
             from pod in view.Observation.Pods
             let metadata = pod.Pod.Metadata
             where pod is { IsRunning: true, IsTerminating: false }
             where isAwaited || (tls.HasJustChanged && metadata.CreationTimestamp < tls.Config!.Since)
-            where note.Changes(pod.Pod)
+            where annotation.Changes(pod.Pod)
             let what = $"refresh the files of {pod.Name}"
-            select new AnnotatePod(ObjectReference.Of(pod.Pod), note, what, new(StepResult.Done, what));
+            select new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what));
     }
 
     static bool KnowsTlsPorts(Member member) =>

@@ -161,7 +161,7 @@ public sealed class TlsState
     /// Whether the process exited before the operator recorded it. A recorded process proves that the TLS file works.
     /// </summary>
     bool HasEndedUnheard(PodObservation pod) => pod is { HasEnded: true, Restarts: > 0 }
-        && !_view.Notes.Any(note => note.PodUid == pod.Uid && note.Restarts == pod.Restarts);
+        && !_view.MemberAnnotations.Any(recorded => recorded.PodUid == pod.Uid && recorded.Restarts == pod.Restarts);
 
     /// <summary>Returns settings with the certificate, its roots, and the roots of certificates still in use.</summary>
     TlsSettings SettingsFor(string id, ClientCertificates clients)

@@ -21,10 +21,10 @@ static class Elections
     /// </param>
     public static TimeSpan? UntilVotersForget(ClusterView view, FailoverHistory history, NodeId master, bool canWait)
     {
-        return history.Notes.Where(note => note.Master == master).Max(note =>
+        return history.Entries.Where(entry => entry.Master == master).Max(entry =>
         {
-            var hasVotes = canWait || view.Find(note.Candidate) is not { } candidate || !NeverStood(candidate);
-            return Until(view, note.Latest(view), hasVotes ? VoterMemory(view) + Decision : HandoverLimits.Duration);
+            var hasVotes = canWait || view.Find(entry.Candidate) is not { } candidate || !NeverStood(candidate);
+            return Until(view, entry.Latest(view), hasVotes ? VoterMemory(view) + Decision : HandoverLimits.Duration);
         });
     }
 
@@ -61,8 +61,8 @@ static class Elections
 
         // A restarted process may have sent as many vote requests as its predecessor.
         var startedAt = view.Observation.At - member.Server.Info.LongestAge;
-        var noted = view.Notes.FirstOrDefault(note => note.Id == member.Id)?.LastElection;
-        return noted is var (requests, at) && requests == sent && at >= startedAt ? noted : (sent, view.Observation.At);
+        var recorded = view.MemberAnnotations.FirstOrDefault(entry => entry.Id == member.Id)?.LastElection;
+        return recorded is var (requests, at) && requests == sent && at >= startedAt ? recorded : (sent, view.Observation.At);
     }
 
     /// <summary>

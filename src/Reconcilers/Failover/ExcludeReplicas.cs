@@ -39,7 +39,7 @@ public static class ExcludeReplicas
             && member.Version is { } own
             && master.Version is { } written
                 ? !own.CanFollow(written)
-                : view.Notes.Any(note => note.Id == member.Id && note.IsOlder) || HasOlderImage(view, member, id);
+                : view.MemberAnnotations.Any(entry => entry.Id == member.Id && entry.IsOlder) || HasOlderImage(view, member, id);
     }
 
     /// <summary>Compares versions by image: an upgraded master may fail before a reconcile has recorded it.</summary>
@@ -71,7 +71,7 @@ public static class ExcludeReplicas
         }
 
         // A node that shuts down runs its pods' preStop hooks without deleting the pods.
-        return isExcluded && !MayBeOlderUnnoted(view, member) && !view.IsShuttingDown(member.Pod)
+        return isExcluded && !MayBeOlderUnrecorded(view, member) && !view.IsShuttingDown(member.Pod)
             ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
             : null;
     }
@@ -80,13 +80,13 @@ public static class ExcludeReplicas
     /// Whether an upgraded master may have started and failed since the member annotations were written. The reconcile
     /// that excludes a replica writes them last, and that write can be lost.
     /// </summary>
-    static bool MayBeOlderUnnoted(ClusterView view, Member member)
+    static bool MayBeOlderUnrecorded(ClusterView view, Member member)
     {
         var pods = view.Observation.Pods;
         return member.Server.Myself.MasterId is { } id
             && view.Find(id) is null
             && pods.Select(pod => pod.Image).Append(view.Spec.Image).Any(image => image != member.Pod.Image)
-            && !view.Notes.Any(note => note.Id == id && note.IsMaster && pods.Any(pod => pod.Uid == note.PodUid));
+            && !view.MemberAnnotations.Any(entry => entry.Id == id && entry.IsMaster && pods.Any(pod => pod.Uid == entry.PodUid));
     }
 
     /// <summary>

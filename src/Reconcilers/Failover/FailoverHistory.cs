@@ -8,14 +8,14 @@ namespace Slotwise.Reconcilers.Failover;
 /// before it requests them, and others when it first observes them. This keeps the next failover from starting too
 /// soon, even across an operator restart.
 /// </summary>
-/// <param name="Notes">The failovers, oldest first.</param>
-public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
+/// <param name="Entries">The failovers, oldest first.</param>
+public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
 {
-    public static readonly Annotation<IReadOnlyList<FailoverNote>> Annotation = new(
+    public static readonly Annotation<IReadOnlyList<FailoverEntry>> Annotation = new(
         "slotwise.dev/failover",
         Carrier.StatefulSet,
         Lasts.WithObject,
-        Codecs.List(", ", Codecs.Of(FailoverNote.Parse)));
+        Codecs.List(", ", Codecs.Of(FailoverEntry.Parse)));
 
     /// <summary>
     /// How long failovers are kept: four times the maximum cluster-node-timeout. No server remembers older elections.
@@ -25,26 +25,26 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
     /// <summary>The latest failover before <see cref="With"/> added one, even if it was dropped as expired.</summary>
-    FailoverNote? Previous { get; init; }
+    FailoverEntry? Previous { get; init; }
 
-    public FailoverNote? Last => Notes.Count == 0 ? null : Notes[^1];
+    public FailoverEntry? Last => Entries.Count == 0 ? null : Entries[^1];
 
     /// <summary>Reads the history from the StatefulSet's annotation, skipping malformed entries.</summary>
     public static FailoverHistory Of(V1StatefulSet? set) => new(Annotation.Read(set) ?? []);
 
     /// <summary>Returns the latest failover with this candidate; null if none is recorded.</summary>
-    public FailoverNote? LastOf(NodeId candidate) => Notes.LastOrDefault(note => note.Candidate == candidate);
+    public FailoverEntry? LastOf(NodeId candidate) => Entries.LastOrDefault(entry => entry.Candidate == candidate);
 
     /// <summary>Returns the history with this failover appended and expired ones removed.</summary>
-    public FailoverHistory With(FailoverNote note) =>
-        new([.. Notes.Where(earlier => note.At - earlier.At < Memory), note]) { Previous = Last };
+    public FailoverHistory With(FailoverEntry entry) =>
+        new([.. Entries.Where(earlier => entry.At - earlier.At < Memory), entry]) { Previous = Last };
 
     /// <summary>
     /// Writes the history to the StatefulSet, and stamps the last entry with the candidate's clock. Skips the write if
     /// the live annotation has an unknown failover, because the cache is stale or another operator is active. The
     /// resourceVersion prevents concurrent writes.
     /// </summary>
-    public async Task<StepOutcome> NoteAsync(
+    public async Task<StepOutcome> RecordAsync(
         ObjectReference set,
         ServerReference candidate,
         string purpose,
@@ -57,19 +57,19 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
             return StepOutcome.Skipped(reason);
         }
 
-        var asked = Notes[^1] with { CandidateClock = ServerInfo.Read(replies[0]).ClockMilliseconds };
-        var change = Annotation.To([.. Notes.SkipLast(1), asked]);
+        var asked = Entries[^1] with { CandidateClock = ServerInfo.Read(replies[0]).ClockMilliseconds };
+        var change = Annotation.To([.. Entries.SkipLast(1), asked]);
         try
         {
             var metadata = new V1ObjectMeta { Name = set.Name, NamespaceProperty = set.Namespace };
             var live = await LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, metadata, cancellationToken);
-            if (Of(live).Last is { } last && !Notes.Contains(last) && last != Previous)
+            if (Of(live).Last is { } last && !Entries.Contains(last) && last != Previous)
             {
                 return StepOutcome.Skipped($"another failover was recorded on StatefulSet {set} meanwhile");
             }
 
-            var note = new ChangeStatefulSet(set, [change], purpose);
-            return await (note with { ResourceVersion = live?.Metadata.ResourceVersion })
+            var step = new ChangeStatefulSet(set, [change], purpose);
+            return await (step with { ResourceVersion = live?.Metadata.ResourceVersion })
                 .ExecuteAsync(context.Kubernetes, cancellationToken);
         }
         catch (KubernetesApiException e)
@@ -79,14 +79,14 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverNote> Notes)
     }
 
     /// <summary>Formats the history as the annotation's value.</summary>
-    public override string ToString() => Annotation.Codec.Format(Notes)!;
+    public override string ToString() => Annotation.Codec.Format(Entries)!;
 }
 
 /// <summary>One failover of a shard, which the operator requested or observed.</summary>
 /// <param name="Candidate">The replica to be promoted.</param>
 /// <param name="Master">The master to be replaced.</param>
 /// <param name="At">When the operator requested or first observed the failover.</param>
-public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffset At)
+public sealed record FailoverEntry(NodeId Candidate, NodeId Master, DateTimeOffset At)
 {
     const string Failed = "failed";
 
@@ -113,12 +113,12 @@ public sealed record FailoverNote(NodeId Candidate, NodeId Master, DateTimeOffse
             : At;
 
     /// <summary>Parses one entry of the annotation; returns null if it is malformed.</summary>
-    public static FailoverNote? Parse(string? note) =>
-        note?.Split(' ') is [var candidate, var master, var at, .. var rest]
+    public static FailoverEntry? Parse(string? entry) =>
+        entry?.Split(' ') is [var candidate, var master, var at, .. var rest]
         && NodeId.TryParse(candidate, out var candidateId)
         && NodeId.TryParse(master, out var masterId)
         && DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, out var time)
-            ? new FailoverNote(candidateId, masterId, time)
+            ? new FailoverEntry(candidateId, masterId, time)
             {
                 CandidateClock = ParseNumber(rest, 0),
                 EpochBefore = ParseNumber(rest, 1),

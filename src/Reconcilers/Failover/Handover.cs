@@ -69,10 +69,10 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
         }
 
         var purpose = $"record on StatefulSet {Set} that {Candidate} is to take over from {Master}";
-        var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
-        if (noted.Result != StepResult.Done)
+        var recorded = await History.RecordAsync(Set, Candidate.Server, purpose, context, cancellationToken);
+        if (recorded.Result != StepResult.Done)
         {
-            return noted;
+            return recorded;
         }
 
         var answer = await context.ExecuteAsync(
@@ -91,7 +91,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     {
         master.HandOverTo(successor);
         successor.VoteRequests++;
-        cluster.Objects.Note<V1StatefulSet>(Set.Name, FailoverHistory.Annotation.To(History.Notes));
+        cluster.Objects.Annotate<V1StatefulSet>(Set.Name, FailoverHistory.Annotation.To(History.Entries));
     });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view)

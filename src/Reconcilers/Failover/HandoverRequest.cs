@@ -39,7 +39,7 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
     }
 
     public Task WriteAsync(IKubernetesApi api, CancellationToken cancellationToken) =>
-        Target.NoteAsync<V1Pod>(api, Annotation.To(MadeAt), cancellationToken);
+        Target.AnnotateAsync<V1Pod>(api, Annotation.To(MadeAt), cancellationToken);
 
     /// <summary>
     /// Removes the annotation, unless the pod has changed since it was read. So if the operator executes the request
@@ -47,7 +47,7 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
     /// </summary>
     public async Task<bool> TryTakeAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = NoteChanges.Patch([Annotation.Removal], Pod.Pod.Metadata.ResourceVersion);
+        var metadata = AnnotationChanges.Patch([Annotation.Removal], Pod.Pod.Metadata.ResourceVersion);
         try
         {
             await Target.PatchAsync<V1Pod>(api, metadata, spec: null, cancellationToken);

@@ -42,8 +42,8 @@ public static class Handovers
         // The operator did not promote this master. The next reconcile finds that failover recorded, with the time from
         // which to wait. A master from another shard is never recorded.
         if (view.MasterOf(master.Shard) == master
-            && FindNotedMaster(view, master.Shard) is { } noted
-            && noted.Id != master.Id)
+            && FindRecordedMaster(view, master.Shard) is { } recorded
+            && recorded.Id != master.Id)
         {
             return Await(view, $"{master} became master a moment ago");
         }
@@ -86,13 +86,13 @@ public static class Handovers
         .Any(set => set.Metadata.Uid != own.Metadata.Uid
             && Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null);
 
-    static MemberNote? FindNotedMaster(ClusterView view, int shard) => view.Notes.FirstOrDefault(note =>
-        note.IsMaster && ClusterNames.IsPodOf(view.Observation.Key.Name, shard, note.Pod));
+    static MemberAnnotation? FindRecordedMaster(ClusterView view, int shard) => view.MemberAnnotations.FirstOrDefault(entry =>
+        entry.IsMaster && ClusterNames.IsPodOf(view.Observation.Key.Name, shard, entry.Pod));
 
     static Handover HandOver(
         ClusterView view, V1StatefulSet set, Member master, Member candidate, FailoverHistory history)
     {
-        var note = new FailoverNote(candidate.Id, master.Id, view.Observation.At)
+        var entry = new FailoverEntry(candidate.Id, master.Id, view.Observation.At)
         {
             EpochBefore = candidate.Server.Cluster.CurrentEpoch,
         };
@@ -100,7 +100,7 @@ public static class Handovers
         var voters = FindVoters(view, master, candidate).Select(voter => voter.MemberRef);
         var quorum = (CountMasters(view, candidate) / 2) + 1;
         var links = new ElectionLinks(candidate.MemberRef, master.MemberRef, [.. voters], quorum);
-        return new Handover(links, applied, ObjectReference.Of(set), history.With(note));
+        return new Handover(links, applied, ObjectReference.Of(set), history.With(entry));
     }
 
     /// <summary>Returns the masters whose votes would count: the candidate must know that they own slots.</summary>

@@ -158,15 +158,15 @@ public sealed record LostHalf(
     /// majority. An operator there may have promoted a replica, or a handover may have completed there. This side later
     /// records such a failover as the return of its own master.
     /// </summary>
-    bool MayHaveRival(V1StatefulSet? set) => FailoverHistory.Of(set).Notes.Any(note =>
-        MayHavePromotedRival(note) || ShowsRivalAsFormerMaster(note));
+    bool MayHaveRival(V1StatefulSet? set) => FailoverHistory.Of(set).Entries.Any(entry =>
+        MayHavePromotedRival(entry) || ShowsRivalAsFormerMaster(entry));
 
-    bool MayHavePromotedRival(FailoverNote failover)
+    bool MayHavePromotedRival(FailoverEntry failover)
     {
         var isHandoverWithoutVotes = Epoch <= failover.EpochBefore;
         return Rivals.Contains(failover.Candidate) && failover.At > Since - Silence && !isHandoverWithoutVotes;
     }
 
-    bool ShowsRivalAsFormerMaster(FailoverNote failover) =>
+    bool ShowsRivalAsFormerMaster(FailoverEntry failover) =>
         Rivals.Contains(failover.Master) && failover.At > Since + (Silence / 2);
 }

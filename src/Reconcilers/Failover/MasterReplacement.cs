@@ -236,9 +236,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
     RuleResult Promote(Member replica, FailoverMode mode, string? despite = null, LostHalf? half = null)
     {
-        var history = _history.With(new FailoverNote(replica.Id, lost.Id, view.Observation.At));
-        var noted = ObjectReference.Of(set);
-        return RuleResult.Of([new PromoteReplica(replica.MemberRef, lost.Id, lost.Name, noted, history, mode)
+        var history = _history.With(new FailoverEntry(replica.Id, lost.Id, view.Observation.At));
+        var setReference = ObjectReference.Of(set);
+        return RuleResult.Of([new PromoteReplica(replica.MemberRef, lost.Id, lost.Name, setReference, history, mode)
         {
             Returned = lost.Returned?.MemberRef,
             MayReturn = lost.IsStarting,

@@ -96,10 +96,10 @@ public sealed record PromoteReplica(
         }
 
         var purpose = $"record on StatefulSet {Set} that {Candidate} is to replace {MasterName}";
-        var noted = await History.NoteAsync(Set, Candidate.Server, purpose, context, cancellationToken);
-        if (noted.Result != StepResult.Done)
+        var recorded = await History.RecordAsync(Set, Candidate.Server, purpose, context, cancellationToken);
+        if (recorded.Result != StepResult.Done)
         {
-            return noted;
+            return recorded;
         }
 
         if (Half is not null && await Half.DoubtAsync(context, cancellationToken) is { } doubt)

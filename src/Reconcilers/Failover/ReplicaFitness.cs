@@ -92,7 +92,7 @@ static class ReplicaFitness
     /// Redis itself would elect it. Otherwise the master may have long accepted writes without the replica.
     /// </summary>
     static bool IsFresh(ClusterView view, LostMaster lost, Member replica, TimeSpan downFor) =>
-        view.Notes.Any(note => note.Id == replica.Id && note.IsInSync)
+        view.MemberAnnotations.Any(entry => entry.Id == replica.Id && entry.IsInSync)
         || downFor <= Elections.LongestDisconnection(view)
         || (lost.EndedAt is { } ended && downFor <= view.Observation.At - ended + RedisConfig.NodeTimeout(view.Spec));
 }

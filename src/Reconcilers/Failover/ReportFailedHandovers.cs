@@ -16,7 +16,7 @@ public static class ReportFailedHandovers
         where history.Last is { EpochBefore: not null, HasFailed: false }
         select Plan(view, set, history, history.Last!));
 
-    static RuleResult Plan(ClusterView view, V1StatefulSet set, FailoverHistory history, FailoverNote handover)
+    static RuleResult Plan(ClusterView view, V1StatefulSet set, FailoverHistory history, FailoverEntry handover)
     {
         // A master with a newer epoch may have handed over, and been elected again since.
         if (view.Observation.At - handover.At > FailoverHistory.Memory
@@ -35,10 +35,10 @@ public static class ReportFailedHandovers
             return RuleResult.Of(wait);
         }
 
-        var notes = FailoverHistory.Annotation.To([.. history.Notes.SkipLast(1), handover with { HasFailed = true }]);
+        var change = FailoverHistory.Annotation.To([.. history.Entries.SkipLast(1), handover with { HasFailed = true }]);
         var message = $"{subject} timed out. {master} is still the master and has lost no write, but it may have "
             + $"held writes back for {HandoverLimits.Duration.TotalSeconds:0} s. The logs of both pods give the cause";
-        var step = new ChangeStatefulSet(ObjectReference.Of(set), [notes], $"record that {subject} has failed")
+        var step = new ChangeStatefulSet(ObjectReference.Of(set), [change], $"record that {subject} has failed")
         {
             ResourceVersion = set.Metadata.ResourceVersion,
             Outcome = StepOutcome.Done("HandoverFailed", message) with { IsWarning = true },

@@ -33,8 +33,8 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// <summary>Returns the trace of a server; null if its pod is unknown.</summary>
     public static ServerTrace? Of(ClusterView view, NodeId id)
     {
-        var note = view.Notes.FirstOrDefault(note => note.Id == id);
-        if ((note?.Pod ?? MissingServers.PodOf(view, id)) is not { } pod)
+        var entry = view.MemberAnnotations.FirstOrDefault(entry => entry.Id == id);
+        if ((entry?.Pod ?? MissingServers.PodOf(view, id)) is not { } pod)
         {
             return null;
         }
@@ -45,10 +45,10 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
                         select address;
         return new ServerTrace(id, pod, [.. addresses.Distinct(StringComparer.Ordinal)])
         {
-            PodUid = note?.PodUid,
-            NodeName = note?.NodeName,
-            Restarts = note?.Restarts ?? 0,
-            HasEnded = note is not null && HasProcessEnded(view, note),
+            PodUid = entry?.PodUid,
+            NodeName = entry?.NodeName,
+            Restarts = entry?.Restarts ?? 0,
+            HasEnded = entry is not null && HasProcessEnded(view, entry),
             PossiblePodUid = FindPossiblePod(view, id, pod)?.Uid,
         };
     }
@@ -79,16 +79,16 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
             mayHaveRestarted && pod.Name == name && pod is { Server: null, IsAtGate: false, NeverStarted: false });
     }
 
-    static bool HasProcessEnded(ClusterView view, MemberNote note) =>
-        note.HasEnded
-        || view.Observation.EndedPods.Contains(note.PodUid)
-        || view.Observation.Pods.Any(pod => HasLockOf(note, pod));
+    static bool HasProcessEnded(ClusterView view, MemberAnnotation entry) =>
+        entry.HasEnded
+        || view.Observation.EndedPods.Contains(entry.PodUid)
+        || view.Observation.Pods.Any(pod => HasLockOf(entry, pod));
 
     /// <summary>
     /// Whether the successor's volume lock proves the exit. It does so only on the same node and kernel.
     /// </summary>
-    static bool HasLockOf(MemberNote note, PodObservation successor) =>
-        successor.EndedPredecessor == note.PodUid
-        && successor.NodeName == note.NodeName
+    static bool HasLockOf(MemberAnnotation entry, PodObservation successor) =>
+        successor.EndedPredecessor == entry.PodUid
+        && successor.NodeName == entry.NodeName
         && successor.Pod.Spec?.RuntimeClassName is null;
 }

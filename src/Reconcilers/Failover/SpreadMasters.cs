@@ -23,7 +23,7 @@ public static class SpreadMasters
 
     public static RuleResult Plan(ClusterView view)
     {
-        if (view.StatefulSet(0) is not { } noted || !view.IsFormed)
+        if (view.StatefulSet(0) is not { } firstSet || !view.IsFormed)
         {
             return RuleResult.Nothing;
         }
@@ -31,22 +31,22 @@ public static class SpreadMasters
         var masters = MastersOf(view);
         if (masters.Count < view.Spec.Shards || Choose(view, masters) is not { } handover)
         {
-            return !CrowdedMasters.Annotation.IsOn(noted)
+            return !CrowdedMasters.Annotation.IsOn(firstSet)
                 ? RuleResult.Nothing
-                : RuleResult.Of([Note(noted, null, "masters are spread as well as they can be")]);
+                : RuleResult.Of([Annotate(firstSet, null, "masters are spread as well as they can be")]);
         }
 
         var (master, candidate) = handover;
         var roles = Fingerprint(masters);
-        if (CrowdedMasters.Annotation.Read(noted) is not { } note || note.Roles != roles)
+        if (CrowdedMasters.Annotation.Read(firstSet) is not { } crowded || crowded.Roles != roles)
         {
             var purpose = $"masters share nodes or zones: {candidate} will take over from {master} if nothing changes";
-            return RuleResult.Of([Note(noted, new(roles, view.Observation.At), purpose)]);
+            return RuleResult.Of([Annotate(firstSet, new(roles, view.Observation.At), purpose)]);
         }
 
         // Waits are dropped, so that a delayed handover does not mark the cluster as changing. A later reconcile
         // retries.
-        return view.Observation.At - note.Since >= Calm && view.StatefulSet(master.Shard) is { } set
+        return view.Observation.At - crowded.Since >= Calm && view.StatefulSet(master.Shard) is { } set
             ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a node or a zone").Steps)
             : RuleResult.Nothing;
     }
@@ -78,8 +78,8 @@ public static class SpreadMasters
         MasterPlace PlaceOf(Member member) => MasterPlace.Of(view.Observation, member.Pod);
     }
 
-    static ChangeStatefulSet Note(V1StatefulSet set, CrowdedMasters? note, string purpose) =>
-        new(ObjectReference.Of(set), [CrowdedMasters.Annotation.To(note)], purpose) { IsClusterWide = true };
+    static ChangeStatefulSet Annotate(V1StatefulSet set, CrowdedMasters? crowded, string purpose) =>
+        new(ObjectReference.Of(set), [CrowdedMasters.Annotation.To(crowded)], purpose) { IsClusterWide = true };
 
     /// <summary>Returns a hash of the masters' node IDs that is short enough for the annotation.</summary>
     static string Fingerprint(IEnumerable<Member> masters)

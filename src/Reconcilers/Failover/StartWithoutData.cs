@@ -20,7 +20,7 @@ public static class StartWithoutData
         {
             // If the start-empty annotation stayed, it would also discard the keys after the next crash.
             var used = new StepOutcome(StepResult.Done, $"{pod.Name} has used its permission to start");
-            return PodNotes.StartEmpty.IsOn(pod.Pod) && pod.Server is not null
+            return PodAnnotations.StartEmpty.IsOn(pod.Pod) && pod.Server is not null
                 ? Tell(pod, id: null, "wait at its next start", used)
                 : null;
         }
@@ -32,12 +32,12 @@ public static class StartWithoutData
         }
 
         var step = ReleasedWords.OfferOf(pod) is { } offer ? AllowVolume(view, pod, offer) : AllowEmptyStart(view, pod);
-        return step?.Note.Changes(pod.Pod) == true ? step : null;
+        return step?.Change.Changes(pod.Pod) == true ? step : null;
     }
 
     static AnnotatePod? AllowEmptyStart(ClusterView view, PodObservation pod) =>
         view.Spec.ServesLostSlots
-        && view.Notes.FirstOrDefault(note => note.IsMaster && note.PodUid == pod.Uid) is { Id: var id }
+        && view.MemberAnnotations.FirstOrDefault(entry => entry.IsMaster && entry.PodUid == pod.Uid) is { Id: var id }
         && IsLost(view, pod.Shard, id)
             ? Tell(pod, id, "start without its keys", StepOutcome.Done(
                 "KeysGivenUp", $"{pod.Name} lost its keys, and no replica has a copy: it starts empty"))
@@ -57,7 +57,7 @@ public static class StartWithoutData
         }
 
         var set = view.StatefulSet(pod.Shard);
-        var mayBeReplaced = MemberNote.ReadAll(set).Any(note => note.IsMaster && note.Id != id)
+        var mayBeReplaced = MemberAnnotation.ReadAll(set).Any(entry => entry.IsMaster && entry.Id != id)
             || FailoverHistory.Of(set).Last?.Master == id;
         var haveSiblingsExited = SurvivingCopies.FindAmongSiblings(view, pod.Shard, id) is null;
         var mayStart = mayBeReplaced
@@ -71,7 +71,7 @@ public static class StartWithoutData
 
     static AnnotatePod Tell(PodObservation pod, NodeId? id, string what, StepOutcome done) => new(
         ObjectReference.Of(pod.Pod),
-        PodNotes.StartEmpty.To(id),
+        PodAnnotations.StartEmpty.To(id),
         $"let {pod.Name} {what}",
         done with { IsWarning = id is not null });
 

@@ -19,7 +19,7 @@ static class SurvivingCopies
 
     /// <summary>Like <see cref="FindPossibleCopy"/>, but among the other servers recorded for the shard.</summary>
     public static string? FindAmongSiblings(ClusterView view, int shard, NodeId server) =>
-        FirstAlive(view, MemberNote.ReadAll(view.StatefulSet(shard)).Select(note => note.Id).Where(id => id != server));
+        FirstAlive(view, MemberAnnotation.ReadAll(view.StatefulSet(shard)).Select(entry => entry.Id).Where(id => id != server));
 
     /// <summary>Returns the IDs that any server lists as replicas of this server.</summary>
     public static IEnumerable<NodeId> FollowersOf(ClusterView view, NodeId server) => new SortedSet<NodeId>(
@@ -33,15 +33,15 @@ static class SurvivingCopies
     /// master may hold their keys.
     /// </summary>
     public static string? FindInShardsWithoutMaster(ClusterView view) =>
-        FirstAlive(view, NotesOfLostNodes(view).Select(note => note.Id));
+        FirstAlive(view, FindLostMembers(view).Select(entry => entry.Id));
 
     /// <summary>Returns the member annotations of unresponsive servers in shards that have no master.</summary>
-    public static IEnumerable<MemberNote> NotesOfLostNodes(ClusterView view) =>
+    public static IEnumerable<MemberAnnotation> FindLostMembers(ClusterView view) =>
         from set in view.Observation.Objects.StatefulSets
         where view.IsOurs(set) && ClusterMetadata.ShardOf(set.Metadata) is { } shard && view.MasterOf(shard) is null
-        from note in MemberNote.ReadAll(set)
-        where view.Find(note.Id) is null
-        select note;
+        from entry in MemberAnnotation.ReadAll(set)
+        where view.Find(entry.Id) is null
+        select entry;
 
     static string? FirstAlive(ClusterView view, IEnumerable<NodeId> servers)
     {

@@ -26,7 +26,7 @@ static partial class FenceLog
     static string NameOf(FenceChange change) => change switch
     {
         FenceChange.Raise => "raise-fence",
-        FenceChange.Note => "record-fence",
+        FenceChange.Record => "record-fence",
         FenceChange.Lift => "lift-fence",
         FenceChange.ClearReplica => "clear-replica-fence",
         _ => "replace-fenced-master",

@@ -47,9 +47,9 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
         }
 
         if (live is not null
-            && await WriteAsync(live, new FenceNote(master.Id)) is { Result: not StepResult.Done } unnoted)
+            && await WriteAsync(live, new FenceAnnotation(master.Id)) is { Result: not StepResult.Done } failure)
         {
-            return unnoted;
+            return failure;
         }
 
         var answer = await SendAsync(master.Server, Fence.Raised, SetBar(0), (_, _, _) => MarkLift());
@@ -62,7 +62,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
         string? FindObstacle(ClusterNodesTable nodes, RedisInfo info, ClusterInfo cluster) =>
             info.IsMaster && cluster.IsOk
                 ? others.FindObstacleToLift(
-                    nodes, FenceNote.Of(live), info.ClockMilliseconds - (long?)cutFor?.TotalMilliseconds)
+                    nodes, FenceAnnotation.Of(live), info.ClockMilliseconds - (long?)cutFor?.TotalMilliseconds)
                 : "it does not serve as a master";
     }
 
@@ -70,7 +70,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     /// Writes the fence annotation. The StatefulSet is read before the master is checked, so that a lift in between
     /// makes the write conflict.
     /// </summary>
-    public async Task<StepOutcome> NoteAsync(Pulse master, FenceNote? note)
+    public async Task<StepOutcome> RecordAsync(Pulse master, FenceAnnotation? annotation)
     {
         var live = await ReadSetAsync();
         var (same, reason) = await SendAsync(master.Server, master.Bar, ServerCommands.Ping, (_, info, _) =>
@@ -81,7 +81,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
                 : $"{master} has another role or other replicas by now");
         return same is null ? StepOutcome.Skipped(reason)
             : live is null ? StepOutcome.Skipped($"StatefulSet {set.Name} is gone")
-            : await WriteAsync(live, note);
+            : await WriteAsync(live, annotation);
     }
 
     /// <summary>Reads the live StatefulSet; null if it is gone, and its fence annotation with it.</summary>
@@ -91,20 +91,20 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     /// <summary>
     /// Writes the fence annotation and any failovers. Fails if the StatefulSet changed since it was read.
     /// </summary>
-    public async Task<StepOutcome> WriteAsync(V1StatefulSet live, FenceNote? note, FailoverHistory? failovers = null)
+    public async Task<StepOutcome> WriteAsync(V1StatefulSet live, FenceAnnotation? annotation, FailoverHistory? failovers = null)
     {
         var purpose = $"record the fence on StatefulSet {set.Name}";
-        List<NoteChange> notes = [FenceNote.Annotation.To(note)];
+        List<AnnotationChange> changes = [FenceAnnotation.Annotation.To(annotation)];
         if (failovers is not null)
         {
-            notes.Add(FailoverHistory.Annotation.To(failovers.Notes));
+            changes.Add(FailoverHistory.Annotation.To(failovers.Entries));
         }
 
-        var change = new ChangeStatefulSet(ObjectReference.Of(live), notes, purpose)
+        var change = new ChangeStatefulSet(ObjectReference.Of(live), changes, purpose)
         {
             ResourceVersion = live.Metadata.ResourceVersion,
         };
-        return failovers is null && FenceNote.Of(live) == note
+        return failovers is null && FenceAnnotation.Of(live) == annotation
             ? new StepOutcome(StepResult.Done, purpose)
             : await change.ExecuteAsync(context.Kubernetes, cancellationToken);
     }

@@ -40,7 +40,7 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
     public void BeforePlan(ClusterView view)
     {
         var key = view.Observation.Key;
-        if (!FenceNote.AreKept(view))
+        if (!FenceAnnotation.AreKept(view))
         {
             Forget(key);
             return;

@@ -29,17 +29,17 @@ sealed class FencedCluster(ClusterView view)
     /// <summary>The servers of shards that have never had a master with slots.</summary>
     public IReadOnlyList<NodeId> Unused { get; } =
     [
-        .. from notes in view.Observation.Objects.StatefulSets.Select(MemberNote.ReadAll)
-           where view.Observation.WasFormed && !notes.Any(note => note.IsMaster)
-           from note in notes
-           select note.Id,
+        .. from entries in view.Observation.Objects.StatefulSets.Select(MemberAnnotation.ReadAll)
+           where view.Observation.WasFormed && !entries.Any(entry => entry.IsMaster)
+           from entry in entries
+           select entry.Id,
     ];
 
     /// <summary>The servers whose processes are proven to have exited.</summary>
     public IReadOnlyList<NodeId> Ended { get; } =
     [
-        .. from note in view.Notes
-           where view.Find(note.Id) is null && ServerFate.Of(view, note.Id).End == ProcessEnd.Proven
-           select note.Id,
+        .. from entry in view.MemberAnnotations
+           where view.Find(entry.Id) is null && ServerFate.Of(view, entry.Id).End == ProcessEnd.Proven
+           select entry.Id,
     ];
 }

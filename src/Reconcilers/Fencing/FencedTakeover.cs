@@ -18,7 +18,7 @@ sealed class FencedTakeover(
     /// <summary>
     /// The deadline for TAKEOVER after recording it. Another operator waits far longer to lift the fence.
     /// </summary>
-    static readonly TimeSpan NoteLasts = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan TakeoverDeadline = TimeSpan.FromSeconds(2);
 
     readonly List<Pulse> _replicas = [.. lost.Replicas];
     readonly Pulse _master = lost.DarkMaster!;
@@ -72,19 +72,19 @@ sealed class FencedTakeover(
     async Task<StepOutcome> PromoteAsync(NodeId master)
     {
         var began = Time.GetTimestamp();
-        var noted = await NoteAsync(master);
-        if (noted.Result != StepResult.Done)
+        var recorded = await RecordAsync(master);
+        if (recorded.Result != StepResult.Done)
         {
             // Retry once: after a node loss, other writers update the StatefulSet too.
-            noted = await NoteAsync(master);
+            recorded = await RecordAsync(master);
         }
 
         var takeOver = ClusterCommands.Failover(FailoverMode.Takeover);
-        var obstacle = noted.Result != StepResult.Done
-            ? noted.Message
+        var obstacle = recorded.Result != StepResult.Done
+            ? recorded.Message
             : await SendAsync(_replicas.Skip(1), ServerCommands.Ping, FindContact)
                 ?? await SendAsync([Candidate], takeOver, (nodes, answers) => FindContact(nodes, answers)
-                    ?? (Time.GetElapsedTime(began) > NoteLasts ? "the API server answered too late" : null));
+                    ?? (Time.GetElapsedTime(began) > TakeoverDeadline ? "the API server answered too late" : null));
         return obstacle is null
             ? StepOutcome.Done("Promoted", DescribePromotion())
             : StepOutcome.Skipped(obstacle);
@@ -97,20 +97,20 @@ sealed class FencedTakeover(
         return longer > 0 ? $"{promoted}; this took {longer} s longer, as that master may be saturated" : promoted;
     }
 
-    async Task<StepOutcome> NoteAsync(NodeId master)
+    async Task<StepOutcome> RecordAsync(NodeId master)
     {
         var live = await steps.ReadSetAsync();
         var history = FailoverHistory.Of(live);
         var at = Time.GetUtcNow();
-        if (live is null || FenceNote.Of(live)?.Proof != lost.Note!.Proof)
+        if (live is null || FenceAnnotation.Of(live)?.Proof != lost.Annotation!.Proof)
         {
             return StepOutcome.Skipped($"the fence of {_master} may have been lifted");
         }
 
-        var failover = new FailoverNote(Candidate.Id, master, at);
+        var failover = new FailoverEntry(Candidate.Id, master, at);
         return (at - history.Last?.At)?.Duration() < HandoverLimits.Duration
             ? StepOutcome.Skipped("another failover was asked for a moment ago")
-            : await steps.WriteAsync(live, lost.Note with { Master = Candidate.Id }, history.With(failover));
+            : await steps.WriteAsync(live, lost.Annotation with { Master = Candidate.Id }, history.With(failover));
     }
 
     /// <summary>

@@ -14,19 +14,19 @@ public sealed record OtherSide(
 
     /// <summary>Returns why a master must stay fenced; null if none of its replicas can replace it.</summary>
     /// <param name="nodes">The master's CLUSTER NODES.</param>
-    /// <param name="note">The shard's fence annotation.</param>
+    /// <param name="fence">The shard's fence annotation.</param>
     /// <param name="cutSince">
     /// Set if the operator reaches both ends of a dead link, either of which may be isolated. Then only masters whose
     /// pong this master received after this time (its own clock, in milliseconds) count as reachable.
     /// </param>
-    public string? FindObstacleToLift(ClusterNodesTable nodes, FenceNote? note, long? cutSince)
+    public string? FindObstacleToLift(ClusterNodesTable nodes, FenceAnnotation? fence, long? cutSince)
     {
         // A successor with the same epoch is listed here as a master without slots.
         var rivals = nodes.Nodes
-            .Where(node => node.MasterId == nodes.Myself!.Id || (node.Id == note?.Master && !node.IsMyself))
+            .Where(node => node.MasterId == nodes.Myself!.Id || (node.Id == fence?.Master && !node.IsMyself))
             .Select(node => (node.Id, Pulse: Servers.FirstOrDefault(server => server.Answers && server.Id == node.Id)))
             .ToList();
-        if (rivals.Exists(rival => rival.Pulse?.Info.IsMaster ?? (rival.Id == note?.Master)))
+        if (rivals.Exists(rival => rival.Pulse?.Info.IsMaster ?? (rival.Id == fence?.Master)))
         {
             return "a replica may have replaced it";
         }

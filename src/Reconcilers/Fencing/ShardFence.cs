@@ -59,15 +59,15 @@ sealed class ShardFence(int shard, FencePorts ports)
                let pulse = probe.Advance(cluster.Login)
                select FindPod(probe.Server)?.DeletionTimestamp is null ? pulse : pulse with { StandsAside = true },
         ];
-        var note = FenceNote.Of(ports.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
+        var annotation = FenceAnnotation.Of(ports.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
         if (servers.Exists(server => server.Answers && server.Server == _replaced))
         {
             _replaced = null;
         }
 
         // If the annotation has no proof, an earlier operator may have been lifting this fence.
-        _knowsFence |= note?.Proof is not null || servers.TrueForAll(server => server.Bar == 0);
-        return new ShardPulse(servers, note)
+        _knowsFence |= annotation?.Proof is not null || servers.TrueForAll(server => server.Bar == 0);
+        return new ShardPulse(servers, annotation)
         {
             IsWanted = cluster.IsWanted,
             IsBarOfUser = cluster.IsBarOfUser,
@@ -121,7 +121,7 @@ sealed class ShardFence(int shard, FencePorts ports)
             outcome = await (action.Change switch
             {
                 FenceChange.Raise => steps.RaiseAsync(action.Server),
-                FenceChange.Note => steps.NoteAsync(server, action.Note),
+                FenceChange.Record => steps.RecordAsync(server, action.Annotation),
                 FenceChange.Lift => steps.LiftAsync(server, sight.Others, cutFor),
                 FenceChange.ClearReplica => steps.ClearAsync(action.Server),
                 _ => new FencedTakeover(sight.Shard, () => _sight!, steps, either.Token).ExecuteAsync(),

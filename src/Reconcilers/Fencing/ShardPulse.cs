@@ -7,8 +7,8 @@ namespace Slotwise.Reconcilers.Fencing;
 /// A snapshot of one shard, which decides the next fence action. It is pure, like the reconcile rules.
 /// </summary>
 /// <param name="Servers">The probe results of the shard's pods that have an address, by ordinal.</param>
-/// <param name="Note">The cached fence annotation of the shard's StatefulSet.</param>
-public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
+/// <param name="Annotation">The cached fence annotation of the shard's StatefulSet.</param>
+public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? Annotation)
 {
     /// <summary>The time without replication traffic that shows a missed ping. Masters send one every second.</summary>
     static readonly TimeSpan MissedPing = TimeSpan.FromSeconds(1.2);
@@ -53,7 +53,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
     public Pulse? DarkMaster =>
         Servers.Except(Replicas).ToList() is [{ Reach: Reach.Dark, WasBusy: false, Bar: null or Fence.Raised } master]
         && !Servers.Any(server => server.StandsAside)
-        && Note?.Proof == Proof
+        && Annotation?.Proof == Proof
             ? master
             : null;
 
@@ -107,10 +107,10 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceNote? Note)
             && linked.Count == Servers.Count - 1
             && !Fence.HasStrangers(master.Info, linked.Count)
             && linked.TrueForAll(replica => replica.IsPrepared);
-        var note = IsWanted ? new FenceNote(master.Id, isProven ? Proof : null) : null;
-        if (note != Note && (isFollowed || Note?.Master == master.Id || Servers.Count == 1))
+        var annotation = IsWanted ? new FenceAnnotation(master.Id, isProven ? Proof : null) : null;
+        if (annotation != Annotation && (isFollowed || Annotation?.Master == master.Id || Servers.Count == 1))
         {
-            return new(FenceChange.Note, master.Server) { Note = note };
+            return new(FenceChange.Record, master.Server) { Annotation = annotation };
         }
 
         return master.Bar == 0 && isDue ? new(FenceChange.Raise, master.Server) { After = Steady } : null;
@@ -126,14 +126,14 @@ public sealed record FenceAction(FenceChange Change, ServerReference Server)
     /// <summary>How long the decision must stay the same before the action runs.</summary>
     public TimeSpan After { get; init; }
 
-    /// <summary>The annotation that <see cref="FenceChange.Note"/> writes; null removes it.</summary>
-    public FenceNote? Note { get; init; }
+    /// <summary>The annotation that <see cref="FenceChange.Record"/> writes; null removes it.</summary>
+    public FenceAnnotation? Annotation { get; init; }
 }
 
 public enum FenceChange
 {
     Raise,
-    Note,
+    Record,
     Lift,
     ClearReplica,
     ReplaceMaster,

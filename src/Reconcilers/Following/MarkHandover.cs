@@ -19,11 +19,11 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
     public static RuleResult Plan(ClusterView view)
     {
         var seen = view.Observation;
-        var noted = HandoverMark.Annotation.Read(HandoverMark.FindMap(seen.Objects, seen.Key));
+        var recorded = HandoverMark.Annotation.Read(HandoverMark.FindMap(seen.Objects, seen.Key));
         var mark = WriteState.Of(view).Next is { IsHandedOver: true, OwnToken: { } token }
-            ? new HandoverMark(token, (noted?.Token == token ? noted.Successor : null) ?? seen.Successor)
+            ? new HandoverMark(token, (recorded?.Token == token ? recorded.Successor : null) ?? seen.Successor)
             : null;
-        if (seen.CredentialsSecret is null || mark == noted)
+        if (seen.CredentialsSecret is null || mark == recorded)
         {
             return RuleResult.Nothing;
         }
@@ -43,7 +43,7 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
         var live = await LiveObjects.FindAsync<V1ConfigMap>(api, Desired.Metadata, cancellationToken);
         if (live is not null && change.Changes(live))
         {
-            await ObjectReference.Of(live).NoteAsync<V1ConfigMap>(api, change, cancellationToken);
+            await ObjectReference.Of(live).AnnotateAsync<V1ConfigMap>(api, change, cancellationToken);
         }
 
         return new StepOutcome(StepResult.Done, Description);

@@ -65,7 +65,7 @@ public sealed class CopyAttempts
             if (_last is { HasFailed: false } former && former.Fork.RunId == info.RunId
                 && master.Work - former.FirstWork >= 1 << 20)
             {
-                NoteFailure(now, isOfReplica: true);
+                RecordFailure(now, isOfReplica: true);
             }
 
             _last = new Attempt(fork, master.Work - master.ForkWork, info.ResidentMemory);
@@ -78,9 +78,9 @@ public sealed class CopyAttempts
 
     /// <summary>Records that the memory guard has aborted a fork.</summary>
     /// <param name="isOfMaster">Whether the master had forked, so that the running full sync has failed.</param>
-    public void NoteGivenUp(TimeSpan now, bool isOfMaster) => NoteFailure(now, isOfMaster && Running is not null);
+    public void RecordAbort(TimeSpan now, bool isOfMaster) => RecordFailure(now, isOfMaster && Running is not null);
 
-    void NoteFailure(TimeSpan now, bool isOfReplica)
+    void RecordFailure(TimeSpan now, bool isOfReplica)
     {
         Failures++;
         _failedAt = now;

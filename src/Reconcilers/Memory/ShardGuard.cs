@@ -230,7 +230,7 @@ sealed class ShardGuard(
         var reading = await master.Commands.PaceAsync(rest, open, pause);
         Paused += Now - began > open ? Now - began - open : TimeSpan.Zero;
         _pausedUntil = Now + pause;
-        master.Stranded.NotePause(_pausedUntil);
+        master.Stranded.RecordPause(_pausedUntil);
         return reading;
     }
 
@@ -275,7 +275,7 @@ sealed class ShardGuard(
         if (forking.IsSendingKeys)
         {
             // Set the sync delay before aborting, as a replica retries at once.
-            _pace.Copies.NoteGivenUp(Now, isOfMaster: info.IsMaster);
+            _pace.Copies.RecordAbort(Now, isOfMaster: info.IsMaster);
             await DelayCopiesAsync(shard, _master!);
             await (info.IsForkingForSlots ? commands.CancelMoveAsync() : commands.DropCopiesAsync(info));
             server.GivenUp = (fork, Now + ForkEndsWithin);

@@ -40,7 +40,7 @@ public sealed class StrandedClients
         + cluster.Number("cluster_stats_messages_mfstart_received");
 
     /// <summary>Records a pause that the memory guard itself has sent.</summary>
-    public void NotePause(TimeSpan until) => _throttledUntil = until;
+    public void RecordPause(TimeSpan until) => _throttledUntil = until;
 
     public bool TryBeginPoll(TimeSpan now)
     {

@@ -23,7 +23,7 @@ public sealed class ModuleState
         Files = [.. Stages.Files.Union(loaded).Order(StringComparer.Ordinal)];
         Held = [.. Files.Where(file => Stages[file] != ModuleStage.Leaving && !IsWanted(file))];
         Searched = [.. Held.Where(MayHaveKeys)];
-        Search = Searched.Count == 0 ? null : SearchNote.Read(view.Observation.CredentialsSecret, SubjectOfSearch());
+        Search = Searched.Count == 0 ? null : SearchProgress.Read(view.Observation.CredentialsSecret, SubjectOfSearch());
     }
 
     /// <summary>The stages that are recorded in the credentials Secret.</summary>
@@ -39,7 +39,7 @@ public sealed class ModuleState
     public IReadOnlyList<string> Searched { get; }
 
     /// <summary>The progress of the search for those keys; null if there is nothing to search for.</summary>
-    public SearchNote? Search { get; }
+    public SearchProgress? Search { get; }
 
     /// <summary>
     /// Whether clients can no longer create module keys, so that the search is conclusive. The earlier search, with the

@@ -76,7 +76,7 @@ public static class RemoveModules
     /// <summary>
     /// Creates the search step. The first search skips the ACL file, which will match the spec shortly.
     /// </summary>
-    static SearchForUse NewSearch(ClusterView view, SearchNote from)
+    static SearchForUse NewSearch(ClusterView view, SearchProgress from)
     {
         var (modules, secret) = (ModuleState.Of(view), view.Observation.CredentialsSecret!);
         var isFileStuck = NewRules.Of(view).Any(rules => !rules.IsDue || rules.Refuse(view) is not null);

@@ -16,7 +16,7 @@ namespace Slotwise.Reconcilers.Modules;
 public sealed record SearchForUse(
     IReadOnlyList<string> Files,
     IReadOnlyList<(ServerReference Server, string Process)> Masters,
-    SearchNote From,
+    SearchProgress From,
     ObjectReference Secret) : IStep
 {
     const int KeysAtOnce = 1000;
@@ -46,55 +46,55 @@ public sealed record SearchForUse(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (note, outcome) = await SearchAsync(context, From, cancellationToken);
-        if (note != From)
+        var (position, outcome) = await SearchAsync(context, From, cancellationToken);
+        if (position != From)
         {
-            await Secret.NoteAsync<V1Secret>(context.Kubernetes, SearchNote.Annotation.To(note), cancellationToken);
+            await Secret.AnnotateAsync<V1Secret>(context.Kubernetes, SearchProgress.Annotation.To(position), cancellationToken);
         }
 
         return outcome;
     }
 
-    public void Project(ProjectedCluster cluster) => Project(cluster, SearchNote.Done);
+    public void Project(ProjectedCluster cluster) => Project(cluster, SearchProgress.Done);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         [this.Configures("a module with keys is not removed")];
 
-    public void Project(ProjectedCluster cluster, string result) => cluster.Objects.Note<V1Secret>(
-        Secret.Name, SearchNote.Annotation.To(From with { Result = result }));
+    public void Project(ProjectedCluster cluster, string result) => cluster.Objects.Annotate<V1Secret>(
+        Secret.Name, SearchProgress.Annotation.To(From with { Result = result }));
 
     /// <summary>Continues the search for one time slice on one master, without writing anything.</summary>
-    public async Task<(SearchNote Note, StepOutcome Outcome)> SearchAsync(
-        StepContext context, SearchNote note, CancellationToken cancellationToken)
+    public async Task<(SearchProgress Position, StepOutcome Outcome)> SearchAsync(
+        StepContext context, SearchProgress position, CancellationToken cancellationToken)
     {
         var progress = new StepOutcome(StepResult.Done, Description);
-        if (note.Master >= Masters.Count)
+        if (position.Master >= Masters.Count)
         {
-            return (note with { Result = SearchNote.Done }, progress);
+            return (position with { Result = SearchProgress.Done }, progress);
         }
 
-        var (server, process) = Masters[note.Master];
+        var (server, process) = Masters[position.Master];
         var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
         await using var session = opened;
         if (session is null)
         {
-            return (note, StepOutcome.Skipped(doubt));
+            return (position, StepOutcome.Skipped(doubt));
         }
 
         var master = new Master(server, session, cancellationToken);
         var info = await master.AskAsync(Info);
         if (info.RunId != process)
         {
-            return (note, StepOutcome.Skipped($"{server} has restarted"));
+            return (position, StepOutcome.Skipped($"{server} has restarted"));
         }
 
         var (names, commands) = await ClosedModules.DescribeAsync(session, Files, cancellationToken);
         var (cursor, use) = (FindSetting(server, info, names) ?? await FindRuleAsync(master, commands)) is { } setting
-            ? (note.Cursor, setting)
-            : await FindKeyAsync(master, names, note.Cursor, context.Time);
+            ? (position.Cursor, setting)
+            : await FindKeyAsync(master, names, position.Cursor, context.Time);
         return use is null
-            ? (new SearchNote(note.Subject, cursor == "0" ? note.Master + 1 : note.Master, cursor), progress)
-            : (note with { Cursor = cursor, Result = SearchNote.Found }, Refuse(use));
+            ? (new SearchProgress(position.Subject, cursor == "0" ? position.Master + 1 : position.Master, cursor), progress)
+            : (position with { Cursor = cursor, Result = SearchProgress.Found }, Refuse(use));
     }
 
     StepOutcome Refuse(string use)

@@ -16,7 +16,7 @@ public static class CommonMetadata
 
     /// <summary>Returns a PVC template's metadata with the common entries, and an annotation of their keys.</summary>
     public static V1ObjectMeta ForClaim(V1ObjectMeta metadata, RedisClusterSpec spec) =>
-        metadata.WithCommon(spec).With(NoteFor(spec));
+        metadata.WithCommon(spec).With(AnnotationFor(spec));
 
     /// <summary>Returns the patch that gives a PVC exactly the common entries; null if it has them.</summary>
     public static JsonObject? PatchFor(V1PersistentVolumeClaim claim, RedisClusterSpec spec)
@@ -29,9 +29,9 @@ public static class CommonMetadata
 
         var labels = FindChanges(present.Labels, given?.Labels, spec.CommonLabels);
         var annotations = FindChanges(present.Annotations, given?.Annotations, spec.CommonAnnotations);
-        if (NoteFor(spec) is var note && note.Changes(claim))
+        if (AnnotationFor(spec) is var annotation && annotation.Changes(claim))
         {
-            annotations[note.Name] = note.Text;
+            annotations[annotation.Name] = annotation.Text;
         }
 
         return labels.Count + annotations.Count == 0
@@ -39,7 +39,7 @@ public static class CommonMetadata
             : new JsonObject { ["labels"] = labels, ["annotations"] = annotations };
     }
 
-    static NoteChange NoteFor(RedisClusterSpec spec) =>
+    static AnnotationChange AnnotationFor(RedisClusterSpec spec) =>
         spec.CommonLabels?.Count > 0 || spec.CommonAnnotations?.Count > 0
             ? Given.To((NamesOf(spec.CommonLabels), NamesOf(spec.CommonAnnotations)))
             : Given.Removal;

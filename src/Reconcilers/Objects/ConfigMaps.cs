@@ -92,7 +92,7 @@ public static class ConfigMaps
         return new V1ConfigMap
         {
             Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ConfigMap(cluster.Metadata.Name!))
-                .With(ScriptNote.Annotation.To([.. scripts.Select(set => set.Note)])),
+                .With(ScriptAnnotation.Annotation.To([.. scripts.Select(set => set.Annotation)])),
             Data = data,
         };
     }

@@ -11,10 +11,10 @@ public static class ExporterSidecar
     public const string SocketDirectory = $"{RedisConfig.RunDirectory}/exporter";
 
     /// <summary>Whether a pod or a template has the exporter.</summary>
-    public static bool IsIn(V1ObjectMeta? metadata) => PodNotes.Exporter.Read(metadata);
+    public static bool IsIn(V1ObjectMeta? metadata) => PodAnnotations.Exporter.Read(metadata);
 
     /// <summary>How often the exporter's password had been rotated when a pod or template was created.</summary>
-    public static int ReplacementsOf(V1ObjectMeta? metadata) => PodNotes.ExporterPasswords.Read(metadata) ?? 0;
+    public static int ReplacementsOf(V1ObjectMeta? metadata) => PodAnnotations.ExporterPasswords.Read(metadata) ?? 0;
 
     /// <summary>The exporter's container; null in a template that has none.</summary>
     public static V1Container? Of(V1PodTemplateSpec template) => IsIn(template.Metadata)
@@ -33,7 +33,7 @@ public static class ExporterSidecar
             template.Metadata!.Annotations!.ToDictionary(), StringComparer.Ordinal);
         annotations[PodTemplates.EvictableVolumes] += $",{RedisClusterMetrics.VolumeName}";
         var metadata = (template.Metadata with { Annotations = annotations }).With(
-            PodNotes.Exporter.To(true), PodNotes.ExporterPasswords.To(replacements > 0 ? replacements : null));
+            PodAnnotations.Exporter.To(true), PodAnnotations.ExporterPasswords.To(replacements > 0 ? replacements : null));
 
         var mount = new V1VolumeMount { Name = RedisClusterMetrics.VolumeName, MountPath = SocketDirectory };
         var volume = new V1Volume

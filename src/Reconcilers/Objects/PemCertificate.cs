@@ -93,9 +93,9 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
     /// <summary>Whether the trust settings after a TRUSTED CERTIFICATE reject it for TLS.</summary>
     static bool IsRejected(AsnReader rest)
     {
-        for (var notes = rest.HasData ? rest.ReadSequence() : rest; notes.HasData; notes.ReadEncodedValue())
+        for (var trust = rest.HasData ? rest.ReadSequence() : rest; trust.HasData; trust.ReadEncodedValue())
         {
-            for (var uses = notes.PeekTag() == TagZero ? notes.Clone().ReadSequence(TagZero) : null;
+            for (var uses = trust.PeekTag() == TagZero ? trust.Clone().ReadSequence(TagZero) : null;
                 uses is { HasData: true };)
             {
                 if (uses.ReadObjectIdentifier() is ChainRules.ServerUse or ChainRules.ClientUse or ChainRules.AnyUse)

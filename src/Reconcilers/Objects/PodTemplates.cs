@@ -29,8 +29,8 @@ public static class PodTemplates
         var own = RedisPod.Build(cluster, shard, extras);
         var hash = ContentHash.Of(CanonicalTemplate.Of(FirstVersion(cluster, extras)));
         var stamped = own.Metadata!.With(
-            PodNotes.Template.To(WithScriptSet(hash, extras.ScriptSet)),
-            PodNotes.Image.To(ModuleLines.Of(own.Spec).Length > 0 ? cluster.Spec.Image : null));
+            PodAnnotations.Template.To(WithScriptSet(hash, extras.ScriptSet)),
+            PodAnnotations.Image.To(ModuleLines.Of(own.Spec).Length > 0 ? cluster.Spec.Image : null));
         return Merge(cluster, own with { Metadata = stamped });
     }
 
@@ -76,10 +76,10 @@ public static class PodTemplates
             : own;
 
     /// <summary>The stamp of a pod or a template; null where there is none.</summary>
-    public static string? StampOf(V1ObjectMeta? metadata) => PodNotes.Template.Read(metadata);
+    public static string? StampOf(V1ObjectMeta? metadata) => PodAnnotations.Template.Read(metadata);
 
     public static string? WantedImageOf(V1PodTemplateSpec template) =>
-        PodNotes.Image.Read(template.Metadata) ?? RedisOf(template)?.Image;
+        PodAnnotations.Image.Read(template.Metadata) ?? RedisOf(template)?.Image;
 
     /// <summary>The container of the server; null in a template that has none.</summary>
     public static V1Container? RedisOf(V1PodTemplateSpec template) =>

@@ -43,7 +43,7 @@ static class RedisPod
 
         var metadata = new V1ObjectMeta { Labels = ClusterMetadata.Labels(cluster, shard), Annotations = annotations };
         return metadata.WithCommon(cluster.Spec).With(
-            RedisClusterAnnotations.Restart.To(extras.Restart), PodNotes.LeavesUserOpen.To(extras.LeavesUserOpen));
+            RedisClusterAnnotations.Restart.To(extras.Restart), PodAnnotations.LeavesUserOpen.To(extras.LeavesUserOpen));
     }
 
     static V1PodSpec BuildPod(RedisCluster cluster, int shard, TemplateExtras extras)
@@ -225,7 +225,7 @@ static class RedisPod
         };
 
         // Kubernetes updates this file while the container runs, so gate.sh sees a request to start empty.
-        var annotation = $"metadata.annotations['{PodNotes.StartEmpty}']";
+        var annotation = $"metadata.annotations['{PodAnnotations.StartEmpty}']";
         var startEmpty = new V1DownwardAPIVolumeFile
         {
             Path = "start-empty",

@@ -17,7 +17,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
     /// <summary>When the new gate.sh was written to the ConfigMap; null until then.</summary>
     public DateTimeOffset? NewGateSince { get; init; }
 
-    public ScriptNote Note => new(Number, Scripts.Hash, IsUntried, NewGateSince);
+    public ScriptAnnotation Annotation => new(Number, Scripts.Hash, IsUntried, NewGateSince);
 
     /// <summary>The entries of the ConfigMap.</summary>
     public IEnumerable<KeyValuePair<string, string>> Entries =>
@@ -34,17 +34,17 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
     public static IReadOnlyList<ScriptSet> ReadAll(V1ConfigMap map, PodScripts own)
     {
         var data = map.Data ?? new SortedDictionary<string, string>();
-        var noted = ScriptNote.Annotation.Read(map) ?? [];
-        var numbers = data.Keys.Select(NumberOf).OfType<int>().Union(noted.Select(note => note.Number));
+        var entries = ScriptAnnotation.Annotation.Read(map) ?? [];
+        var numbers = data.Keys.Select(NumberOf).OfType<int>().Union(entries.Select(entry => entry.Number));
         return
         [
             .. from number in numbers.Order()
-               let note = noted.FirstOrDefault(note => note.Number == number)
+               let entry = entries.FirstOrDefault(entry => entry.Number == number)
                let found = Read(data, number, own)
-               let isEdited = note is not null && note.Hash != found.Hash
+               let isEdited = entry is not null && entry.Hash != found.Hash
                let scripts = isEdited || found == own ? own : ScriptMigrations.Apply(found, own)
-               let since = note?.NewGateSince
-               select new ScriptSet(number, scripts, IsUntried: note?.IsUntried == true)
+               let since = entry?.NewGateSince
+               select new ScriptSet(number, scripts, IsUntried: entry?.IsUntried == true)
                {
                    HasNewGate = since is not null || (!isEdited && scripts.KnowNodeIds && !found.KnowNodeIds),
                    NewGateSince = since,

@@ -59,12 +59,12 @@ public sealed class ProjectedObjects
     }
 
     /// <summary>Sets or removes annotations.</summary>
-    public void Note<T>(string name, params IEnumerable<NoteChange> notes)
+    public void Annotate<T>(string name, params IEnumerable<AnnotationChange> changes)
         where T : KubernetesObject<T>, IKubernetesObject<T>
     {
         if (Find<T>(name) is { } live)
         {
-            Put(live, live.Metadata.With(notes));
+            Put(live, live.Metadata.With(changes));
         }
     }
 

@@ -25,8 +25,8 @@ public static class EnsureObjects
     static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
     /// <summary>The annotation changes that cancel the removal of a shard.</summary>
-    static readonly NoteChange[] RemovalNotes =
-        [ShardNotes.Draining.Removal, ShardNotes.Emptied.Removal, ShardNotes.RetiredNodeIds.Removal];
+    static readonly AnnotationChange[] CancelRemoval =
+        [ShardAnnotations.Draining.Removal, ShardAnnotations.Emptied.Removal, ShardAnnotations.RetiredNodeIds.Removal];
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -57,7 +57,7 @@ public static class EnsureObjects
         var map = ConfigMaps.Build(
             cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, hostnames, addresses, view.LacksVolumes);
         var details = map.Data![ConfigMaps.RedisConfKey] + map.Data.GetValueOrDefault(TlsConfig.Key)
-            + map.Data[ConfigMaps.ShardScript] + string.Join(' ', scripts.Select(set => set.Note));
+            + map.Data[ConfigMaps.ShardScript] + string.Join(' ', scripts.Select(set => set.Annotation));
         AddIfDifferent(steps, view, map, objects.ConfigMaps, details);
         var budgets = objects.DisruptionBudgets.ToLookup(budget => budget.Metadata.Name);
         for (var shard = 0; shard < cluster.Spec.Shards; shard++)
@@ -167,15 +167,15 @@ public static class EnsureObjects
     /// </summary>
     static void KeepShard(List<IStep> steps, V1StatefulSet live, int podCount)
     {
-        var notes = RemovalNotes.Where(note => note.Changes(live)).ToList();
+        var annotations = CancelRemoval.Where(annotation => annotation.Changes(live)).ToList();
         if ((live.Spec?.Replicas ?? 1) < podCount)
         {
-            steps.Add(Resize(live, podCount, notes));
+            steps.Add(Resize(live, podCount, annotations));
         }
-        else if (notes.Count > 0)
+        else if (annotations.Count > 0)
         {
             var message = $"the shard of StatefulSet {live.Metadata.Name} stays";
-            steps.Add(new ChangeStatefulSet(ObjectReference.Of(live), notes, message) { Event = "ShardKept" });
+            steps.Add(new ChangeStatefulSet(ObjectReference.Of(live), annotations, message) { Event = "ShardKept" });
         }
     }
 
@@ -244,13 +244,13 @@ public static class EnsureObjects
     static bool IsStoppedBeforeEmpty(V1StatefulSet set, RedisClusterSpec spec) =>
         set is { Metadata.DeletionTimestamp: null, Spec.Replicas: 0 }
         && ClusterMetadata.ShardOf(set.Metadata) >= spec.Shards
-        && !ShardNotes.RetiredNodeIds.IsOn(set);
+        && !ShardAnnotations.RetiredNodeIds.IsOn(set);
 
-    static ChangeStatefulSet Resize(V1StatefulSet live, int podCount, List<NoteChange> notes)
+    static ChangeStatefulSet Resize(V1StatefulSet live, int podCount, List<AnnotationChange> annotations)
     {
         var message =
             $"StatefulSet {live.Metadata.Name} runs {Plural.Of(podCount, "pod")} instead of {live.Spec?.Replicas}";
-        return new ChangeStatefulSet(ObjectReference.Of(live), notes, message)
+        return new ChangeStatefulSet(ObjectReference.Of(live), annotations, message)
         {
             Replicas = podCount,
             ResourceVersion = live.Metadata.ResourceVersion,

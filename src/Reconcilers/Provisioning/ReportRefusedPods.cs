@@ -16,7 +16,7 @@ public static class ReportRefusedPods
         var set = ObjectReference.Of(shard.Set);
         if (!shard.LacksPods)
         {
-            return ShardNotes.PodRefused.IsOn(shard.Set) ? AskAboutMissingPod.Note(set, since: null) : null;
+            return ShardAnnotations.PodRefused.IsOn(shard.Set) ? AskAboutMissingPod.RecordRefusal(set, since: null) : null;
         }
 
         var ordinal = Enumerable.Range(0, view.Spec.NodesPerShard)
@@ -24,7 +24,7 @@ public static class ReportRefusedPods
         var pod = ClusterNames.Pod(view.Observation.Key.Name, shard.Shard, ordinal);
         var hasClaim = view.Observation.ClaimOf(pod) is not null;
         return shard.IsTemplateObserved
-            ? new AskAboutMissingPod(new NewPods(set, pod), hasClaim, ShardNotes.PodRefused.Read(shard.Set))
+            ? new AskAboutMissingPod(new NewPods(set, pod), hasClaim, ShardAnnotations.PodRefused.Read(shard.Set))
             : null;
     }
 }
@@ -53,11 +53,11 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
             // After rejections, Kubernetes backs off for up to 17 minutes. Any write to the StatefulSet ends that.
             return RefusedSince is null
                 ? StepOutcome.Skipped($"the API server would admit {Pod.Name}")
-                : await Note(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);
+                : await RecordRefusal(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);
         }
 
         if (RefusedSince is null
-            && await Note(Pod.Set, since).ExecuteAsync(context.Kubernetes, cancellationToken)
+            && await RecordRefusal(Pod.Set, since).ExecuteAsync(context.Kubernetes, cancellationToken)
                 is { Result: StepResult.Refused })
         {
             return refusal;
@@ -67,9 +67,9 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
         return isNew ? StepOutcome.Skipped(refusal.Message) : refusal;
     }
 
-    internal static ChangeStatefulSet Note(ObjectReference set, DateTimeOffset? since) => new(
+    internal static ChangeStatefulSet RecordRefusal(ObjectReference set, DateTimeOffset? since) => new(
         set,
-        [ShardNotes.PodRefused.To(since)],
+        [ShardAnnotations.PodRefused.To(since)],
         $"record on StatefulSet {set} that its pods are {(since is null ? "admitted" : "refused")}")
     {
         Stage = Stages.Last,

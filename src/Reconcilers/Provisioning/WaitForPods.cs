@@ -147,7 +147,7 @@ public static class WaitForPods
 
     static string HowToReplace(ClusterView view, PodObservation pod) =>
         $"To replace this pod{(view.HasVolume(pod) ? " and its volume" : "")}, run: "
-        + PodNotes.ReplaceCommand(pod.Pod);
+        + PodAnnotations.ReplaceCommand(pod.Pod);
 
     static string HintOnSpread(ClusterView view, PodObservation pod)
     {

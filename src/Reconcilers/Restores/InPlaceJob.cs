@@ -24,7 +24,7 @@ static class InPlaceJob
         }
 
         // A running Job is kept, even after an operator upgrade. A successful one is kept until its result is recorded.
-        var isCorrected = wanted is not null && JobNotes.MadeFrom.Read(wanted) != JobNotes.MadeFrom.Read(live.Job);
+        var isCorrected = wanted is not null && JobAnnotations.MadeFrom.Read(wanted) != JobAnnotations.MadeFrom.Read(live.Job);
         var isIdleWithoutSuccess = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } };
         var isOver = isIdleWithoutSuccess
             && (isCorrected || live.IsStranded(seen.At) || seen.At - live.EndedAt > TriesAgainAfter);
@@ -50,7 +50,7 @@ static class InPlaceJob
             return null;
         }
 
-        var loss = spec.From.Id == RedisRestoreSource.BeforeLoss ? LossNote.Of(seen.CredentialsSecret) : null;
+        var loss = spec.From.Id == RedisRestoreSource.BeforeLoss ? KeyLossAnnotation.Of(seen.CredentialsSecret) : null;
         var task = new JobTask(seen.Key.Namespace, seen.Key.Name, store)
         {
             ClusterCreatedAt = seen.Cluster.Metadata.CreationTimestamp!.Value,
@@ -69,7 +69,7 @@ static class InPlaceJob
         };
         var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Place?.IsOpenShift == true);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
-        var madeFrom = JobNotes.MadeFrom.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
+        var madeFrom = JobAnnotations.MadeFrom.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
         job = StoreAffinity.Prefer(job, task.Store, seen.Jobs!.HeldStores);
         return job with { Metadata = job.Metadata.With(madeFrom) };
     }

@@ -70,13 +70,13 @@ public static class RestoreCluster
     }
 
     /// <summary>Marks the PVCs during a restore, because they outlive the Secret that locks clients out.</summary>
-    public static RuleResult NoteOnClaims(ClusterView view) => RestoreState.Of(view) is var state
+    public static RuleResult AnnotateClaims(ClusterView view) => RestoreState.Of(view) is var state
         && (state.IsClosed || (state.Result is not null && !state.WasClosed))
             ? RuleResult.Of(
             [
                 .. from claim in view.Observation.Objects.Claims
                    where RestoreState.MayHoldHalf.Read(claim) != state.IsClosed
-                   select new WriteNote<V1PersistentVolumeClaim>(
+                   select new AnnotateObject<V1PersistentVolumeClaim>(
                        ObjectReference.Of(claim),
                        RestoreState.MayHoldHalf.To(state.IsClosed),
                        $"record the {(state.IsClosed ? "start" : "end")} of the restore on PVC {claim.Metadata.Name}"),
@@ -120,7 +120,7 @@ public static class RestoreCluster
                 : Wait("the restore waits for the cluster");
         }
 
-        var isOutdated = JobNotes.MadeFrom.Read(run.Job) != madeFrom;
+        var isOutdated = JobAnnotations.MadeFrom.Read(run.Job) != madeFrom;
         var answer = run switch
         {
             { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
@@ -137,7 +137,7 @@ public static class RestoreCluster
         {
             var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Place?.IsOpenShift == true);
             job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.HeldStores);
-            job = job with { Metadata = job.Metadata.With(JobNotes.MadeFrom.To(madeFrom)) };
+            job = job with { Metadata = job.Metadata.With(JobAnnotations.MadeFrom.To(madeFrom)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }
     }

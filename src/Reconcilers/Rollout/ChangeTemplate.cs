@@ -70,7 +70,7 @@ public sealed record ChangeTemplate(
                 desired with { Metadata = metadata }, live: null, cancellationToken);
             return SeenTemplate.IsNew(applied.Object)
                 ? StepOutcome.Done("TemplateChanged", $"the pod template of StatefulSet {Set} is changed: {Reason}")
-                : await NoteRestoredAsync(applied.Object, context, cancellationToken);
+                : await RecordRestoredAsync(applied.Object, context, cancellationToken);
         }
         catch (KubernetesApiException e)
         {
@@ -93,13 +93,13 @@ public sealed record ChangeTemplate(
     /// Reports that a manual edit of the template was reverted, and records the template's hash again, because a
     /// webhook may have mutated it differently than the first time.
     /// </summary>
-    async Task<StepOutcome> NoteRestoredAsync(
+    async Task<StepOutcome> RecordRestoredAsync(
         V1StatefulSet set, StepContext context, CancellationToken cancellationToken)
     {
         var (reason, message) = set.Spec?.Template.Metadata?.Annotations?.ContainsKey(RolloutRestart) == true
             ? ("RestartNotDone", ExplainRestart())
             : ("TemplateRestored", $"the pod template of StatefulSet {Set} was changed by hand, and is restored");
-        var step = new ChangeStatefulSet(Set, [SeenTemplate.NoteFor(set)], message) { Event = reason };
+        var step = new ChangeStatefulSet(Set, [SeenTemplate.AnnotationFor(set)], message) { Event = reason };
         return await step.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
 

@@ -92,7 +92,7 @@ public static class ClaimDeletion
     /// </summary>
     static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod)
     {
-        var predatesLoss = LossNote.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp;
+        var predatesLoss = KeyLossAnnotation.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp;
         var hasCurrentKeys = pod.Server is { IsInSync: true } or { IsMaster: true, Slots.IsEmpty: false };
         return predatesLoss && !hasCurrentKeys && !IsEmptyMaster(pod) && !IsBlank(view, claim, pod);
     }

@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Replaces a replica to move it. The attempt is recorded first, so backoff survives a crash.</summary>
 /// <param name="Class">The StorageClass of the volume that is deleted; null if none is.</param>
 /// <param name="IsClassNamed">False if the new volume will use the default StorageClass.</param>
-public sealed record MoveReplica(ChangeStatefulSet Note, ReplacePod Replacement, string? Class, bool IsClassNamed)
+public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Replacement, string? Class, bool IsClassNamed)
     : IStep
 {
     public IReadOnlyList<ServerReference> Servers => Replacement.Servers;
@@ -17,7 +17,7 @@ public sealed record MoveReplica(ChangeStatefulSet Note, ReplacePod Replacement,
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (await Note.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } failure)
+        if (await RecordAttempt.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } failure)
         {
             return failure;
         }

@@ -25,19 +25,19 @@ public static class MoveReplicas
             return RuleResult.Nothing;
         }
 
-        var note = MoveNote.Annotation.Read(set);
+        var annotation = RescheduleAnnotation.Annotation.Read(set);
         var moves = IsAllowed(view) ? Find(view) : [];
         if (moves is not [{ Risk: var risk }, ..])
         {
-            return note is null ? RuleResult.Nothing : RuleResult.Of([Note(set, null)]);
+            return annotation is null ? RuleResult.Nothing : RuleResult.Of([Annotate(set, null)]);
         }
 
-        if (note is null || risk < note.Risk)
+        if (annotation is null || risk < annotation.Risk)
         {
-            return RuleResult.Of([Note(set, new(risk, Tries: 0, view.Observation.At))]);
+            return RuleResult.Of([Annotate(set, new(risk, Tries: 0, view.Observation.At))]);
         }
 
-        var step = note.IsDue(view.Observation.At)
+        var step = annotation.IsDue(view.Observation.At)
             ? moves.Select(move => Replace(view, move)).OfType<ReplacePod>().MinBy(one => one.Claim is not null)
             : null;
         if (step is null)
@@ -45,10 +45,10 @@ public static class MoveReplicas
             return RuleResult.Nothing;
         }
 
-        var next = note with { Tries = note.Tries + 1, Since = view.Observation.At };
+        var next = annotation with { Tries = annotation.Tries + 1, Since = view.Observation.At };
         var named = view.Spec.Storage?.StorageClassName;
         var kind = step.Claim is null ? null : named ?? view.Observation.ClaimOf(step.Name)!.Spec?.StorageClassName;
-        return RuleResult.Of([new MoveReplica(Note(set, next), step, kind, IsClassNamed: named is not null)]);
+        return RuleResult.Of([new MoveReplica(Annotate(set, next), step, kind, IsClassNamed: named is not null)]);
     }
 
     /// <summary>Whether the operator may move replicas without a request from the user.</summary>
@@ -150,8 +150,8 @@ public static class MoveReplicas
     static bool IsMadeAgain(ShardRoll shard, V1PersistentVolumeClaim claim) =>
         VolumeClaims.FollowedItsPod(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
 
-    static ChangeStatefulSet Note(V1StatefulSet set, MoveNote? note) =>
-        new(ObjectReference.Of(set), [MoveNote.Annotation.To(note)], "record whether a replica is to move")
+    static ChangeStatefulSet Annotate(V1StatefulSet set, RescheduleAnnotation? annotation) =>
+        new(ObjectReference.Of(set), [RescheduleAnnotation.Annotation.To(annotation)], "record whether a replica is to move")
         {
             IsClusterWide = true,
         };

@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>The in-place resize of a running pod whose template differs only in the server's resources.</summary>
 /// <param name="Next">The annotation to write if the resize begins now.</param>
 /// <param name="Former">The template that the pod was created from, or else that of its StatefulSet.</param>
-sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec Former, V1PodTemplateSpec Template)
+sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplateSpec Former, V1PodTemplateSpec Template)
 {
     /// <summary>
     /// The lowest CPU limit that is set in place. Probes may time out below it, so a lower one goes through a rolling
@@ -19,7 +19,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
     static readonly string[] Resizable = ["cpu", "memory"];
 
     /// <summary>The pod's annotation for this particular resize; null before the resize has begun.</summary>
-    public ResizeNote? Note => ResizeNote.Of(Pod) is { } note && note.Wanted == Next.Wanted ? note : null;
+    public ResizeAnnotation? Annotation => ResizeAnnotation.Of(Pod) is { } annotation && annotation.Wanted == Next.Wanted ? annotation : null;
 
     public V1ResourceRequirements Wanted { get; } = Complete(PodTemplates.RedisOf(Template));
 
@@ -27,7 +27,7 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
 
     public bool IsRequested => Has(ContainerOf(Pod)?.Resources, Wanted, slack: 0);
 
-    public bool HasRestarted => Note is { } note && (Pod.Restarts > note.Restarts || !Pod.IsRunning);
+    public bool HasRestarted => Annotation is { } annotation && (Pod.Restarts > annotation.Restarts || !Pod.IsRunning);
 
     /// <summary>The kubelet's message for a deferred, infeasible or failed resize; null if there is none.</summary>
     public string? Trouble => (
@@ -60,8 +60,8 @@ sealed record PodResize(PodObservation Pod, ResizeNote Next, V1PodTemplateSpec F
         return this switch
         {
             { HasRestarted: true } => "its server has exited meanwhile",
-            { Note: not null, HasArrived: true } => null,
-            { Note.Failure: { } failure } => failure,
+            { Annotation: not null, HasArrived: true } => null,
+            { Annotation.Failure: { } failure } => failure,
             { Pod.Container.Resources: null } => "the kubelet does not resize pods, as before Kubernetes 1.33",
             _ when ClassOf(Former) != ClassOf(Template) => $"the QoS class changes to {ClassOf(Template)}",
             _ when Drops(former.Limits, Wanted.Limits) || Drops(Wanted.Limits, former.Limits) =>

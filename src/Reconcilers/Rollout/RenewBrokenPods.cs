@@ -24,7 +24,7 @@ public static class RenewBrokenPods
         }
 
         var failed = broken.Find(renewal => MayBeFailedTrial(view, shard, renewal));
-        var isClaimRefused = shard is { LacksPods: true, SetChange: not null } && ShardNotes.PodRefused.IsOn(shard.Set);
+        var isClaimRefused = shard is { LacksPods: true, SetChange: not null } && ShardAnnotations.PodRefused.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
             || (view.Spec.Update.Paused && view.Observation.WasFormed)
             || RefuseTemplate.Refuse(view) is not null

@@ -14,7 +14,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     /// <summary>The human-readable reason for the replacement.</summary>
     public string Reason => Cause switch
     {
-        DeletionCause.Request => $"{PodNotes.Replace} on {Pod.Name}",
+        DeletionCause.Request => $"{PodAnnotations.Replace} on {Pod.Name}",
         DeletionCause.Deletion => $"PVC {Claim!.Metadata.Name} is being deleted",
         DeletionCause.Loss => $"no node is left that can mount PVC {Claim!.Metadata.Name}",
         DeletionCause.Move => MoveReplicas.Reason,
@@ -34,7 +34,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     static DeletionCause? FindCause(ClusterView view, PodObservation pod, V1PersistentVolumeClaim? claim) =>
         claim switch
         {
-            _ when PodNotes.Replace.Read(pod.Pod) => DeletionCause.Request,
+            _ when PodAnnotations.Replace.Read(pod.Pod) => DeletionCause.Request,
             null => null,
             { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayActUnasked(view) => DeletionCause.Deletion,
             _ when IsLost(view.Observation, pod) => DeletionCause.Loss,
@@ -47,7 +47,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     /// operator upgrade alone must restart no pod (law 11).
     /// </summary>
     public static bool MayActUnasked(ClusterView view) =>
-        view.Observation.Objects.StatefulSets.Any(ShardNotes.Placed.Read);
+        view.Observation.Objects.StatefulSets.Any(ShardAnnotations.Placed.Read);
 
     /// <summary>
     /// Whether no Node is left that can mount the pod's volume. Unreachable and cordoned nodes still count as able to.

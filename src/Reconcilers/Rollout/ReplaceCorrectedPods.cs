@@ -46,7 +46,7 @@ public static class ReplaceCorrectedPods
         && view.Observation.At - pod.StartedAt > Start
         && !view.Observation.HadAllSlotsAssigned
         && (view.MasterOf(pod.Shard) is not null
-            || MemberNote.ReadAll(shard.Set).All(note => note.PodUid != pod.Uid || pod.HasEndedSince(note.Restarts)));
+            || MemberAnnotation.ReadAll(shard.Set).All(annotation => annotation.PodUid != pod.Uid || pod.HasEndedSince(annotation.Restarts)));
 
     static IEnumerable<IStep> PlanPod(ClusterView view, ShardRoll shard, PodObservation pod)
     {
@@ -56,8 +56,8 @@ public static class ReplaceCorrectedPods
             || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))
         {
             var what = $"record the files of {pod.Name}, which does not answer";
-            var note = FailedStart.Annotation.To(new(pod.Restarts, HashOfFiles(view)));
-            return [new AnnotatePod(ObjectReference.Of(pod.Pod), note, what, new(StepResult.Done, what))];
+            var annotation = FailedStart.Annotation.To(new(pod.Restarts, HashOfFiles(view)));
+            return [new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what))];
         }
 
         // The new pod must not be created from a template that is still being canary-tested.

@@ -76,12 +76,12 @@ public sealed record ReplaceStatefulSet(
 
         var spec = built.Spec! with { Template = template.Value, Replicas = shard.Set.Spec!.Replicas };
         var outdated = VolumeChange.FindOutdated(view, shard.Shard).Select(claim => claim.Metadata.Uid!).ToList();
-        var notes = shard.Set.Metadata.With(
-            ShardNotes.OutdatedClaims.To(outdated is [] ? null : outdated),
+        var annotated = shard.Set.Metadata.With(
+            ShardAnnotations.OutdatedClaims.To(outdated is [] ? null : outdated),
             StorageChoice.Former.To(FindFormerStorage(view, shard)),
-            ShardNotes.Update.To(shard.IsDue ? shard.Reason : ShardNotes.Update.Read(shard.Set)));
+            ShardAnnotations.Update.To(shard.IsDue ? shard.Reason : ShardAnnotations.Update.Read(shard.Set)));
         var step = new ReplaceStatefulSet(
-            shard.Set with { Metadata = notes },
+            shard.Set with { Metadata = annotated },
             map.Metadata,
             built with { Spec = spec },
             [.. OwnPods(view, shard.Shard)],
@@ -134,7 +134,7 @@ public sealed record ReplaceStatefulSet(
                 await step.ExecuteAsync(api, cancellationToken);
             }
 
-            var saved = NoteChanges.Patch([SavedStatefulSet.NoteFor(Successor, Live)], Map.ResourceVersion);
+            var saved = AnnotationChanges.Patch([SavedStatefulSet.AnnotationFor(Successor, Live)], Map.ResourceVersion);
             await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, saved, spec: null, cancellationToken);
             await api.DeleteAsync<V1StatefulSet>(Set.Namespace, Set.Name, options, cancellationToken);
             return StepOutcome.Done(
@@ -149,11 +149,11 @@ public sealed record ReplaceStatefulSet(
     public void Project(ProjectedCluster cluster)
     {
         cluster.Objects.Apply(Successor);
-        cluster.Objects.Note<V1StatefulSet>(
+        cluster.Objects.Annotate<V1StatefulSet>(
             Set.Name,
-            ShardNotes.SeenTemplate.Removal,
-            ShardNotes.OutdatedClaims.To(ShardNotes.OutdatedClaims.Read(Live)),
-            ShardNotes.Update.To(ShardNotes.Update.Read(Live)));
+            ShardAnnotations.SeenTemplate.Removal,
+            ShardAnnotations.OutdatedClaims.To(ShardAnnotations.OutdatedClaims.Read(Live)),
+            ShardAnnotations.Update.To(ShardAnnotations.Update.Read(Live)));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>

@@ -92,7 +92,7 @@ public static class ReplaceStuckPods
         && mesh.IsKeptOutBy(view.Observation.Cluster, shard.Pattern.Metadata!);
 
     /// <summary>Whether the shard never had slots: its <c>members</c> annotation would list any slot owner.</summary>
-    static bool NeverHadSlots(ShardRoll shard) => MemberNote.ReadAll(shard.Set).Count == 0;
+    static bool NeverHadSlots(ShardRoll shard) => MemberAnnotation.ReadAll(shard.Set).Count == 0;
 
     /// <summary>
     /// Whether a pod whose server is not running can be deleted without losing data. A cluster that was never formed
@@ -110,7 +110,7 @@ public static class ReplaceStuckPods
 
     /// <summary>Whether a pod without a volume may have an AOF or RDB file, which its deletion would destroy.</summary>
     internal static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
+        MemberAnnotation.ReadAll(shard.Set).Any(annotation => annotation.PodUid == pod.Uid)
         && ConfigState.Of(view) is var config
         && (config.FormerValue("appendonly") != "no" || config.FormerValue("save") != "");
 
@@ -153,10 +153,10 @@ public static class ReplaceStuckPods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
            where shard.RenewalOf(pod) is null or { Cause: DeletionCause.Storage }
            where pod.NodeName.Length > 0 || HasWaitedForPlace(view, shard, pod)
-           let isNoted = MemberNote.ReadAll(shard.Set).Any(note => note.PodUid == pod.Uid)
-           where !isNoted || LastWords.FindDamagedFile(pod.LastEnd) is null
-           let past = isNoted && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "
-               : !ShardNotes.Update.IsOn(shard.Set) ? ""
+           let isRecorded = MemberAnnotation.ReadAll(shard.Set).Any(annotation => annotation.PodUid == pod.Uid)
+           where !isRecorded || LastWords.FindDamagedFile(pod.LastEnd) is null
+           let past = isRecorded && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "
+               : !ShardAnnotations.Update.IsOn(shard.Set) ? ""
                : $"was replaced ({shard.Reason}) and "
            select new Refusal(
                pod.StartProblem!.Reason,

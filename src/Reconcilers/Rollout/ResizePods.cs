@@ -43,7 +43,7 @@ public static class ResizePods
     {
         var possible = FindAll(view).FindAll(resize => resize.FindObstacle() is null);
         var areAll = possible.Count == FindAll(view).Count;
-        return possible.FindAll(resize => areAll || !resize.Shrinks || resize.Note is not null);
+        return possible.FindAll(resize => areAll || !resize.Shrinks || resize.Annotation is not null);
     });
 
     /// <summary>
@@ -52,14 +52,14 @@ public static class ResizePods
     /// </summary>
     static IEnumerable<ShardRoll> FindResized(ClusterView view) => RollState.Of(view).Shards.Where(shard =>
         shard.LiveStamp != shard.Stamp && !view.Spec.Update.Paused && shard is { Outdated: [], Pods: [_, ..] }
-        && shard.Pods.All(pod => pod.IsRunning && ResizeNote.Of(pod) is not null));
+        && shard.Pods.All(pod => pod.IsRunning && ResizeAnnotation.Of(pod) is not null));
 
     /// <summary>When pods grow, limits the first reconcile to one pod, whose step checks the quota for all.</summary>
     static RuleResult AskFirst(ClusterView view, RuleResult plan)
     {
         var all = FindAll(view);
         if (plan.Steps is not [ResizePod first, ..] || !all.Exists(one => one.Grows)
-            || all.Exists(one => one.Note is not null) || HasStamp(view, first.Note.Wanted))
+            || all.Exists(one => one.Annotation is not null) || HasStamp(view, first.Annotation.Wanted))
         {
             return plan;
         }
@@ -75,24 +75,24 @@ public static class ResizePods
 
     static RuleResult Plan(ClusterView view, PodResize resize)
     {
-        var (pod, note) = (ObjectReference.Of(resize.Pod.Pod), resize.Note);
-        var age = view.Observation.At - note?.Since;
+        var (pod, annotation) = (ObjectReference.Of(resize.Pod.Pod), resize.Annotation);
+        var age = view.Observation.At - annotation?.Since;
         var hasPassed = IsProven(view, resize) || (age >= Trial && resize.Pod.Server is not null) || age > Patience;
-        if (note is not null && resize.HasArrived && hasPassed)
+        if (annotation is not null && resize.HasArrived && hasPassed)
         {
-            return RuleResult.Of([new EndResize(pod, note with { Failure = null })]);
+            return RuleResult.Of([new EndResize(pod, annotation with { Failure = null })]);
         }
 
         if (age > (resize.Trouble is null ? Patience : PatienceInTrouble))
         {
             var failure = resize.Trouble ?? $"it has not got its resources within {Patience.TotalSeconds} s";
-            return RuleResult.Of([new EndResize(pod, note! with { Failure = failure })]);
+            return RuleResult.Of([new EndResize(pod, annotation! with { Failure = failure })]);
         }
 
-        var awaited = note is not null && resize.IsRequested ? "its kubelet" : FindAwaited(view, resize);
+        var awaited = annotation is not null && resize.IsRequested ? "its kubelet" : FindAwaited(view, resize);
         var soon = view.IntervalAfter(Trial + (age ?? Trial));
         return awaited is null
-            ? RuleResult.Of([new ResizePod(pod, note ?? resize.Next, resize.Wanted)])
+            ? RuleResult.Of([new ResizePod(pod, annotation ?? resize.Next, resize.Wanted)])
             : RuleResult.Of(new Wait("Updating", $"the resize of {pod} waits for {awaited}", soon) { IsLocal = true });
     }
 
@@ -114,7 +114,7 @@ public static class ResizePods
 
         var first = IsProven(view, resize) ? resize.Pod
             : view.Observation.Pods.FirstOrDefault(pod => PodTemplates.StampOf(pod.Pod.Metadata) == resize.Next.Wanted)
-                ?? FindPossible(view).MinBy(one => (one.Note is null, one.Pod.Server?.IsMaster))!.Pod;
+                ?? FindPossible(view).MinBy(one => (one.Annotation is null, one.Pod.Server?.IsMaster))!.Pod;
         return first != resize.Pod ? $"the server of {first.Name}"
             : resize.Lowered("memory") is null ? null
             : info.MaxMemory == 0 || info.MaxMemory > ConfigState.Of(view).MaxMemory ? "a lower maxmemory"
@@ -128,7 +128,7 @@ public static class ResizePods
         var due = (
             from shard in roll.Shards
             from pod in shard.Pods
-            where !pod.IsTerminating && ((pod.IsRunning && !shard.IsCurrent(pod)) || IsNoted(pod))
+            where !pod.IsTerminating && ((pod.IsRunning && !shard.IsCurrent(pod)) || IsResizeRecorded(pod))
             select (shard, pod)).ToList();
         return due.Count == 0 || !view.Observation.WasFormed || view.Spec.Update.Paused
             || InvalidSpec.Of(view).Count > 0 || RefuseLessMemory.Plan(view).Refusals.Count > 0
@@ -137,16 +137,16 @@ public static class ResizePods
                 : due.Select(one => Find(view, roll, one.shard, one.pod)).OfType<PodResize>().ToList();
     });
 
-    static bool IsNoted(PodObservation pod) => ResizeNote.Of(pod)?.Wanted is not null;
+    static bool IsResizeRecorded(PodObservation pod) => ResizeAnnotation.Of(pod)?.Wanted is not null;
 
     /// <summary>Returns the pod's resize, or null if more than resources differ. The pod keeps its scripts.</summary>
     static PodResize? Find(ClusterView view, RollState roll, ShardRoll shard, PodObservation pod)
     {
-        var (stamp, note) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeNote.Of(pod));
+        var (stamp, annotation) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeAnnotation.Of(pod));
         var former = DiskRequest.Without((roll.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.Pattern);
-        var next = new ResizeNote(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
-        return ((stamp != next.Wanted && !DiskRequest.IsOutgrown(pod.Pod, view.Spec)) || IsNoted(pod))
-            && (note?.Basis == next.Basis || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
+        var next = new ResizeAnnotation(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
+        return ((stamp != next.Wanted && !DiskRequest.IsOutgrown(pod.Pod, view.Spec)) || IsResizeRecorded(pod))
+            && (annotation?.Basis == next.Basis || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
                 ? new(pod, next, former, shard.Pattern)
                 : null;
 

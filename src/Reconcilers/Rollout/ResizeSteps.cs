@@ -7,7 +7,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>Requests an in-place resize. The pod is annotated first, so that a reverted change finds it.</summary>
-public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceRequirements Resources) : IStep
+public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation, V1ResourceRequirements Resources) : IStep
 {
     const int LongestFailure = 300;
 
@@ -28,16 +28,16 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
         }
 
         var api = context.Kubernetes;
-        await Pod.NoteAsync<V1Pod>(api, ResizeNote.Annotation.To(Note), cancellationToken);
+        await Pod.AnnotateAsync<V1Pod>(api, ResizeAnnotation.Annotation.To(Annotation), cancellationToken);
         return await RequestAsync(api, Pod, Resources, cancellationToken) is { } failure
-            ? await new EndResize(Pod, Note with { Failure = failure }).ExecuteAsync(api, cancellationToken)
+            ? await new EndResize(Pod, Annotation with { Failure = failure }).ExecuteAsync(api, cancellationToken)
             : new(StepResult.Done, Description);
     }
 
     public void Project(ProjectedCluster cluster)
     {
         cluster.Change(Pod.Name, server => server.Pod = With(server.Pod, Resources));
-        new EndResize(Pod, Note).Project(cluster);
+        new EndResize(Pod, Annotation).Project(cluster);
     }
 
     /// <summary>Patches the pod's resize subresource. Returns the error if it is rejected, else null.</summary>
@@ -82,27 +82,27 @@ public sealed record ResizePod(ObjectReference Pod, ResizeNote Note, V1ResourceR
 }
 
 /// <summary>Gives a resized pod its new template stamp, or records why it could not be resized.</summary>
-public sealed record EndResize(ObjectReference Pod, ResizeNote Note) : IObjectStep
+public sealed record EndResize(ObjectReference Pod, ResizeAnnotation Annotation) : IObjectStep
 {
     public StepLabel Label => new("finish-resize", Pod.Name);
 
     public string Description => $"record how the resize of {Pod} ended";
 
-    NoteChange[] Notes => Note.Failure is null
-        ? [ResizeNote.Annotation.To(new(Note.Basis)), PodNotes.Template.To(Note.Wanted)]
-        : [ResizeNote.Annotation.To(Note)];
+    AnnotationChange[] Changes => Annotation.Failure is null
+        ? [ResizeAnnotation.Annotation.To(new(Annotation.Basis)), PodAnnotations.Template.To(Annotation.Wanted)]
+        : [ResizeAnnotation.Annotation.To(Annotation)];
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        await Pod.PatchAsync<V1Pod>(api, NoteChanges.Patch(Notes), spec: null, cancellationToken);
-        return Note.Failure is null
+        await Pod.PatchAsync<V1Pod>(api, AnnotationChanges.Patch(Changes), spec: null, cancellationToken);
+        return Annotation.Failure is null
             ? StepOutcome.Done("Resized", $"{Pod} has its new resources, without a restart")
-            : StepOutcome.Done("NotResized", $"{Pod} cannot be resized in place: {Note.Failure}");
+            : StepOutcome.Done("NotResized", $"{Pod} cannot be resized in place: {Annotation.Failure}");
     }
 
     public void Project(ProjectedCluster cluster) => cluster.Change(Pod.Name, server => server.Pod = server.Pod with
     {
-        Metadata = server.Pod.Metadata.With(Notes),
+        Metadata = server.Pod.Metadata.With(Changes),
     });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];

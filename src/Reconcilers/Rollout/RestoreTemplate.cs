@@ -35,12 +35,12 @@ public sealed record RestoreTemplate(
                 return Refuse("Kubernetes has no revision with the last working template");
             }
 
-            var note = NoteChanges.Patch([FailedUpdate.Annotation.To(Failure)], Observed.ResourceVersion);
-            var noted = await Set.PatchAsync<V1StatefulSet>(api, note, spec: null, cancellationToken);
-            var metadata = Desired.Metadata.With(ShardNotes.Update.To(Reason)) with
+            var patch = AnnotationChanges.Patch([FailedUpdate.Annotation.To(Failure)], Observed.ResourceVersion);
+            var annotated = await Set.PatchAsync<V1StatefulSet>(api, patch, spec: null, cancellationToken);
+            var metadata = Desired.Metadata.With(ShardAnnotations.Update.To(Reason)) with
             {
                 Uid = Set.Uid,
-                ResourceVersion = noted.Metadata.ResourceVersion,
+                ResourceVersion = annotated.Metadata.ResourceVersion,
             };
             var restored = Desired with { Metadata = metadata, Spec = Desired.Spec! with { Template = template } };
             await new ObjectApplier(api).ApplyIfChangedAsync(restored, live: null, cancellationToken);
@@ -60,7 +60,7 @@ public sealed record RestoreTemplate(
     public void Project(ProjectedCluster cluster)
     {
         cluster.Objects.Apply(Desired with { Spec = Desired.Spec! with { Template = Working } });
-        cluster.Objects.Note<V1StatefulSet>(Set.Name, FailedUpdate.Annotation.To(Failure));
+        cluster.Objects.Annotate<V1StatefulSet>(Set.Name, FailedUpdate.Annotation.To(Failure));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>

@@ -95,7 +95,7 @@ public sealed record RecordFailedStorage(V1ObjectMeta Map, FailedStorage? Failur
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = NoteChanges.Patch([FailedStorage.Annotation.To(Failure)], Map.ResourceVersion);
+        var metadata = AnnotationChanges.Patch([FailedStorage.Annotation.To(Failure)], Map.ResourceVersion);
         await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Failure is null
             ? new(StepResult.Done, Description)
@@ -103,7 +103,7 @@ public sealed record RecordFailedStorage(V1ObjectMeta Map, FailedStorage? Failur
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Note<V1ConfigMap>(Map.Name!, FailedStorage.Annotation.To(Failure));
+        cluster.Objects.Annotate<V1ConfigMap>(Map.Name!, FailedStorage.Annotation.To(Failure));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

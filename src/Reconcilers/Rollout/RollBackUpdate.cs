@@ -28,11 +28,11 @@ public static class RollBackUpdate
         }
 
         // Once a template has served, it must not be rolled back when a later pod of it fails.
-        var hasWorkingTemplate = ShardNotes.WorkingTemplate.IsOn(shard.Set);
+        var hasWorkingTemplate = ShardAnnotations.WorkingTemplate.IsOn(shard.Set);
         if (hasWorkingTemplate && shard.IsTemplateCurrent && RollState.Of(view).HasStarted(shard.Stamp))
         {
             var purpose = $"forget the former pod template of shard {shard.Shard}";
-            var removal = ShardNotes.WorkingTemplate.Removal;
+            var removal = ShardAnnotations.WorkingTemplate.Removal;
             return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [removal], purpose)];
         }
 
@@ -123,8 +123,8 @@ public static class RollBackUpdate
 
     /// <summary>Returns a stub with the recorded working stamp, for when the canary replaced the only pod.</summary>
     static V1PodTemplateSpec? FindRecordedTemplate(ShardRoll shard) =>
-        ShardNotes.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
-            ? shard.Set.Spec!.Template with { Metadata = shard.Pattern.Metadata!.With(PodNotes.Template.To(stamp)) }
+        ShardAnnotations.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
+            ? shard.Set.Spec!.Template with { Metadata = shard.Pattern.Metadata!.With(PodAnnotations.Template.To(stamp)) }
             : null;
 
     static IEnumerable<IStep> ReplaceCanaries(ClusterView view, ShardRoll shard) =>

@@ -219,7 +219,7 @@ public sealed class RollState
     static bool LeavesUserOpen(ClusterView view)
     {
         var (seen, sets) = (view.Observation, view.Observation.Objects.StatefulSets);
-        var wasOpen = ScriptState.Of(view).PodsAndTemplates.Any(PodNotes.LeavesUserOpen.Read);
+        var wasOpen = ScriptState.Of(view).PodsAndTemplates.Any(PodAnnotations.LeavesUserOpen.Read);
         return (wasOpen || (seen.Place is { IsOpenShift: true } && !HasRunAsUsualUser()))
             && !PodTemplates.NamesUser(view.Spec);
 

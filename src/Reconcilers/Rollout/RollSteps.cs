@@ -23,7 +23,7 @@ public static class RollSteps
         var set = BuildSet(view, shard);
         var desired = set with
         {
-            Metadata = set.Metadata.With(ShardNotes.Update.To(shard.Reason)),
+            Metadata = set.Metadata.With(ShardAnnotations.Update.To(shard.Reason)),
             Spec = set.Spec! with { Template = shard.Template },
         };
         var observed = view.Observation.Objects.StatefulSets
@@ -45,11 +45,11 @@ public static class RollSteps
         var live = shard.Set.Spec!;
         var wanted = StatefulSets.Build(view.Observation.Cluster, shard.Shard);
         var working = PodTemplates.StampOf(view.MasterOf(shard.Shard)?.Pod.Pod.Metadata)
-            ?? ShardNotes.WorkingTemplate.Read(shard.Set);
+            ?? ShardAnnotations.WorkingTemplate.Read(shard.Set);
         return wanted with
         {
             Metadata = view.Spec.ReplicasPerShard == 0 && working is not null
-                ? wanted.Metadata.With(ShardNotes.WorkingTemplate.To(working))
+                ? wanted.Metadata.With(ShardAnnotations.WorkingTemplate.To(working))
                 : wanted.Metadata,
             Spec = wanted.Spec! with
             {

@@ -13,8 +13,8 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class SeenTemplate
 {
     /// <summary>Returns the annotation with the stamp and hash of the StatefulSet's current template.</summary>
-    public static NoteChange NoteFor(V1StatefulSet set) =>
-        ShardNotes.SeenTemplate.To((StampOf(set) ?? "", HashOf(set)));
+    public static AnnotationChange AnnotationFor(V1StatefulSet set) =>
+        ShardAnnotations.SeenTemplate.To((StampOf(set) ?? "", HashOf(set)));
 
     /// <summary>Whether no hash has been recorded yet for the template that was applied last.</summary>
     public static bool IsNew(V1StatefulSet set) => StampOf(set) is { } stamp && Read(set)?.Stamp != stamp;
@@ -25,7 +25,7 @@ public static class SeenTemplate
         (set.Metadata.Uid, set.Metadata.ResourceVersion),
         () => Read(set) is var (stamp, hash) && stamp == StampOf(set) && hash != HashOf(set));
 
-    static (string Stamp, string Hash)? Read(V1StatefulSet set) => ShardNotes.SeenTemplate.Read(set);
+    static (string Stamp, string Hash)? Read(V1StatefulSet set) => ShardAnnotations.SeenTemplate.Read(set);
 
     static string? StampOf(V1StatefulSet set) => PodTemplates.StampOf(set.Spec?.Template.Metadata);
 

@@ -59,18 +59,18 @@ public sealed record ShardRoll(
     /// <summary>Whether the pod is up to date by its own stamp. The StatefulSet describes only future pods.</summary>
     public bool IsCurrent(PodObservation pod) =>
         Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
-        && (ResizeNote.Of(pod)?.Wanted is null || PodResize.Fits(pod, Pattern));
+        && (ResizeAnnotation.Of(pod)?.Wanted is null || PodResize.Fits(pod, Pattern));
 
     /// <summary>The human-readable reason why the shard's pods are replaced.</summary>
     public string Reason => SetChange ?? (IsTemplateCurrent
         ? Renewals.FirstOrDefault(renewal => renewal.Cause != DeletionCause.Storage)?.Reason
-            ?? ShardNotes.Update.Read(Set)
+            ?? ShardAnnotations.Update.Read(Set)
             ?? RollReason.Unknown
         : RollReason.Describe(DiskRequest.Without(Set.Spec!.Template, Pattern), Pattern));
 
     /// <summary>Whether the pod's server responds, or has ever been recorded as a member.</summary>
     public bool HasServed(PodObservation pod) =>
-        pod.Server is not null || MemberNote.ReadAll(Set).Any(note => note.PodUid == pod.Uid);
+        pod.Server is not null || MemberAnnotation.ReadAll(Set).Any(annotation => annotation.PodUid == pod.Uid);
 
     public Renewal? RenewalOf(PodObservation pod) => Renewals.FirstOrDefault(renewal => renewal.Pod.Uid == pod.Uid);
 }

@@ -13,7 +13,7 @@ public sealed class TemplateStamps
     {
         foreach (var set in sets)
         {
-            if (ShardNotes.FormerStamp.Read(set) is var (former, stamp))
+            if (ShardAnnotations.FormerStamp.Read(set) is var (former, stamp))
             {
                 _todayByFormer[former] = stamp;
             }
@@ -39,13 +39,13 @@ public sealed class TemplateStamps
     /// Returns the change to a StatefulSet's <c>former-stamp</c> annotation. The annotation is removed once neither the
     /// template nor a pod has a release 1 stamp.
     /// </summary>
-    public NoteChange NoteFor(V1StatefulSet set, IEnumerable<V1Pod> pods)
+    public AnnotationChange AnnotationFor(V1StatefulSet set, IEnumerable<V1Pod> pods)
     {
         var former = _todayByFormer.Count == 0 ? null : pods
             .Select(pod => pod.Metadata)
             .Append(set.Spec?.Template.Metadata)
             .Select(PodTemplates.StampOf)
             .LastOrDefault(stamp => stamp is not null && _todayByFormer.ContainsKey(stamp));
-        return ShardNotes.FormerStamp.To(former is null ? null : (former, _todayByFormer[former]));
+        return ShardAnnotations.FormerStamp.To(former is null ? null : (former, _todayByFormer[former]));
     }
 }

@@ -19,13 +19,13 @@ public static class TimeUnreadyCanaries
            from pod in shard.Pods
            where !pod.IsTerminating
            let isStuck = IsStuckWithNewTemplate(view, shard, pod)
-           where isStuck != PodNotes.UnreadySince.Read(pod.Pod).HasValue
+           where isStuck != PodAnnotations.UnreadySince.Read(pod.Pod).HasValue
            select Annotate(pod, isStuck ? view.Observation.At : null),
     ]);
 
     /// <summary>Returns how long its new template has kept a pod unready; null if it does not.</summary>
     public static TimeSpan? DurationOf(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        IsStuckWithNewTemplate(view, shard, pod) ? view.Observation.At - PodNotes.UnreadySince.Read(pod.Pod) : null;
+        IsStuckWithNewTemplate(view, shard, pod) ? view.Observation.At - PodAnnotations.UnreadySince.Read(pod.Pod) : null;
 
     /// <summary>Whether a pod is unready, and neither its start, a sync nor a lost node explains that.</summary>
     public static bool IsStuck(ClusterView view, PodObservation pod) =>
@@ -55,6 +55,6 @@ public static class TimeUnreadyCanaries
     {
         var description = $"{(since is null ? "forget" : "record")} since when {pod.Name} is unready";
         var done = new StepOutcome(StepResult.Done, description);
-        return new(ObjectReference.Of(pod.Pod), PodNotes.UnreadySince.To(since), description, done);
+        return new(ObjectReference.Of(pod.Pod), PodAnnotations.UnreadySince.To(since), description, done);
     }
 }

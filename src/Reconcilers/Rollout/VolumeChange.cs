@@ -26,7 +26,7 @@ public static class VolumeChange
         view.StatefulSet(shard) is var set
         && VolumeClaims.TemplateOf(set) is not null
         && view.Observation.PodsOf(shard).Any(pod => pod.LacksVolume
-            || ShardNotes.OutdatedClaims.Read(set)?.Contains(view.Observation.ClaimOf(pod.Name)?.Metadata.Uid) == true);
+            || ShardAnnotations.OutdatedClaims.Read(set)?.Contains(view.Observation.ClaimOf(pod.Name)?.Metadata.Uid) == true);
 
     /// <summary>Returns the shard's PVCs that are to be replaced, including those that no pod uses now.</summary>
     public static IEnumerable<V1PersistentVolumeClaim> FindOutdated(ClusterView view, int shard) =>
@@ -42,7 +42,7 @@ public static class VolumeChange
         }
 
         var template = VolumeClaims.TemplateOf(set);
-        var isListed = ShardNotes.OutdatedClaims.Read(set)?.Contains(claim.Metadata.Uid) == true;
+        var isListed = ShardAnnotations.OutdatedClaims.Read(set)?.Contains(claim.Metadata.Uid) == true;
         if (view.Spec.Storage is not { } storage)
         {
             return isListed || template is not null;

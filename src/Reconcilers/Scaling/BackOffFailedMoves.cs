@@ -161,7 +161,7 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
     static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
 
     /// <summary>Parses the annotation; returns null if it is missing or malformed.</summary>
-    public static MoveRetry? Parse(string? note) => note?.Split(' ') is [var attempt, var job, var at]
+    public static MoveRetry? Parse(string? annotation) => annotation?.Split(' ') is [var attempt, var job, var at]
         && int.TryParse(attempt, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, out var time)
             ? new MoveRetry(number, job, time)

@@ -24,7 +24,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
     public static MovePace? Of(ClusterView view) => Annotation.Read(view.StatefulSet(0));
 
     /// <summary>Returns the annotation change that records how much is about to move.</summary>
-    public static NoteChange Begin(ClusterView view, SlotPlan plan) => plan.Transfers.Count == 0
+    public static AnnotationChange Begin(ClusterView view, SlotPlan plan) => plan.Transfers.Count == 0
         ? Moving.Removal
         : Moving.To((
             MoveSize.Sum(plan.Transfers.Select(move => MoveSize.Of(view, plan.Holders[move.From].Master, move.Slots))),
@@ -33,7 +33,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
     /// <summary>
     /// Returns the annotation changes to write once the last slot has moved; empty at any other time.
     /// </summary>
-    public static List<NoteChange> End(ClusterView view, SlotPlan plan)
+    public static List<AnnotationChange> End(ClusterView view, SlotPlan plan)
     {
         var first = view.StatefulSet(0);
         if (plan.Remaining > 0 || !Moving.IsOn(first))
@@ -42,16 +42,16 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
         }
 
         // If the shard count has changed, the slots that moved are not those that were recorded.
-        List<NoteChange> notes = [Moving.Removal];
+        List<AnnotationChange> annotations = [Moving.Removal];
         if (plan.Operation is { } operation && Moving.Read(first) is var (size, shards) && shards == view.Spec.Shards)
         {
             // No slot moves before the pods of new shards run.
             var start = view.Observation.Pods.Select(pod => pod.ReadySince).Append(operation.Start).Max()!.Value;
             var took = view.Observation.At - (start < view.Observation.At ? start : operation.Start);
-            notes.Add(Annotation.To(new(size, TimeSpan.FromMilliseconds(Math.Max(1, (long)took.TotalMilliseconds)))));
+            annotations.Add(Annotation.To(new(size, TimeSpan.FromMilliseconds(Math.Max(1, (long)took.TotalMilliseconds)))));
         }
 
-        return notes;
+        return annotations;
     }
 
     /// <summary>Estimates how long moves of this size would take.</summary>
@@ -66,11 +66,11 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
     static string Write(MoveSize size, long last) =>
         string.Create(CultureInfo.InvariantCulture, $"{size.Slots} {size.Keys} {size.Bytes} {last}");
 
-    static MovePace? ParsePace(string note) =>
-        Parse(note) is var (size, milliseconds) ? new(size, TimeSpan.FromMilliseconds(milliseconds)) : null;
+    static MovePace? ParsePace(string text) =>
+        Parse(text) is var (size, milliseconds) ? new(size, TimeSpan.FromMilliseconds(milliseconds)) : null;
 
-    static (MoveSize Size, long Last)? Parse(string note) =>
-        note.Split(' ').Select(Number).ToList()
+    static (MoveSize Size, long Last)? Parse(string text) =>
+        text.Split(' ').Select(Number).ToList()
             is [> 0 and <= SlotSet.SlotCount and var slots, >= 0 and var keys, >= 0 and var bytes, var last]
         && last is > 0 and <= int.MaxValue
             ? (new MoveSize((int)slots, keys, bytes), last)

@@ -21,10 +21,10 @@ public static class RecordOperation
         var steps = new List<IStep>();
         foreach (var shard in view.SurplusShards)
         {
-            if (view.StatefulSet(shard) is { } surplus && !ShardNotes.Draining.Read(surplus))
+            if (view.StatefulSet(shard) is { } surplus && !ShardAnnotations.Draining.Read(surplus))
             {
                 var purpose = $"mark shard {shard} as one to be emptied and removed";
-                steps.Add(new ChangeStatefulSet(ObjectReference.Of(surplus), [ShardNotes.Draining.To(true)], purpose));
+                steps.Add(new ChangeStatefulSet(ObjectReference.Of(surplus), [ShardAnnotations.Draining.To(true)], purpose));
             }
         }
 
@@ -34,32 +34,32 @@ public static class RecordOperation
         }
 
         var set = ObjectReference.Of(first);
-        var notes = MovePace.End(view, plan);
+        var annotations = MovePace.End(view, plan);
         var goal = SlotGoal.Annotation.To(plan.Kind is null && view.IsFormed ? null : plan.Goal);
         if (goal.Changes(first))
         {
-            notes.Add(goal);
+            annotations.Add(goal);
         }
 
         if (plan.Kind is { } kind && kind != plan.Operation?.Kind)
         {
-            notes.Add(Operation.Annotation.To(new(kind, view.Observation.At)));
-            notes.Add(MovePace.Begin(view, plan));
+            annotations.Add(Operation.Annotation.To(new(kind, view.Observation.At)));
+            annotations.Add(MovePace.Begin(view, plan));
             steps.Add(Record(Announce(view, plan, kind)) with { Event = kind.ToString() });
         }
         else if (plan is { Kind: null, Operation: not null } && view.IsFormed)
         {
-            notes.Add(Operation.Annotation.Removal);
+            annotations.Add(Operation.Annotation.Removal);
             steps.Add(Record(Conclude(view, plan)) with { Event = "Balanced" });
         }
-        else if (notes.Count > 0)
+        else if (annotations.Count > 0)
         {
             steps.Add(Record("record where slots go, or how long they took"));
         }
 
         return RuleResult.Of(steps);
 
-        ChangeStatefulSet Record(string purpose) => new(set, notes, purpose) { IsClusterWide = true };
+        ChangeStatefulSet Record(string purpose) => new(set, annotations, purpose) { IsClusterWide = true };
     }
 
     static string Announce(ClusterView view, SlotPlan plan, OperationKind kind)

@@ -82,14 +82,14 @@ public static class RemoveReplicas
             return Handovers.Plan(view, set, master, staying, $"{master} is to be removed");
         }
 
-        var notes = new List<NoteChange>();
+        var annotations = new List<AnnotationChange>();
         if (view.Spec.Storage is { WhenScaled: VolumeRetention.Delete })
         {
-            notes.Add(ShardNotes.RetiredClaims.To(podCount));
+            annotations.Add(ShardAnnotations.RetiredClaims.To(podCount));
         }
 
         var purpose = $"StatefulSet {set.Metadata.Name} runs {Plural.Of(podCount, "pod")} instead of {set.Spec!.Replicas}";
-        var change = new ChangeStatefulSet(ObjectReference.Of(set), notes, purpose)
+        var change = new ChangeStatefulSet(ObjectReference.Of(set), annotations, purpose)
         {
             Replicas = podCount,
             ResourceVersion = set.Metadata.ResourceVersion,
@@ -103,12 +103,12 @@ public static class RemoveReplicas
     /// <summary>Deletes the volumes of removed replicas if <c>whenScaled</c> was and still is Delete.</summary>
     static IReadOnlyList<IStep> RemoveClaims(ClusterView view, V1StatefulSet set, int shard)
     {
-        if (!ShardNotes.RetiredClaims.IsOn(set))
+        if (!ShardAnnotations.RetiredClaims.IsOn(set))
         {
             return [];
         }
 
-        if (ShardNotes.RetiredClaims.Read(set) is { } first
+        if (ShardAnnotations.RetiredClaims.Read(set) is { } first
             && RetiredClaims.Delete(view, shard, Math.Max(first, set.Spec?.Replicas ?? 1)) is { Count: > 0 } deletions)
         {
             return deletions;
@@ -116,7 +116,7 @@ public static class RemoveReplicas
 
         var purpose = $"record that shard {shard} has no more volumes to delete";
         var reference = ObjectReference.Of(set);
-        return [new ChangeStatefulSet(reference, [ShardNotes.RetiredClaims.Removal], purpose)];
+        return [new ChangeStatefulSet(reference, [ShardAnnotations.RetiredClaims.Removal], purpose)];
     }
 
     /// <summary>Whether a handover that was requested a moment ago may still succeed.</summary>

@@ -42,10 +42,10 @@ public static class RemoveShards
             return remains;
         }
 
-        if (ShardNotes.Emptied.Read(set) is not { } emptied)
+        if (ShardAnnotations.Emptied.Read(set) is not { } emptied)
         {
             var message = $"record that shard {shard} is empty";
-            return RuleResult.Of([Record(set, ShardNotes.Emptied.To(view.Observation.At), message)]);
+            return RuleResult.Of([Record(set, ShardAnnotations.Emptied.To(view.Observation.At), message)]);
         }
 
         var rest = emptied + RedirectTime - view.Observation.At;
@@ -57,7 +57,7 @@ public static class RemoveShards
 
         var ids = members.Select(member => member.Id).ToList();
         var purpose = $"terminate the pods of the emptied shard {shard}";
-        var change = Record(set, ShardNotes.RetiredNodeIds.To(ids), purpose) with
+        var change = Record(set, ShardAnnotations.RetiredNodeIds.To(ids), purpose) with
         {
             Replicas = 0,
             ResourceVersion = set.Metadata.ResourceVersion,
@@ -113,8 +113,8 @@ public static class RemoveShards
         pod is { Server: null, NeverStarted: false }
         && pod.Container is not { State: { Terminated: not null } or { Waiting: not null } };
 
-    static ChangeStatefulSet Record(V1StatefulSet set, NoteChange note, string purpose) =>
-        new(ObjectReference.Of(set), [note], purpose);
+    static ChangeStatefulSet Record(V1StatefulSet set, AnnotationChange annotation, string purpose) =>
+        new(ObjectReference.Of(set), [annotation], purpose);
 
     static RuleResult DeleteObjects(ClusterView view, V1StatefulSet set, int shard)
     {
@@ -123,7 +123,7 @@ public static class RemoveShards
             return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", Slow));
         }
 
-        var ids = ShardNotes.RetiredNodeIds.Read(set) ?? [];
+        var ids = ShardAnnotations.RetiredNodeIds.Read(set) ?? [];
         if (view.Members.FirstOrDefault(member => ids.Any(id => Knows(member, id))) is { } witness)
         {
             var message = $"{witness} has not forgotten the servers of shard {shard} yet";

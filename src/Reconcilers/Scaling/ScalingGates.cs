@@ -83,6 +83,6 @@ public static class ScalingGates
     /// </summary>
     static string? FindUnmarkedShard(ClusterView view) => (
         from shard in view.SurplusShards
-        where !ShardNotes.Draining.Read(view.StatefulSet(shard))
+        where !ShardAnnotations.Draining.Read(view.StatefulSet(shard))
         select $"shard {shard} is not marked yet as one to be emptied").FirstOrDefault();
 }

@@ -30,14 +30,14 @@ public sealed class SlotPlan
         var rebalances = goesByNumber && MayEvenOut(view, shares);
         var even = SlotBalancer.Plan(shares, rebalances);
         var goal = Operation is null ? null : SlotGoal.Annotation.Read(view.StatefulSet(0));
-        var noted = goal?.FindMoves(view, shares);
-        var weighed = goesByNumber ? WeighScaling(view, shares, noted, rebalances, isEven: even.Count == 0)
+        var recorded = goal?.FindMoves(view, shares);
+        var weighed = goesByNumber ? WeighScaling(view, shares, recorded, rebalances, isEven: even.Count == 0)
             : Operation is null ? PlanAgainstSkew(view, shares)
-            : noted is not null && IsStillHarmless(view, noted) ? noted
+            : recorded is not null && IsStillHarmless(view, recorded) ? recorded
             : null;
 
         Goal = weighed is null ? null
-            : weighed == noted ? goal
+            : weighed == recorded ? goal
             : SlotGoal.For(view, weighed);
         Transfers = weighed ?? even;
         Remaining = Transfers.Sum(transfer => transfer.Slots.Count) + Jobs.Sum(job => job.Slots.Count);
@@ -154,17 +154,17 @@ public sealed class SlotPlan
     IReadOnlyList<SlotTransfer>? WeighScaling(
         ClusterView view,
         IReadOnlyList<ShardShare> shares,
-        IReadOnlyList<SlotTransfer>? noted,
+        IReadOnlyList<SlotTransfer>? recorded,
         bool rebalances,
         bool isEven)
     {
-        if (noted is null)
+        if (recorded is null)
         {
             var isApproved = view.Spec.Rebalance is { Mode: RebalanceMode.Manual, Measure: RebalanceMeasure.Slots };
             return isEven || (rebalances && isApproved) ? null : Weighing.PlanScaling(view, shares, rebalances);
         }
 
-        return !Fit(noted) && Weighing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh) ? fresh : noted;
+        return !Fit(recorded) && Weighing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh) ? fresh : recorded;
 
         bool Fit(IReadOnlyList<SlotTransfer> moves) => view.AllowsEviction || MemoryCheck.Fit(view, Holders, moves);
     }

@@ -61,17 +61,17 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
                 askedAt = context.Time.GetTimestamp();
                 if (await IsOverAsync())
                 {
-                    NotePause();
+                    RecordPause();
                     return;
                 }
             }
         }
         catch (RedisTimeoutException)
         {
-            NotePause();
+            RecordPause();
         }
 
-        void NotePause() => job.Size.Learn(job.Slots, context.Time.GetElapsedTime(askedAt) + (Interval / 2));
+        void RecordPause() => job.Size.Learn(job.Slots, context.Time.GetElapsedTime(askedAt) + (Interval / 2));
 
         async Task<bool> IsOverAsync() =>
             (await context.ReadNodesAsync(job.Source, token)).Myself?.Slots.Overlaps(job.Slots) != true;

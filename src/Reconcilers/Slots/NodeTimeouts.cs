@@ -42,7 +42,7 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
             return "another large key is being moved";
         }
 
-        await NoteAsync(new(from, context.Time.GetUtcNow()), cancellationToken);
+        await AnnotateAsync(new(from, context.Time.GetUtcNow()), cancellationToken);
         return await SetAsync(servers, to, cancellationToken);
     }
 
@@ -64,7 +64,7 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
         var refusal = await SetAsync(servers, value, cancellationToken);
         if (refusal is null)
         {
-            await NoteAsync(null, cancellationToken);
+            await AnnotateAsync(null, cancellationToken);
         }
 
         return refusal;
@@ -98,8 +98,8 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
         }
     }
 
-    Task NoteAsync(RaisedTimeout? note, CancellationToken cancellationToken) =>
-        set.NoteAsync<V1StatefulSet>(context.Kubernetes, RaisedTimeout.Annotation.To(note), cancellationToken);
+    Task AnnotateAsync(RaisedTimeout? raised, CancellationToken cancellationToken) =>
+        set.AnnotateAsync<V1StatefulSet>(context.Kubernetes, RaisedTimeout.Annotation.To(raised), cancellationToken);
 
     static string Text(TimeSpan value) => $"{(long)value.TotalMilliseconds}";
 

@@ -43,7 +43,7 @@ public static class RecoverUnclaimedSlots
         }
 
         // If a shard has no master left, its last one may have owned slots that no server remembers.
-        var isLoss = SurvivingCopies.NotesOfLostNodes(view).Any();
+        var isLoss = SurvivingCopies.FindLostMembers(view).Any();
         var alive = SurvivingCopies.FindInShardsWithoutMaster(view);
         foreach (var (master, slots) in Share(view, free))
         {

@@ -14,7 +14,7 @@ public sealed record AofRepair(
         new("slotwise.dev/aof-repair", Carrier.Pod, Lasts.WithObject, Codecs.Of(Parse));
 
     public static AofRepair? Of(Member member) =>
-        Annotation.Read(member.Pod.Pod) is { } note && note.Process == member.Server.Info.RunId ? note : null;
+        Annotation.Read(member.Pod.Pod) is { } repair && repair.Process == member.Server.Info.RunId ? repair : null;
 
     /// <summary>
     /// Whether the append-only file needs a rewrite: the volume was full, and no rewrite that began later has

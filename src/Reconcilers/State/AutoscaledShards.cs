@@ -33,9 +33,9 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     /// </summary>
     public static RedisCluster ApplyTo(RedisCluster cluster, ClusterObjects objects)
     {
-        var (spec, note) = (cluster.Spec, Read(cluster, objects));
-        var shards = spec.Autoscaling is not null ? note?.Shards ?? CountPresent(cluster, objects)
-            : note?.Asked == spec.Shards ? Math.Max(note.Shards, spec.Shards)
+        var (spec, stored) = (cluster.Spec, Read(cluster, objects));
+        var shards = spec.Autoscaling is not null ? stored?.Shards ?? CountPresent(cluster, objects)
+            : stored?.Asked == spec.Shards ? Math.Max(stored.Shards, spec.Shards)
             : spec.Shards;
         if (spec.Autoscaling is { } range && range.MinShards <= range.MaxShards)
         {
@@ -55,9 +55,9 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     static int CountPresent(RedisCluster cluster, ClusterObjects objects)
     {
         var sets = objects.StatefulSets.Where(set => Belongs(set, cluster)).Select(set => set.Metadata).ToList();
-        var isNew = !sets.Exists(ShardNotes.Formed.Read);
+        var isNew = !sets.Exists(ShardAnnotations.Formed.Read);
         var claims = objects.Claims.Where(claim => isNew && !VolumeClaims.WillBeDeleted(claim, cluster));
-        return sets.Where(set => !ShardNotes.Draining.Read(set))
+        return sets.Where(set => !ShardAnnotations.Draining.Read(set))
             .Concat(claims.Select(claim => claim.Metadata))
             .Select(metadata => ClusterMetadata.ShardOf(metadata) + 1 ?? 0)
             .Append(cluster.Spec.Shards)

@@ -168,11 +168,11 @@ public sealed class ClusterInformers
 
         var nodeName = (current ?? old)!.Metadata.Name;
         var pods = Caches.Pods.List().Where(pod => pod.Spec?.NodeName == nodeName);
-        var noted = Caches.StatefulSets.List().Where(set => MemberNote.ReadAll(set).Any(note => note.NodeName == nodeName));
+        var annotated = Caches.StatefulSets.List().Where(set => MemberAnnotation.ReadAll(set).Any(entry => entry.NodeName == nodeName));
         var gateways = Caches.Clusters.List().Select(cluster => NamespacedName.Of(cluster))
             .Where(cluster => Caches.GatewayPods(cluster)?.Any(pod => pod.Spec?.NodeName == nodeName) == true);
         return pods.Select(pod => ClusterCaches.OwnerOf(pod))
-            .Concat(noted.Select(set => ClusterCaches.OwnerOf(set)))
+            .Concat(annotated.Select(set => ClusterCaches.OwnerOf(set)))
             .OfType<NamespacedName>()
             .Concat(gateways)
             .Distinct();

@@ -189,7 +189,7 @@ public sealed record ClusterObservation
         {
             // While a StatefulSet is being recreated, its annotations are in its saved copy.
             var sets = Objects.StatefulSets.Concat(SavedStatefulSet.All(this).Select(saved => saved.Set));
-            return sets.Any(set => set.Metadata.IsControlledBy(Cluster.Metadata.Uid) && ShardNotes.Formed.Read(set));
+            return sets.Any(set => set.Metadata.IsControlledBy(Cluster.Metadata.Uid) && ShardAnnotations.Formed.Read(set));
         }
     }
 

@@ -88,7 +88,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
                 : null,
         };
         var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.AskAsync));
-        var notes = objects.StatefulSets.SelectMany(MemberNote.ReadAll).ToList();
+        var annotations = objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).ToList();
         var observation = new ClusterObservation
         {
             At = time.GetUtcNow(),
@@ -101,8 +101,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             Objects = objects,
             Pods = pods,
             EarlierPods = FindEarlierPods(cluster, objects, labelled),
-            EndedPods = [.. notes.Select(note => note.PodUid).Where(caches.EndedPods.Contains)],
-            Nodes = FindNodes(notes, pods),
+            EndedPods = [.. annotations.Select(entry => entry.PodUid).Where(caches.EndedPods.Contains)],
+            Nodes = FindNodes(annotations, pods),
             Doors = doors,
             Published = published,
             Archiver = archiver,
@@ -229,10 +229,10 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
            select pod.Metadata.Name!,
     ];
 
-    List<NodeObservation> FindNodes(IReadOnlyList<MemberNote> notes, IReadOnlyList<PodObservation> pods)
+    List<NodeObservation> FindNodes(IReadOnlyList<MemberAnnotation> annotations, IReadOnlyList<PodObservation> pods)
     {
         var names = new SortedSet<string>(pods.Select(pod => pod.NodeName), StringComparer.Ordinal);
-        names.UnionWith(notes.Select(note => note.NodeName));
+        names.UnionWith(annotations.Select(entry => entry.NodeName));
         var nodes = names.Select(name => caches.Nodes.Get(new NamespacedName("", name))).OfType<V1Node>();
         return [.. nodes.Select(NodeObservation.Of)];
     }

@@ -10,7 +10,7 @@ public sealed class ClusterView
     readonly ILookup<int, Member> _byShard;
     readonly ILookup<NodeId?, Member> _byMaster;
     readonly ILookup<string?, V1StatefulSet> _setsByName;
-    readonly ILookup<string?, MemberNote> _notesBySet;
+    readonly ILookup<string?, MemberAnnotation> _annotationsBySet;
     readonly OrderedDictionary<int, Member?> _masterByShard = [];
     readonly OrderedDictionary<string, object?> _derived = [];
     bool? _mastersAgree;
@@ -41,9 +41,9 @@ public sealed class ClusterView
 
         var sets = observation.Objects.StatefulSets.Where(IsOurs).ToList();
         _setsByName = sets.ToLookup(set => set.Metadata.Name);
-        _notesBySet = sets.SelectMany(MemberNote.ReadAll, (set, note) => (set.Metadata.Name, Note: note))
-            .ToLookup(noted => noted.Name, noted => noted.Note);
-        Notes = [.. _notesBySet.SelectMany(notes => notes)];
+        _annotationsBySet = sets.SelectMany(MemberAnnotation.ReadAll, (set, entry) => (set.Metadata.Name, Entry: entry))
+            .ToLookup(pair => pair.Name, pair => pair.Entry);
+        MemberAnnotations = [.. _annotationsBySet.SelectMany(entries => entries)];
         foreach (var shard in _byShard)
         {
             _masterByShard[shard.Key] = ChooseMaster(shard);
@@ -125,7 +125,7 @@ public sealed class ClusterView
     /// <summary>
     /// Where each server last ran, from the member annotations: the only record of its node once its pod is gone.
     /// </summary>
-    public IReadOnlyList<MemberNote> Notes { get; }
+    public IReadOnlyList<MemberAnnotation> MemberAnnotations { get; }
 
     /// <summary>The ConfigMap; null if it does not exist or this cluster does not control it.</summary>
     public V1ConfigMap? ConfigMap => Observation.Objects.ConfigMaps.FirstOrDefault(map =>
@@ -235,8 +235,8 @@ public sealed class ClusterView
     public V1StatefulSet? StatefulSet(int shard) =>
         _setsByName[ClusterNames.Shard(Observation.Key.Name, shard)].FirstOrDefault();
 
-    /// <summary>Returns the <see cref="Notes"/> that are stored on one StatefulSet.</summary>
-    public IReadOnlyList<MemberNote> NotesOn(V1StatefulSet set) => [.. _notesBySet[set.Metadata.Name]];
+    /// <summary>Returns the <see cref="MemberAnnotations"/> that are stored on one StatefulSet.</summary>
+    public IReadOnlyList<MemberAnnotation> AnnotationsOn(V1StatefulSet set) => [.. _annotationsBySet[set.Metadata.Name]];
 
     /// <summary>Whether this cluster controls the object, and not an earlier cluster of the same name.</summary>
     public bool IsOurs(IKubernetesObject obj) => obj.Metadata.IsControlledBy(Observation.Cluster.Metadata.Uid);
@@ -267,7 +267,7 @@ public sealed class ClusterView
             : owners.OrderByDescending(Stays).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
 
         bool Stays(Member master) =>
-            Notes.Any(note => note.IsMaster && note.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
+            MemberAnnotations.Any(entry => entry.IsMaster && entry.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
     }
 
     bool AgreeWithFirstMaster(IEnumerable<Member> members) =>

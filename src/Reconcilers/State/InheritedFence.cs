@@ -21,20 +21,20 @@ public static class InheritedFence
             return null;
         }
 
-        var noted = seen.Objects.Claims.Where(claim => !VolumeClaims.WillBeDeleted(claim, seen.Cluster))
+        var recorded = seen.Objects.Claims.Where(claim => !VolumeClaims.WillBeDeleted(claim, seen.Cluster))
             .Select(Annotation.Read)
             .OfType<WriteRecord>()
             .MaxBy(record => (record.HidesKeys, record.IsHandedOver, record.Stage));
-        return seen.SuccessorToken is { } token && token != noted?.OwnToken
-            ? (noted ?? new WriteRecord()) with { IsHandedOver = true, OwnToken = token }
-            : noted;
+        return seen.SuccessorToken is { } token && token != recorded?.OwnToken
+            ? (recorded ?? new WriteRecord()) with { IsHandedOver = true, OwnToken = token }
+            : recorded;
     }
 
     /// <summary>
     /// Returns the PVC annotation for a record. It omits the proof that the keys are unchanged. It also omits the order
     /// to keep a former source read-only, as the user may have gone back to that source.
     /// </summary>
-    public static NoteChange NoteFor(WriteRecord record) => Annotation.To(
+    public static AnnotationChange AnnotationFor(WriteRecord record) => Annotation.To(
         record.Stage == FollowStage.Following ? record with { IsUnchanged = false, Restore = null, Done = null }
         : record is { OwnToken: null, Half: null } ? null
         : new WriteRecord

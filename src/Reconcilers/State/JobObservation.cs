@@ -24,7 +24,7 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     /// <summary>Whether another cluster may be restoring from these backups, which suspends retention.</summary>
     public bool MayBeRead { get; init; }
 
-    /// <summary>When the cluster last lost keys: see <see cref="LossNote"/>.</summary>
+    /// <summary>When the cluster last lost keys: see <see cref="KeyLossAnnotation"/>.</summary>
     public DateTimeOffset? KeysLostAt { get; init; }
 
     /// <summary>The backups that retention kept, according to the latest backup Job that reported them.</summary>

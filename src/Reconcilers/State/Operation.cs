@@ -23,7 +23,7 @@ public sealed record Operation(OperationKind Kind, DateTimeOffset Start)
     public static readonly Annotation<Operation> Annotation =
         new("slotwise.dev/operation", Carrier.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    static Operation? Parse(string note) => note.Split(' ') is [var kind, var start]
+    static Operation? Parse(string text) => text.Split(' ') is [var kind, var start]
         && Enum.TryParse<OperationKind>(kind, out var parsed)
         && DateTimeOffset.TryParse(start, CultureInfo.InvariantCulture, out var time)
             ? new Operation(parsed, time)

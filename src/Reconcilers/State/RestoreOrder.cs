@@ -34,7 +34,7 @@ public sealed record RestoreOrder(RedisRestore Resource, RedisBackup? Source)
                 "NoSuchBackup",
                 $"spec.from.backup: RedisBackup {name} {(Source is null ? "does not exist" : "has no files")}: name "
                 + "one that kubectl get redisbackups.redis.slotwise.dev shows as Completed, or an id"),
-            { From.Id: RedisRestoreSource.BeforeLoss } when LossNote.Of(secret) is null => new JobReport(
+            { From.Id: RedisRestoreSource.BeforeLoss } when KeyLossAnnotation.Of(secret) is null => new JobReport(
                 "NoSuchBackup",
                 $"spec.from.id: {Spec.From.Id}: no loss of keys is recorded: name another id, or wait until the lost "
                 + "slots are served empty"),

@@ -52,7 +52,7 @@ public sealed class RestoreState
 
         // An empty start counts only for the current generation, as the user may have corrected the store since.
         if (Runs is [{ Report: { Reason: JobReport.StartedEmpty } empty } run, ..]
-            && JobNotes.MadeFrom.Read(run.Job)?.Split(' ')[0] == $"{seen.Cluster.Metadata.Generation}")
+            && JobAnnotations.MadeFrom.Read(run.Job)?.Split(' ')[0] == $"{seen.Cluster.Metadata.Generation}")
         {
             return empty;
         }

@@ -21,13 +21,13 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
     /// <summary>
     /// The annotations to restore. They are written separately, so that they do not become part of what is applied.
     /// </summary>
-    public IEnumerable<NoteChange> Notes => NoteChanges.CopyOf(Set.Metadata).Where(note => IsKept(note.Name));
+    public IEnumerable<AnnotationChange> KeptAnnotations => AnnotationChanges.CopyOf(Set.Metadata).Where(change => IsKept(change.Name));
 
     /// <summary>The StatefulSet to apply, without the old uid and the separately restored annotations.</summary>
     public V1StatefulSet Desired => Set with
     {
         Metadata = (Set.Metadata with { Uid = null, Annotations = null })
-            .With(NoteChanges.CopyOf(Set.Metadata).Except(Notes)),
+            .With(AnnotationChanges.CopyOf(Set.Metadata).Except(KeptAnnotations)),
     };
 
     /// <summary>The StatefulSet that is saved for a shard of this cluster; null if there is none.</summary>
@@ -49,9 +49,9 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
         observation.Objects.ConfigMaps.Concat<IKubernetesObject>(observation.Objects.Claims).Where(Annotation.IsOn);
 
     /// <summary>Returns the annotation that saves the desired StatefulSet with the live one's annotations.</summary>
-    public static NoteChange NoteFor(V1StatefulSet desired, V1StatefulSet live)
+    public static AnnotationChange AnnotationFor(V1StatefulSet desired, V1StatefulSet live)
     {
-        var kept = NoteChanges.CopyOf(live.Metadata).Where(note => IsKept(note.Name));
+        var kept = AnnotationChanges.CopyOf(live.Metadata).Where(change => IsKept(change.Name));
         var saved = desired with { Metadata = desired.Metadata.With(kept) with { Uid = live.Metadata.Uid } };
         return Annotation.To(saved);
     }
@@ -63,7 +63,7 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
     static bool IsKept(string annotation) =>
         annotation.StartsWith(ClusterMetadata.AnnotationPrefix, StringComparison.Ordinal)
         && annotation != ObjectApplier.StampAnnotation.Name
-        && annotation != ShardNotes.SeenTemplate.Name;
+        && annotation != ShardAnnotations.SeenTemplate.Name;
 
     /// <summary>Parses the annotation. Invalid text is ignored, as other API clients can write it too.</summary>
     static V1StatefulSet? Parse(string text)

@@ -12,7 +12,7 @@ public sealed record TrialNotes(IReadOnlyList<Trial> Trials)
     const string DirectivePrefix = "spec.config.";
 
     public static readonly Annotation<TrialNotes> Annotation =
-        new("slotwise.dev/trials", Carrier.ConfigMap, Lasts.WhileNeeded, new(Parse, notes => notes.Text));
+        new("slotwise.dev/trials", Carrier.ConfigMap, Lasts.WhileNeeded, new(Parse, annotation => annotation.Text));
 
     /// <summary>The canary test that is running; null if none is.</summary>
     public Trial? Running => Trials.FirstOrDefault(trial => trial.Run is not null);

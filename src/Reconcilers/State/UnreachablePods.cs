@@ -36,7 +36,7 @@ public static class UnreachablePods
         // If a user scaled a shard to 0, its volumes still hold its data. Only a shard that the operator emptied has
         // nothing left.
         var replicas = set.Spec?.Replicas ?? 0;
-        var isEmptied = ShardNotes.RetiredNodeIds.IsOn(set);
+        var isEmptied = ShardAnnotations.RetiredNodeIds.IsOn(set);
         var isStopped = replicas == 0 && !isEmptied;
         var isWanted = ClusterMetadata.ShardOf(set.Metadata) < spec.Shards;
         return isStopped || isWanted ? Math.Max(replicas, spec.NodesPerShard) : replicas;

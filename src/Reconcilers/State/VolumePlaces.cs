@@ -14,7 +14,7 @@ public static class VolumePlaces
     public static async Task<ClusterObservation> AddToAsync(
         ClusterObservation seen, LastingResults lasting, IKubernetesApi api, TimeProvider time)
     {
-        var mayMove = seen.Objects.StatefulSets.Any(set => MoveNote.Annotation.Read(set)?.IsDue(seen.At) == true);
+        var mayMove = seen.Objects.StatefulSets.Any(set => RescheduleAnnotation.Annotation.Read(set)?.IsDue(seen.At) == true);
         var readings = (
             from pod in seen.Pods
             where pod.StartProblem is { Reason: "Unschedulable" } || (mayMove && pod.Server is { IsMaster: false })

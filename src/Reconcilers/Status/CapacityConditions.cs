@@ -96,7 +96,7 @@ static class CapacityConditions
 
         // Hysteresis keeps the condition from flapping when demand is right at the limit.
         var lacks = demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1);
-        return isRetrying || (lacks && shards < range.MaxShards && Autoscale.NoteOf(view)?.RetryAfter > 0)
+        return isRetrying || (lacks && shards < range.MaxShards && Autoscale.AnnotationOf(view)?.RetryAfter > 0)
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "
                     + $"nodes, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")
             : lacks && shards == range.MaxShards

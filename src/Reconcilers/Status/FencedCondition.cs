@@ -7,13 +7,13 @@ namespace Slotwise.Reconcilers.Status;
 static class FencedCondition
 {
     public static IEnumerable<Condition> Judge(ClusterView view) =>
-        FenceNote.AreKept(view) ? [FindRefusal(view) ?? JudgeProtection(view)] : [];
+        FenceAnnotation.AreKept(view) ? [FindRefusal(view) ?? JudgeProtection(view)] : [];
 
     /// <summary>
     /// Returns the requeue delay while a fence blocks writes, as no event signals a replica's return.
     /// </summary>
     public static TimeSpan? FindInterval(ClusterView view) =>
-        FenceNote.AreKept(view) && FindRefusal(view) is not null ? TimeSpan.FromSeconds(2) : null;
+        FenceAnnotation.AreKept(view) && FindRefusal(view) is not null ? TimeSpan.FromSeconds(2) : null;
 
     static Condition? FindRefusal(ClusterView view) => view.Masters.FirstOrDefault(master =>
         IsRaised(master) && master.Server is { Info.GoodReplicas: 0, Slots.IsEmpty: false }) is { } closed
@@ -67,12 +67,12 @@ static class FencedCondition
         }
 
         var replicas = view.MembersOf(shard).Where(member => member.Server.IsInSync).ToList();
-        var isNoted = FenceNote.Of(view.StatefulSet(shard)) is { Proof: not null } note && note.Master == master.Id;
+        var isRecorded = FenceAnnotation.Of(view.StatefulSet(shard)) is { Proof: not null } recorded && recorded.Master == master.Id;
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
             : replicas.Exists(replica => replica.Pod.NodeName == master.Pod.NodeName)
                 ? $"has its master and a replica on node {master.Pod.NodeName}: see spec.scheduling.hosts"
             : Fence.HasStrangers(master.Server.Info, replicas.Count) ? $"has an extra replication client on {master}"
-            : isNoted && IsRaised(master) ? null
+            : isRecorded && IsRaised(master) ? null
             : "waits for its fence";
     }
 

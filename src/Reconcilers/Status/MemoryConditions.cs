@@ -10,7 +10,7 @@ static class MemoryConditions
         [.. JudgeThrottling(view.Observation.Memory), .. JudgePressure(view)];
 
     /// <summary>Returns the Warning event for an intervention of the memory safeguards.</summary>
-    public static (string Reason, string Note) Describe(InterventionCount one) => one.Kind switch
+    public static (string Reason, string Message) Describe(InterventionCount one) => one.Kind switch
     {
         Intervention.ClientBuffers => (
             "ClientsDisconnected",

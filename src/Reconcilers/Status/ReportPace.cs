@@ -47,7 +47,7 @@ sealed class ReportPace(TimeProvider time)
 
     /// <summary>Remembers a status that was written.</summary>
     /// <param name="cluster">The cluster as it was before the write.</param>
-    public void Note(RedisCluster cluster, RedisClusterStatus status)
+    public void Record(RedisCluster cluster, RedisClusterStatus status)
     {
         lock (_gate)
         {

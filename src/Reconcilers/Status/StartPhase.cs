@@ -58,5 +58,5 @@ public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
             : UsualStart.AwaitsVolume(pod));
 
     static bool HasServed(ClusterView view, PodObservation pod) =>
-        pod.IsReady || view.Notes.Any(note => note.PodUid == pod.Uid);
+        pod.IsReady || view.MemberAnnotations.Any(recorded => recorded.PodUid == pod.Uid);
 }

@@ -10,7 +10,7 @@ public static class StartReport
     /// <summary>The maximum age of a reported start or kill. An older one was reported already or is stale.</summary>
     static readonly TimeSpan Young = TimeSpan.FromMinutes(1);
 
-    public static IEnumerable<(EventType Type, string Reason, string Note)> Of(ClusterObservation observation)
+    public static IEnumerable<(EventType Type, string Reason, string Message)> Of(ClusterObservation observation)
     {
         var killed = observation.Pods
             .Where(pod => MemoryKill.Is(pod.LastEnd) && observation.At - pod.LastEnd!.FinishedAt < Young);
@@ -49,7 +49,7 @@ public static class StartReport
                     yield return (
                         EventType.Warning,
                         "KeysLost",
-                        $"{lost} empty, because the annotation {PodNotes.StartEmpty} allows it. "
+                        $"{lost} empty, because the annotation {PodAnnotations.StartEmpty} allows it. "
                         + "An unreachable replica may still have the keys");
                     break;
             }

@@ -82,15 +82,15 @@ public static class StatusBuilder
         }
 
         // There is no slot plan while some slots are unserved, so the number left to move is unknown then.
-        var noted = Operation.Annotation.Read(view.StatefulSet(0));
+        var recorded = Operation.Annotation.Read(view.StatefulSet(0));
         var plan = SlotPlan.Of(view);
-        if ((plan?.Kind ?? noted?.Kind) is { } kind)
+        if ((plan?.Kind ?? recorded?.Kind) is { } kind)
         {
             return new RedisClusterOperation
             {
                 Kind = kind.ToString(),
                 SlotsRemaining = plan?.Remaining,
-                StartTime = noted?.Start,
+                StartTime = recorded?.Start,
             };
         }
 

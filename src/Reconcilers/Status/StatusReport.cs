@@ -28,7 +28,7 @@ public static class StatusReport
     };
 
     /// <summary>Returns the events for conditions that changed between two statuses.</summary>
-    public static IEnumerable<(EventType Type, string Reason, string Note)> Transitions(
+    public static IEnumerable<(EventType Type, string Reason, string Message)> Transitions(
         ClusterView view,
         RedisClusterStatus? before,
         RedisClusterStatus after)

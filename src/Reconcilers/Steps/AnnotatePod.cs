@@ -4,32 +4,32 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>Sets or removes an annotation of a pod.</summary>
-public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string Description, StepOutcome Done)
+public sealed record AnnotatePod(ObjectReference Pod, AnnotationChange Change, string Description, StepOutcome Done)
     : IObjectStep
 {
     /// <summary>The annotations whose changes are too routine for <c>slotwise plan</c> to list.</summary>
     static readonly StoredValue[] Routine =
-        [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation, PodNotes.UnreadySince];
+        [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation, PodAnnotations.UnreadySince];
 
     public StepLabel Label => new("annotate-pod", Pod.Name);
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        await Pod.NoteAsync<V1Pod>(api, Note, cancellationToken);
+        await Pod.AnnotateAsync<V1Pod>(api, Change, cancellationToken);
         return Done;
     }
 
     public void Project(ProjectedCluster cluster)
     {
-        if (Note.Text is null)
+        if (Change.Text is null)
         {
-            cluster.Change(Pod.Name, server => server.Pod = server.Pod with { Metadata = server.Pod.Metadata.With(Note) });
+            cluster.Change(Pod.Name, server => server.Pod = server.Pod with { Metadata = server.Pod.Metadata.With(Change) });
         }
 
-        if (Note.Name == FileRequest.Credentials.Name)
+        if (Change.Name == FileRequest.Credentials.Name)
         {
             // Simulate that the kubelet updates the files, and that the probe reports their stamp.
-            var stamp = FileRequest.Credentials.Codec.Read(Note.Text)?.Stamp;
+            var stamp = FileRequest.Credentials.Codec.Read(Change.Text)?.Stamp;
             var title = $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}";
             cluster.Change(Pod.Name, server =>
                 server.Config = ProjectedObjects.With(server.Config, [new(VolumeReport.Directive, title)]));
@@ -37,5 +37,5 @@ public sealed record AnnotatePod(ObjectReference Pod, NoteChange Note, string De
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        Array.Exists(Routine, routine => routine.Name == Note.Name) ? [] : [this.Repairs()];
+        Array.Exists(Routine, routine => routine.Name == Change.Name) ? [] : [this.Repairs()];
 }

@@ -2,10 +2,10 @@ namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>Changes the annotations of a PVC and removes labels, without affecting its volume or pod.</summary>
 /// <param name="Claim">The PVC. A later one of the same name is left alone.</param>
-/// <param name="Notes">The annotations to set or remove.</param>
+/// <param name="Annotations">The annotations to set or remove.</param>
 public sealed record ChangeClaim(
     ObjectReference Claim,
-    IReadOnlyList<NoteChange> Notes,
+    IReadOnlyList<AnnotationChange> Annotations,
     string Description) : IObjectStep, IQuietRepair
 {
     /// <summary>Labels to remove.</summary>
@@ -16,7 +16,7 @@ public sealed record ChangeClaim(
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var labels = Unlabel.Select(label => KeyValuePair.Create<string, JsonNode?>(label, null));
-        var metadata = NoteChanges.Patch(Notes);
+        var metadata = AnnotationChanges.Patch(Annotations);
         metadata["labels"] = new JsonObject(labels);
         try
         {

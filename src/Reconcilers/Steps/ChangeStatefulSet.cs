@@ -8,10 +8,10 @@ namespace Slotwise.Reconcilers.Steps;
 /// stays as it is, so no pod is replaced.
 /// </summary>
 /// <param name="Set">The StatefulSet. A later one of the same name is left alone.</param>
-/// <param name="Notes">The annotations to set or remove.</param>
+/// <param name="Annotations">The annotations to set or remove.</param>
 public sealed record ChangeStatefulSet(
     ObjectReference Set,
-    IReadOnlyList<NoteChange> Notes,
+    IReadOnlyList<AnnotationChange> Annotations,
     string Description) : IObjectStep
 {
     /// <summary>The new number of pods; null leaves it unchanged.</summary>
@@ -35,7 +35,7 @@ public sealed record ChangeStatefulSet(
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = NoteChanges.Patch(Notes, ResourceVersion);
+        var metadata = AnnotationChanges.Patch(Annotations, ResourceVersion);
         try
         {
             var spec = Replicas is { } replicas ? new JsonObject { ["replicas"] = replicas } : null;
@@ -52,7 +52,7 @@ public sealed record ChangeStatefulSet(
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Objects.Note<V1StatefulSet>(Set.Name, Notes);
+        cluster.Objects.Annotate<V1StatefulSet>(Set.Name, Annotations);
         cluster.Objects.Change<V1StatefulSet>(Set.Name, set =>
             set with { Spec = set.Spec! with { Replicas = Replicas ?? set.Spec.Replicas } });
     }

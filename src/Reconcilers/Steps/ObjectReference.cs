@@ -9,9 +9,9 @@ public sealed record ObjectReference(string Namespace, string Name, string Uid)
         new(metadata.NamespaceProperty ?? "", metadata.Name ?? "", metadata.Uid ?? "");
 
     /// <summary>Sets or removes an annotation.</summary>
-    public Task NoteAsync<T>(IKubernetesApi api, NoteChange note, CancellationToken cancellationToken)
+    public Task AnnotateAsync<T>(IKubernetesApi api, AnnotationChange change, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
-        PatchAsync<T>(api, NoteChanges.Patch([note]), spec: null, cancellationToken);
+        PatchAsync<T>(api, AnnotationChanges.Patch([change]), spec: null, cancellationToken);
 
     /// <summary>Merges fields into the metadata and, if given, into the spec.</summary>
     public Task<T> PatchAsync<T>(IKubernetesApi api, JsonObject metadata, JsonObject? spec, CancellationToken token)

@@ -12,10 +12,10 @@ public static class WorkerFiles
     public static TimeSpan? FindInterval(ClusterView view)
     {
         IEnumerable<V1Pod> pods = [.. view.Observation.Follower.Pods ?? [], .. view.Observation.Archiver?.Pods ?? []];
-        var notes = from pod in pods
+        var requests = from pod in pods
                     where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
                     select FileRequest.Files.Read(pod);
-        return notes.Any(note => note?.At is not null) ? TellsAgainAfter : null;
+        return requests.Any(request => request?.At is not null) ? TellsAgainAfter : null;
     }
 
     /// <summary>Whether a running pod may lack this Secret version, as it has not had both refreshes yet.</summary>
@@ -29,11 +29,11 @@ public static class WorkerFiles
         var version = secret.Metadata.ResourceVersion ?? "";
         var what = $"refresh the files of {pod.Metadata.Name}";
         var told = FileRequest.Files.Read(pod);
-        var note = told?.Stamp != version ? new FileRequest(version, now)
+        var request = told?.Stamp != version ? new FileRequest(version, now)
             : (now - told.At)?.Duration() >= TellsAgainAfter ? new FileRequest(version)
             : null;
-        return note is null || pod is not { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+        return request is null || pod is not { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
             ? []
-            : [new AnnotatePod(ObjectReference.Of(pod), FileRequest.Files.To(note), what, new(StepResult.Done, what))];
+            : [new AnnotatePod(ObjectReference.Of(pod), FileRequest.Files.To(request), what, new(StepResult.Done, what))];
     }
 }

@@ -11,7 +11,7 @@ public static class EndVolumeChange
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
     [
         .. from shard in RollState.Of(view).Shards
-           let listed = ShardNotes.OutdatedClaims.Read(shard.Set)
+           let listed = ShardAnnotations.OutdatedClaims.Read(shard.Set)
            where (listed is not null || StorageChoice.Former.IsOn(shard.Set)) && !shard.IsDue
            from step in Plan(view, shard, listed ?? [])
            select step,
@@ -24,7 +24,7 @@ public static class EndVolumeChange
         if (left.Count == 0)
         {
             var purpose = $"record that shard {shard.Shard} has no more volumes to replace";
-            NoteChange[] removals = [ShardNotes.OutdatedClaims.Removal, StorageChoice.Former.Removal];
+            AnnotationChange[] removals = [ShardAnnotations.OutdatedClaims.Removal, StorageChoice.Former.Removal];
             return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), removals, purpose)];
         }
 

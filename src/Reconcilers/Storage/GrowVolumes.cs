@@ -144,7 +144,7 @@ public static class GrowVolumes
 
         var label = RedisClusterLabels.Instance;
         var purpose = $"remove the label {label} from PVC {claim.Metadata.Name}, as other tools delete by it";
-        return new ChangeClaim(ObjectReference.Of(claim), Notes: [], purpose) { Unlabel = [label] };
+        return new ChangeClaim(ObjectReference.Of(claim), Annotations: [], purpose) { Unlabel = [label] };
     }
 
     /// <summary>Formats the PVC's true conditions, such as a file system resize that awaits a pod restart.</summary>

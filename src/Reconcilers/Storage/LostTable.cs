@@ -23,7 +23,7 @@ static class LostTable
             return Format(owner.Id, owner.ConfigEpoch, owner.Slots.Except(view.Owners.Claimed));
         }
 
-        var id = view.Notes.FirstOrDefault(note => note.Pod == pod.Name)?.Id ?? spare;
+        var id = view.MemberAnnotations.FirstOrDefault(annotation => annotation.Pod == pod.Name)?.Id ?? spare;
         var epoch = view.Members.Select(member => member.Server.Cluster.CurrentEpoch).DefaultIfEmpty().Max() + 1;
         if (owner is not null)
         {

@@ -53,17 +53,17 @@ public static class RecreateStatefulSets
             case var live when live.Metadata.Uid == saved.Set.Metadata.Uid:
                 return RuleResult.Of([new ForgetSavedSet(saved.Holder, ObjectReference.Of(live))]);
 
-            case var live when FindMissingNotes(saved, live) is { Count: > 0 } notes:
+            case var live when FindMissingAnnotations(saved, live) is { Count: > 0 } annotations:
                 var purpose = $"restore the annotations of StatefulSet {live.Metadata.Name}";
-                return wait with { Steps = [new ChangeStatefulSet(ObjectReference.Of(live), notes, purpose)] };
+                return wait with { Steps = [new ChangeStatefulSet(ObjectReference.Of(live), annotations, purpose)] };
 
             default:
                 return null;
         }
     }
 
-    static List<NoteChange> FindMissingNotes(SavedStatefulSet saved, V1StatefulSet live) =>
-        [.. saved.Notes.ExceptBy(NoteChanges.CopyOf(live.Metadata).Select(note => note.Name), note => note.Name)];
+    static List<AnnotationChange> FindMissingAnnotations(SavedStatefulSet saved, V1StatefulSet live) =>
+        [.. saved.KeptAnnotations.ExceptBy(AnnotationChanges.CopyOf(live.Metadata).Select(annotation => annotation.Name), annotation => annotation.Name)];
 }
 
 /// <summary>Removes the saved copy of a StatefulSet, unless another one has been saved meanwhile.</summary>
@@ -87,7 +87,7 @@ public sealed record ForgetSavedSet(IKubernetesObject Holder, ObjectReference? S
             }
         }
 
-        var removal = NoteChanges.Patch([SavedStatefulSet.Annotation.Removal], Holder.Metadata.ResourceVersion);
+        var removal = AnnotationChanges.Patch([SavedStatefulSet.Annotation.Removal], Holder.Metadata.ResourceVersion);
         var holder = ObjectReference.Of(Holder);
         Task removing = Holder is V1ConfigMap
             ? holder.PatchAsync<V1ConfigMap>(api, removal, spec: null, cancellationToken)

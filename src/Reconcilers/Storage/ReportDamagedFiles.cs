@@ -44,7 +44,7 @@ public static class ReportDamagedFiles
             : "with every write that can still be read";
         return $"{problem}, and no other server has the keys of shard {pod.Shard}. {string.Concat(silent)}"
             + $"To start it {effect}, run: kubectl annotate pod {pod.Name} -n {view.Observation.Key.Namespace} "
-            + $"--overwrite {PodNotes.StartEmpty}={value}";
+            + $"--overwrite {PodAnnotations.StartEmpty}={value}";
     }
 
     static bool IsSnapshot(FileDamage damage) => Path.GetExtension(damage.File) == ".rdb";
@@ -94,7 +94,7 @@ public static class ReportDamagedFiles
         set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata) && set.Scripts.Hash != view.Observation.Scripts.Hash);
 
     static bool WasMaster(ClusterView view, PodObservation pod) =>
-        view.Notes.Any(note => note.Pod == pod.Name && note.IsMaster);
+        view.MemberAnnotations.Any(annotation => annotation.Pod == pod.Name && annotation.IsMaster);
 
     static IEnumerable<PodObservation> Siblings(ClusterView view, PodObservation pod) =>
         view.Observation.Pods.Where(other => other.Shard == pod.Shard && other.Name != pod.Name);

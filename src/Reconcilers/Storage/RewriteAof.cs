@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Storage;
 
 /// <summary>Records the attempt in a pod annotation, and sends BGREWRITEAOF to the pod's server.</summary>
-public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, AofRepair Note) : IRepair
+public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, AofRepair Annotation) : IRepair
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "persistence");
 
@@ -19,7 +19,7 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        await Pod.NoteAsync<V1Pod>(context.Kubernetes, AofRepair.Annotation.To(Note), cancellationToken);
+        await Pod.AnnotateAsync<V1Pod>(context.Kubernetes, AofRepair.Annotation.To(Annotation), cancellationToken);
         var answer = await context.ExecuteAsync(
             Server, [Info], FindObstacle, BorrowedRights.Around(ServerCommands.RewriteAof), cancellationToken);
         if (answer.Replies is [{ ErrorCode: "NOPERM" }, ..])
@@ -33,7 +33,7 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
 
     string? FindObstacle(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers) => Info.Read(answers[0]) switch
     {
-        var info when info.RunId != Note.Process => $"{Server} has restarted",
+        var info when info.RunId != Annotation.Process => $"{Server} has restarted",
         { IsAofWriteOk: false } => $"the volume of {Server} is full again",
         { IsAofBehind: true } => $"{Server} has begun a rewrite by itself",
         _ => null,

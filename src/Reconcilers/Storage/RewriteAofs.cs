@@ -23,15 +23,15 @@ public static class RewriteAofs
 
     static RuleResult Plan(ClusterView view, Member member)
     {
-        var (info, noted, now) = (member.Server.Info, AofRepair.Of(member), view.Observation.At);
+        var (info, recorded, now) = (member.Server.Info, AofRepair.Of(member), view.Observation.At);
         if (member.Server.Volume == VolumeLevel.Full)
         {
-            var note = AofRepair.Annotation.To(new(info.RunId, noted?.AskedAt, Counts: null));
+            var annotation = AofRepair.Annotation.To(new(info.RunId, recorded?.AskedAt, Counts: null));
             var what = $"record that the volume of {member} is full";
-            var record = new WriteNote<V1Pod>(ObjectReference.Of(member.Pod.Pod), note, what);
+            var record = new AnnotateObject<V1Pod>(ObjectReference.Of(member.Pod.Pod), annotation, what);
             return Await(member, "it is rewritten once there is free space: raise spec.storage.size") with
             {
-                Steps = note.Changes(member.Pod.Pod) ? [record] : [],
+                Steps = annotation.Changes(member.Pod.Pod) ? [record] : [],
             };
         }
 
@@ -50,7 +50,7 @@ public static class RewriteAofs
             return Await(member, $"a rewrite needs a fork. {lack}");
         }
 
-        if (now - noted?.AskedAt < BetweenAttempts)
+        if (now - recorded?.AskedAt < BetweenAttempts)
         {
             var logs = $"kubectl logs {member} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
             return Await(member, $"the last rewrite did not repair it, and is repeated within a minute: see {logs}");

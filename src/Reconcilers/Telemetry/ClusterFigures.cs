@@ -99,8 +99,8 @@ public sealed record ClusterFigures
             ArchiveLag = ArchiveLag.After(before?.ArchiveLag, view, status),
             OldestBaseAt = view.Observation.Archiver?.Answer?.Report?.OldestBaseAt,
             LastBackupTime = status.LastBackupTime,
-            KeysLostAt = LossNote.Of(view.Observation.CredentialsSecret)?.At,
-            LostSlots = LossNote.Of(view.Observation.CredentialsSecret)?.Lost?.Slots,
+            KeysLostAt = KeyLossAnnotation.Of(view.Observation.CredentialsSecret)?.At,
+            LostSlots = KeyLossAnnotation.Of(view.Observation.CredentialsSecret)?.Lost?.Slots,
             FollowLag = writes is { Report: null } && before?.Follower?.SyncedAt is { } known
                 ? view.Observation.At - known
                 : writes?.Lag,

@@ -5,10 +5,10 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>Starts a canary test: records it, and then sets the value on exactly the recorded process.</summary>
-/// <param name="Note">The step that records this test as the running one.</param>
+/// <param name="Record">The step that records this test as the running one.</param>
 /// <param name="Give">The step that sets the value on the canary alone.</param>
 /// <param name="Generation">The generation of the RedisCluster for which a rejection remains valid.</param>
-public sealed record GiveValue(NoteTrials Note, MemberReference Server, IStep Give, long? Generation) : IStep
+public sealed record GiveValue(NoteTrials Record, MemberReference Server, IStep Give, long? Generation) : IStep
 {
     /// <summary>The maximum length of a recorded rejection. It quotes the value, and annotations are limited.</summary>
     const int MaxRefusal = 1000;
@@ -24,19 +24,19 @@ public sealed record GiveValue(NoteTrials Note, MemberReference Server, IStep Gi
 
     public string Description => $"try {Trial.Field} on {Server}";
 
-    Trial Trial => Note.After.Running!;
+    Trial Trial => Record.After.Running!;
 
-    public static GiveValue Of(ClusterView view, TrialNotes notes, NewValue value, Member first) => new(
-        NoteTrials.Of(view, notes, $"record that {first} tries {value.Field}"),
+    public static GiveValue Of(ClusterView view, TrialNotes records, NewValue value, Member first) => new(
+        NoteTrials.Of(view, records, $"record that {first} tries {value.Field}"),
         first.MemberRef,
         value.GiveTo(first),
         view.Observation.Cluster.Metadata.Generation);
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (await Note.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } notNoted)
+        if (await Record.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } notRecorded)
         {
-            return notNoted;
+            return notRecorded;
         }
 
         var (replies, doubt) = await context.ExecuteAsync(Server.Server, CheckRole, [WhoAreYou], cancellationToken);
@@ -60,7 +60,7 @@ public sealed record GiveValue(NoteTrials Note, MemberReference Server, IStep Gi
 
     public void Project(ProjectedCluster cluster)
     {
-        Note.Project(cluster);
+        Record.Project(cluster);
         Give.Project(cluster);
     }
 
@@ -71,6 +71,6 @@ public sealed record GiveValue(NoteTrials Note, MemberReference Server, IStep Gi
 
     /// <summary>Aborts the test. The server did not get the value, so a later crash must not be blamed on it.</summary>
     Task<StepOutcome> EndAsync(TrialFailure? failure, StepContext context, CancellationToken cancellationToken) =>
-        (Note with { Before = Note.After, After = Note.After.With(Trial with { Run = null, Failure = failure }) })
+        (Record with { Before = Record.After, After = Record.After.With(Trial with { Run = null, Failure = failure }) })
         .ExecuteAsync(context.Kubernetes, cancellationToken);
 }

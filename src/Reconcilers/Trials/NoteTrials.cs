@@ -43,7 +43,7 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
 
         if (After.Text != Before.Text)
         {
-            var metadata = NoteChanges.Patch([TrialNotes.Annotation.To(After)], live.Metadata.ResourceVersion);
+            var metadata = AnnotationChanges.Patch([TrialNotes.Annotation.To(After)], live.Metadata.ResourceVersion);
             await Map.PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         }
 
@@ -51,7 +51,7 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Note<V1ConfigMap>(Map.Name, TrialNotes.Annotation.To(After));
+        cluster.Objects.Annotate<V1ConfigMap>(Map.Name, TrialNotes.Annotation.To(After));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

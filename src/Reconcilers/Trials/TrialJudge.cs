@@ -137,10 +137,10 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         if (Age.Duration() > LongestGiving)
         {
             var untaken = _trial with { Run = null, UntakenSince = _trial.UntakenSince ?? Run.Since };
-            return With(NoteTrials.Of(view, Notes(untaken), $"record that {Run.Pod} has not taken {value.Field}"));
+            return With(NoteTrials.Of(view, RecordsWith(untaken), $"record that {Run.Pod} has not taken {value.Field}"));
         }
 
-        return With(GiveValue.Of(view, Notes(_trial with { Run = Run with { IsUnanswered = false } }), value, member));
+        return With(GiveValue.Of(view, RecordsWith(_trial with { Run = Run with { IsUnanswered = false } }), value, member));
     }
 
     /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
@@ -153,8 +153,8 @@ sealed class TrialJudge(ClusterView view, NewValue value)
         return With(new PassTrial(
             member.Reference,
             Run.Process,
-            NoteTrials.Of(view, Notes(passed), $"record that {Run.Pod} works with {value.Field}"),
-            NoteTrials.Of(view, Notes(lapsed), $"record that {Run.Pod} takes no new connection")));
+            NoteTrials.Of(view, RecordsWith(passed), $"record that {Run.Pod} works with {value.Field}"),
+            NoteTrials.Of(view, RecordsWith(lapsed), $"record that {Run.Pod} takes no new connection")));
     }
 
     RuleResult Fail(string harm, string evidence)
@@ -165,18 +165,18 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             $"{value.Field}: {Run.Pod} {harm} after it got this value, so no other server gets it. {evidence}. "
             + "Correct the value or take it back. If the value was not the cause, try it again with "
             + $"kubectl annotate configmap {map} -n {ns} {TrialNotes.Annotation}-");
-        var notes = Notes(_trial with { Run = null, Failure = failure });
-        return With(NoteTrials.Of(view, notes, $"record that {value.Field} has harmed {Run.Pod}"));
+        var records = RecordsWith(_trial with { Run = null, Failure = failure });
+        return With(NoteTrials.Of(view, records, $"record that {value.Field} has harmed {Run.Pod}"));
     }
 
     RuleResult Interrupt(string why) =>
-        With(NoteTrials.Of(view, Notes(_trial with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
+        With(NoteTrials.Of(view, RecordsWith(_trial with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
 
     RuleResult GoOn(TrialRun? run = null) => run is null || run == Run
         ? RuleResult.Of(TryNewValues.WaitFor(view, value, Run))
-        : With(NoteTrials.Of(view, Notes(_trial with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
+        : With(NoteTrials.Of(view, RecordsWith(_trial with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
 
     RuleResult With(IStep step) => new([step], [TryNewValues.WaitFor(view, value, Run)], []);
 
-    TrialNotes Notes(Trial trial) => TrialNotes.Of(view).With(trial);
+    TrialNotes RecordsWith(Trial trial) => TrialNotes.Of(view).With(trial);
 }

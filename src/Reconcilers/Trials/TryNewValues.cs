@@ -61,10 +61,10 @@ public static class TryNewValues
     static RuleResult BeginNext(ClusterView view, List<NewValue> values)
     {
         // A field's test record is dropped once its value is in the startup files or has left the spec.
-        var notes = TrialNotes.Of(view);
+        var records = TrialNotes.Of(view);
         var kept = new TrialNotes(
         [
-            .. from trial in notes.Trials
+            .. from trial in records.Trials
                where values.Exists(value => value.Field == trial.Field)
                select trial with { Run = null },
         ]);
@@ -78,12 +78,12 @@ public static class TryNewValues
         }
 
         return new RuleResult(
-            kept.Text == notes.Text ? [] : [NoteTrials.Of(view, kept, "forget the canary tests that are over")],
+            kept.Text == records.Text ? [] : [NoteTrials.Of(view, kept, "forget the canary tests that are over")],
             [.. due.Take(1).Select(WaitForServer)],
             []);
     }
 
-    static RuleResult Begin(ClusterView view, TrialNotes notes, NewValue value, Member first)
+    static RuleResult Begin(ClusterView view, TrialNotes records, NewValue value, Member first)
     {
         var (pod, info) = (first.Pod, first.Server.Info);
         var run = new TrialRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, first.Server.IsInSync, view.Observation.At)
@@ -92,7 +92,7 @@ public static class TryNewValues
         };
         var earlier = value.FindTrial(view) ?? new Trial(value.Field, value.Fingerprint, PassedOn: []);
         var trial = earlier with { Run = run, Failure = null };
-        var step = GiveValue.Of(view, notes.With(trial), value, first);
+        var step = GiveValue.Of(view, records.With(trial), value, first);
         return new RuleResult([step], [WaitFor(view, value, run)], []);
     }
 

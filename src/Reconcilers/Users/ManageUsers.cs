@@ -38,7 +38,7 @@ public static class ManageUsers
         [
             .. from wanted in access.Users
                let user = access.Admit(wanted)
-               where user is not null && access.IsNoted(user)
+               where user is not null && access.IsRecorded(user)
                let lacking = access.Lacking(user, wanted)
                    .Where(server => !FirstPassword.Holds(view, user, server))
                    .ToList()

@@ -34,13 +34,13 @@ public static class NewRules
                 + "write %R~, %W~ or ~ before the pattern")
         : null;
 
-    internal static NewValue Describe(ClusterView view, AclUser user, RuleReadings readings, bool isNoted)
+    internal static NewValue Describe(ClusterView view, AclUser user, RuleReadings readings, bool isRecorded)
     {
         List<Member> servers = [.. view.Members.Where(member => member.Server.Users is not null)];
         return new NewValue(
             FieldOf(user),
             user.RulesHash,
-            isNoted ? servers : [],
+            isRecorded ? servers : [],
             servers.FindAll(server => !readings.AreAmong(user, server.Server.Users!)),
             first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), readings)
             {

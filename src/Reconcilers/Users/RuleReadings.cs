@@ -21,7 +21,7 @@ public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
     {
         try
         {
-            return JsonNode.Parse(text) is JsonObject notes ? None.With(notes) : None;
+            return JsonNode.Parse(text) is JsonObject entries ? None.With(entries) : None;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {
@@ -55,10 +55,10 @@ public sealed record RuleReadings(IReadOnlyDictionary<string, string> ByUser)
         return With([KeyValuePair.Create(user.Name, (JsonNode?)string.Join(' ', [.. known, reported.Reading]))]);
     }
 
-    RuleReadings With(IEnumerable<KeyValuePair<string, JsonNode?>> notes)
+    RuleReadings With(IEnumerable<KeyValuePair<string, JsonNode?>> entries)
     {
         var readings = new SortedDictionary<string, string>(ByUser.ToDictionary(), StringComparer.Ordinal);
-        foreach (var (name, words) in notes)
+        foreach (var (name, words) in entries)
         {
             readings[name] = words?.GetValue<string>() ?? "";
         }

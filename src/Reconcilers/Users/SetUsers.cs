@@ -42,7 +42,7 @@ public sealed record SetUsers(
 
         if (run.Readings.ToString() != Readings.ToString())
         {
-            await Secret.NoteAsync<V1Secret>(
+            await Secret.AnnotateAsync<V1Secret>(
                 context.Kubernetes, RuleReadings.Annotation.To(run.Readings), cancellationToken);
         }
 
@@ -66,7 +66,7 @@ public sealed record SetUsers(
             readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
 
-        cluster.Objects.Note<V1Secret>(Secret.Name, RuleReadings.Annotation.To(readings));
+        cluster.Objects.Annotate<V1Secret>(Secret.Name, RuleReadings.Annotation.To(readings));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>

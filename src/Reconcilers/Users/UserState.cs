@@ -118,7 +118,7 @@ public sealed class UserState
         || Credentials.IsOwn(user)
         || _before?.Find(user.Name)?.Rules == AclUser.Parse(user.Line)!.Rules
             ? null
-            : _view.GetOrDerive($"rules of {user}", view => NewRules.Describe(view, user, Readings, IsNoted(user)));
+            : _view.GetOrDerive($"rules of {user}", view => NewRules.Describe(view, user, Readings, IsRecorded(user)));
 
     /// <summary>Returns the user's most recently replaced login that is still accepted; otherwise null.</summary>
     public OldLogin? OldLoginOf(string user) => _oldLogins.Where(old => old.User == user).MaxBy(old => old.Since);
@@ -169,16 +169,16 @@ public sealed class UserState
     /// Whether the Secret records the user, as it must before a server gets that user. Otherwise, if the operator
     /// crashed and the user was then removed from the spec, nothing would show that it has to be deleted.
     /// </summary>
-    public bool IsNoted(AclUser user) =>
-        Credentials.IsOwn(user) || _before?.Find(user.Name) is not null || FindNote(user) is not null;
+    public bool IsRecorded(AclUser user) =>
+        Credentials.IsOwn(user) || _before?.Find(user.Name) is not null || FindNewUserEntry(user) is not null;
 
-    OldLogin? FindNote(AclUser user) =>
+    OldLogin? FindNewUserEntry(AclUser user) =>
         _before?.OldLogins.FirstOrDefault(old => (old.User, old.Word) == (user.Name, OldLogin.New));
 
     IEnumerable<OldLogin> FindNew(List<AclUser> wanted) =>
         from user in wanted
         where InFile(user) is null
-        select FindNote(user) ?? new OldLogin(user.Name, OldLogin.New, _view.Observation.At);
+        select FindNewUserEntry(user) ?? new OldLogin(user.Name, OldLogin.New, _view.Observation.At);
 
     bool AreTakenEverywhere(NewValue rules) =>
         rules.IsProven(_view)

@@ -11,12 +11,12 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
     public RestoreOrder? Order { get; } =
         view.Observation.Jobs?.Restores?.FirstOrDefault(order => order.IsOpen && run.IsOf(order.Resource));
 
-    /// <summary>The prefix of <see cref="JobNotes.MadeFrom"/> on the Jobs of the current attempt.</summary>
+    /// <summary>The prefix of <see cref="JobAnnotations.MadeFrom"/> on the Jobs of the current attempt.</summary>
     public string JobStamp => $"{run.Id}-{run.Attempt}";
 
     public JobRun? Job =>
         _seen.Jobs?.Find(JobObjects.InPlaceName(_seen.Key.Name)) is { } found && view.IsOurs(found.Job)
-        && JobNotes.MadeFrom.Read(found.Job)?.Split(' ')[0] == JobStamp
+        && JobAnnotations.MadeFrom.Read(found.Job)?.Split(' ')[0] == JobStamp
             ? found
             : null;
 
@@ -38,7 +38,7 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
             FindSilent() ?? FindBackup() ?? FindHandMade() ?? FindHandSetPassword(),
         RestoreStage.Preparing => FindSilent() ?? FindOldFile(view),
         RestoreStage.ClosingWrites => FindOpen(ClosedWrites.Holds),
-        RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnnotedClaim(),
+        RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnannotatedClaim(),
         _ => null,
     };
 
@@ -72,7 +72,7 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
         where !isClosed(user)
         select $"waiting for {member} to restrict the ACL user {user}").FirstOrDefault();
 
-    string? FindUnnotedClaim() => (
+    string? FindUnannotatedClaim() => (
         from claim in _seen.Objects.Claims
         where InheritedFence.Annotation.Read(claim)?.Half is null
         select $"PVC {claim.Metadata.Name} does not record the restore yet").FirstOrDefault();

@@ -19,7 +19,7 @@ public sealed class WriteState
         _restores = restores;
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
         Now = stored ?? Open;
-        var next = Advance(NoteHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
+        var next = Advance(RecordHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
         next = CloseOrOpen(AdvanceRestores(next, isSpecInvalid: false), stored, view.Spec.ReadOnly == true);
         Next = stored is null && next == Open ? null : next;
     }
@@ -99,7 +99,7 @@ public sealed class WriteState
         };
     }
 
-    WriteRecord NoteHandover(WriteRecord record)
+    WriteRecord RecordHandover(WriteRecord record)
     {
         if (_view.Members.Select(BarOf).DefaultIfEmpty().Max() is >= WriteBar.FirstToken and var bar
             && bar != record.OwnToken)

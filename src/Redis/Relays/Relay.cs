@@ -47,7 +47,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     public async Task RunAsync(CancellationToken drain, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await using var draining = drain.Register(() => Note(ref _isDraining, true));
+        await using var draining = drain.Register(() => SetFlag(ref _isDraining, true));
         var directions = Task.WhenAll(RunToEndAsync(PassRepliesAsync, stop.Token), RunToEndAsync(PassRequestsAsync, stop.Token));
         await _ended.Task;
         await stop.CancelAsync();
@@ -101,7 +101,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
                 ArrayPool<byte>.Shared.Return(buffer);
             }
 
-            Note(ref _isInRequest, !scanner.IsBetweenRequests);
+            SetFlag(ref _isInRequest, !scanner.IsBetweenRequests);
             if (_hasRoom is { } hasRoom)
             {
                 await hasRoom.Task.WaitAsync(stop);
@@ -158,7 +158,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
 
             mayBlock = _conversation.OwesBlockingReply;
             hasGivenUp = _conversation.HasGivenUp;
-            Note(ref _clientHasEnded, true);
+            SetFlag(ref _clientHasEnded, true);
         }
 
         var isServerTold = (mayBlock || hasGivenUp) && await TryCloseSendingHalfAsync();
@@ -224,7 +224,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             lock (_lock)
             {
                 _isInReply = unscanned.Length > 0 || !scanner.IsBetweenReplies;
-                Note(ref _isPassingReplies, false);
+                SetFlag(ref _isPassingReplies, false);
             }
         }
     }
@@ -327,7 +327,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     }
 
     // Sets a state flag, then resumes reading requests or stops the relay if the new state allows it.
-    void Note(ref bool flag, bool value)
+    void SetFlag(ref bool flag, bool value)
     {
         lock (_lock)
         {

@@ -84,7 +84,7 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isLate, Cancella
             foreach (var (slot, keys) in some.Zip(names))
             {
                 // A key may have expired or moved meanwhile.
-                slot.Note([.. keys.Select(key => (key, sizes.Dequeue().TryGetInteger(out var bytes) ? bytes : 0))]);
+                slot.RecordSample([.. keys.Select(key => (key, sizes.Dequeue().TryGetInteger(out var bytes) ? bytes : 0))]);
             }
         }
     }

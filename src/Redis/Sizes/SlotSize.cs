@@ -30,7 +30,7 @@ public sealed class SlotSize(SlotStats stats)
     public double Estimate(double usualKey) => stats.Bytes ?? (_sampledBytes + (Math.Max(0, stats.Keys - Sampled)
         * (Sampled < TellingSample ? usualKey : (_sampledBytes - LargestKey) / (Sampled - 1.0))));
 
-    internal void Note(List<(byte[] Name, long Bytes)> keys)
+    internal void RecordSample(List<(byte[] Name, long Bytes)> keys)
     {
         keys.Sort((one, other) => other.Bytes.CompareTo(one.Bytes));
         Sampled = keys.Count;

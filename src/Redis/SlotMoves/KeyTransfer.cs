@@ -106,7 +106,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
             }
             else
             {
-                Note(batches[index], replies[index]);
+                HandleReply(batches[index], replies[index]);
             }
         }
     }
@@ -131,7 +131,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
         if (batch.Keys.Count > 0)
         {
-            Note(batch, (await TransferAsync([batch], isReplacing: true, cancellationToken))[0]);
+            HandleReply(batch, (await TransferAsync([batch], isReplacing: true, cancellationToken))[0]);
         }
     }
 
@@ -167,7 +167,7 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         return patience + (batches.Max(batch => batch.Keys.Max(key => MigratePace.ExpectedStall(key.Bytes))) * 4);
     }
 
-    void Note(ListedSlot batch, RespValue reply)
+    void HandleReply(ListedSlot batch, RespValue reply)
     {
         if (!reply.IsError)
         {

@@ -23,7 +23,7 @@ static class BackupListing
         string[][] rows =
         [
             ["ID", "NAMESPACE", "KEYS", "SIZE", "NOTES"],
-            .. backups.Select(one => new[] { one.Id, one.Namespace, $"{one.Keys}", ByteText.Of(one.Bytes), Note(one) }),
+            .. backups.Select(one => new[] { one.Id, one.Namespace, $"{one.Keys}", ByteText.Of(one.Bytes), Remarks(one) }),
         ];
         return TextLayout.Table(rows, TextLayout.TerminalWidth).TrimEnd();
     }
@@ -65,14 +65,14 @@ static class BackupListing
         return files;
     }
 
-    static string Note(Manifest backup)
+    static string Remarks(Manifest backup)
     {
-        string?[] notes =
+        string?[] remarks =
         [
             backup.Consistent ? null : "inconsistent",
             backup.Verified == Verification.Records ? null : "checksums only",
             backup.Encrypted ? "encrypted" : null,
         ];
-        return string.Join(", ", notes.OfType<string>().DefaultIfEmpty("-"));
+        return string.Join(", ", remarks.OfType<string>().DefaultIfEmpty("-"));
     }
 }

@@ -66,7 +66,7 @@ sealed record BackupUses(
     }
 
     /// <summary>Returns updates for the RedisBackups whose reports refer to the files or list them as held.</summary>
-    public IEnumerable<NoteResult> ListCorrections(string ns)
+    public IEnumerable<RecordBackupResult> ListCorrections(string ns)
     {
         var claimants = Claimants.ToList();
         var hasOwner = FindOwner(ns) is { } owner && (claimants is not [] || IsHere(owner.Spec.Backup!.Store, owner));

@@ -141,7 +141,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             var name = new NamespacedName(ns, ClusterNames.CredentialsSecret(id.Owner.Name));
             try
             {
-                lostAt = LossNote.Of(await source.Api.FindAsync<V1Secret>(name, token))?.At;
+                lostAt = KeyLossAnnotation.Of(await source.Api.FindAsync<V1Secret>(name, token))?.At;
             }
             catch (KubernetesApiException error) when (error.IsForbidden)
             {

@@ -139,7 +139,7 @@ sealed class Bundle(LiveApi api, Visit visit)
         {
             if (pods.Count == 0)
             {
-                NoteMissing($"the operator's log: no pod with the label {options.LabelSelector} was found");
+                RecordMissing($"the operator's log: no pod with the label {options.LabelSelector} was found");
             }
 
             return pods.Where(pod => pod.Metadata.NamespaceProperty == _seen.Key.Namespace).ToList() is [_, ..] own ? own : pods;
@@ -194,12 +194,12 @@ sealed class Bundle(LiveApi api, Visit visit)
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
         {
-            NoteMissing($"{what}: {line}");
+            RecordMissing($"{what}: {line}");
             return null;
         }
     }
 
-    void NoteMissing(string line)
+    void RecordMissing(string line)
     {
         lock (_missing)
         {

@@ -79,7 +79,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
 
     static JsonObject Patch(Promotion? promote, bool? readOnly, string? accepted) => new()
     {
-        ["metadata"] = NoteChanges.Patch([Preflight.Accepted.To(accepted)]),
+        ["metadata"] = AnnotationChanges.Patch([Preflight.Accepted.To(accepted)]),
         ["spec"] = new JsonObject
         {
             ["follow"] = new JsonObject { ["promote"] = promote?.ToString() },

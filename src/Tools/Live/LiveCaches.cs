@@ -26,8 +26,8 @@ static class LiveCaches
             : [];
         await Task.WhenAll(sets, secrets, maps, services, claims, policies, budgets, named, certificates, gateways);
 
-        var noted = (await sets).List().SelectMany(MemberNote.ReadAll).Select(note => note.NodeName);
-        var nodes = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(noted).Where(node => !string.IsNullOrEmpty(node)).Distinct();
+        var recordedNodes = (await sets).List().SelectMany(MemberAnnotation.ReadAll).Select(annotation => annotation.NodeName);
+        var nodes = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(recordedNodes).Where(node => !string.IsNullOrEmpty(node)).Distinct();
         return new ClusterCaches
         {
             Clusters = Listed<RedisCluster>.Of([cluster]),

@@ -20,13 +20,13 @@ public static class ModuleOutlook
         }
 
         var start = context.Time.GetTimestamp();
-        var note = search.From;
+        var progress = search.From;
         var outcome = new StepOutcome(StepResult.Done, "");
         try
         {
-            while (!note.IsDone && outcome.Result == StepResult.Done && IsInTime())
+            while (!progress.IsDone && outcome.Result == StepResult.Done && IsInTime())
             {
-                (note, outcome) = await search.SearchAsync(context, note, cancellationToken);
+                (progress, outcome) = await search.SearchAsync(context, progress, cancellationToken);
             }
         }
         catch (RedisException e)
@@ -35,7 +35,7 @@ public static class ModuleOutlook
         }
 
         return outcome.Result == StepResult.Refused ? (new Refusal("ModuleInUse", outcome.Message), null)
-            : note.IsDone ? default
+            : progress.IsDone ? default
             : (null, "Not all keys were searched for those of modules. The plan assumes that none exist.");
 
         bool IsInTime() => context.Time.GetElapsedTime(start) < LongestSearch;

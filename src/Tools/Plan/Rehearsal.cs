@@ -149,7 +149,7 @@ public sealed class Rehearsal
         steps.ForEach(step => step.Project(cluster));
         if (plan.Steps.Except(steps).OfType<SearchForUse>().FirstOrDefault() is { From.HasFound: false } refused)
         {
-            refused.Project(cluster, SearchNote.Found);
+            refused.Project(cluster, SearchProgress.Found);
         }
 
         var hasChanged = cluster.Changes > before;

@@ -21,7 +21,7 @@ public sealed class ReplaceRun(
     string WhatStays =>
         $"The operator goes on: see slotwise status {goal.Cluster.Name} -n {goal.Cluster.Namespace}. If it has not "
         + $"begun, withdraw the request with kubectl annotate pod {goal.Pod.Name} -n {goal.Cluster.Namespace} "
-        + $"{PodNotes.Replace}-";
+        + $"{PodAnnotations.Replace}-";
 
     /// <returns>What the servers have confirmed.</returns>
     public async Task<string> RunAsync(CancellationToken token)
@@ -49,7 +49,7 @@ public sealed class ReplaceRun(
     {
         try
         {
-            await ObjectReference.Of(pod.Pod).NoteAsync<V1Pod>(api, PodNotes.Replace.To(true), token);
+            await ObjectReference.Of(pod.Pod).AnnotateAsync<V1Pod>(api, PodAnnotations.Replace.To(true), token);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {

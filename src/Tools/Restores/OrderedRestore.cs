@@ -177,7 +177,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
         try
         {
             var approval = RedisRestore.Approve.To(status.Approval);
-            await ObjectReference.Of(restore).NoteAsync<RedisRestore>(api, approval, CancellationToken.None);
+            await ObjectReference.Of(restore).AnnotateAsync<RedisRestore>(api, approval, CancellationToken.None);
         }
         catch (KubernetesUnreachableException error)
         {

@@ -112,10 +112,10 @@ static class ClusterText
     public static string Full(ClusterPicture picture, int? width = null)
     {
         var details = Conditions(picture).Select(condition => condition.Line).Concat(Troubles(picture)).Select(line => $"  {line}\n");
-        var note = picture.IsRedisHidden ? $"{NotReachable}\n" : "";
+        var notice = picture.IsRedisHidden ? $"{NotReachable}\n" : "";
         return TextLayout.Wrap($"{Headline(picture)}\n{Progress(picture)}\n\n{string.Concat(details)}\n", width)
             + Table(picture, width ?? TextLayout.Standard)
-            + TextLayout.Wrap(note, width);
+            + TextLayout.Wrap(notice, width);
     }
 
     /// <summary>Explains why some table cells are empty.</summary>

@@ -70,7 +70,7 @@ public sealed class HistoryDecisionTests
         ledger.Add(new SampleRound(2, [Master("0-16383", 0)]));
 
         Assert.False(ledger.Settle());
-        Assert.Equal(1, Assert.Single(ledger.TakeNotes().Seconds).Second);
+        Assert.Equal(1, Assert.Single(ledger.TakeMetadata().Seconds).Second);
     }
 
     [Theory]
@@ -112,7 +112,7 @@ public sealed class HistoryDecisionTests
         {
             if (pace.Allows(default, HistoryTime.Of(second)))
             {
-                pace.Note(default, HistoryTime.Of(second));
+                pace.Record(default, HistoryTime.Of(second));
                 forks++;
             }
         }

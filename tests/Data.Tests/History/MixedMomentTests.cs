@@ -109,11 +109,11 @@ public sealed class MixedMomentTests
         ledger.Add(new SampleRound(second, [.. samples]));
         if (sawRestore)
         {
-            ledger.NoteRestore(second);
+            ledger.RecordRestore(second);
         }
 
         ledger.Settle();
-        _index = _index.With(new(second, Run), ledger.TakeNotes());
+        _index = _index.With(new(second, Run), ledger.TakeMetadata());
         return _index.FindMixed();
     }
 }

@@ -156,7 +156,7 @@ public sealed class ClusterJobTests
             CreationTimestamp = Given.Now.AddMinutes(-minutesAgo),
             Annotations = new Dictionary<string, string>
             {
-                [JobNotes.MadeFrom.Name] = $"{seen.Cluster.Metadata.Generation} False latest image",
+                [JobAnnotations.MadeFrom.Name] = $"{seen.Cluster.Metadata.Generation} False latest image",
             },
         };
         V1ContainerState state =

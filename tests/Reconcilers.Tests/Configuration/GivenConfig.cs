@@ -19,10 +19,10 @@ static class GivenConfig
         spec => spec with { Config = directives.ToDictionary() };
 
     /// <summary>The operator noted on the ConfigMap what it learnt from the servers.</summary>
-    public static Given Learnt(this Given given, Func<DirectiveNotes, DirectiveNotes> learn)
+    public static Given Learnt(this Given given, Func<DirectiveAnnotation, DirectiveAnnotation> learn)
     {
-        var notes = learn(DirectiveNotes.Of(null)).ToString();
-        return given.ConfigMap(map => Annotate(map, DirectiveNotes.Annotation.Name, notes));
+        var notes = learn(DirectiveAnnotation.Of(null)).ToString();
+        return given.ConfigMap(map => Annotate(map, DirectiveAnnotation.Annotation.Name, notes));
     }
 
     /// <summary>Somebody added lines to redis.conf.</summary>

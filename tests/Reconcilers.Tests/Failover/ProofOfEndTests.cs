@@ -74,7 +74,7 @@ public sealed class ProofOfEndTests
         },
         {
             "its pod is gone, and its host was not noted",
-            Gone().Host("host-0", _ => null).Noted(0, MemberNote.Annotation.Name, null),
+            Gone().Host("host-0", _ => null).Noted(0, MemberAnnotation.Annotation.Name, null),
             Unproven
         },
 

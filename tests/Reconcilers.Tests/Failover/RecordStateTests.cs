@@ -33,18 +33,18 @@ public sealed class RecordStateTests
         },
         {
             "the pod template was applied for the first time",
-            Given.Cluster(1).Noted(0, ShardNotes.SeenTemplate.Name, null),
+            Given.Cluster(1).Noted(0, ShardAnnotations.SeenTemplate.Name, null),
             "seen-template"
         },
         {
             "no pod has a stamp of the first release any more",
-            Given.Cluster(1).Noted(0, ShardNotes.FormerStamp.Name, "former stamp"),
+            Given.Cluster(1).Noted(0, ShardAnnotations.FormerStamp.Name, "former stamp"),
             "no former-stamp"
         },
         {
             "a pod still has a stamp of the first release",
             Given.Cluster(1)
-                .Noted(0, ShardNotes.FormerStamp.Name, "former stamp")
+                .Noted(0, ShardAnnotations.FormerStamp.Name, "former stamp")
                 .Pod("orders-0-0", pod => WithStamp(pod, "former"))
         },
 
@@ -166,10 +166,10 @@ public sealed class RecordStateTests
         return RuleResult.Of([.. steps.Select(TellNotes)]);
 
         static ChangeStatefulSet TellNotes(ChangeStatefulSet step) =>
-            step with { Description = string.Join("; ", step.Notes.OrderBy(note => note.Name).Select(Describe)) };
+            step with { Description = string.Join("; ", step.Annotations.OrderBy(note => note.Name).Select(Describe)) };
     }
 
-    static string Describe(NoteChange note)
+    static string Describe(AnnotationChange note)
     {
         var name = note.Name[ClusterMetadata.AnnotationPrefix.Length..];
         return (name, note.Text) switch
@@ -203,7 +203,7 @@ public sealed class RecordStateTests
     {
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [PodNotes.Template.Name] = stamp,
+            [PodAnnotations.Template.Name] = stamp,
         };
         return pod with { Pod = pod.Pod with { Metadata = pod.Pod.Metadata with { Annotations = annotations } } };
     }

@@ -99,7 +99,7 @@ public sealed class StartWithoutDataTests
     {
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [PodNotes.StartEmpty.Name] = new GivenServer(0, 0).Id.ToString(),
+            [PodAnnotations.StartEmpty.Name] = new GivenServer(0, 0).Id.ToString(),
         };
         return pod with { Pod = pod.Pod with { Metadata = pod.Pod.Metadata with { Annotations = annotations } } };
     }

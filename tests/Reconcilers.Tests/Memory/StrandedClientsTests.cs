@@ -49,7 +49,7 @@ public sealed class StrandedClientsTests
             var now = TimeSpan.FromSeconds(second);
             if (isOwnPause && second == pausedAt)
             {
-                clients.NotePause(until: now);
+                clients.RecordPause(until: now);
             }
 
             if (clients.TryBeginPoll(now)

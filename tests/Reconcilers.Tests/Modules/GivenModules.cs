@@ -56,7 +56,7 @@ static class GivenModules
     {
         var secret = seen.CredentialsSecret!;
         var notes = secret.Metadata.Annotations!.ToDictionary();
-        notes[SearchNote.Annotation.Name] = $"{ModuleState.Of(new(seen)).Search! with { Result = result }}";
+        notes[SearchProgress.Annotation.Name] = $"{ModuleState.Of(new(seen)).Search! with { Result = result }}";
         var noted = secret with { Metadata = secret.Metadata with { Annotations = notes } };
         return seen with { Objects = seen.Objects with { Secrets = [noted] } };
     });

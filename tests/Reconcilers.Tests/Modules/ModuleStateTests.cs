@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Reconcilers.Users;
 using Slotwise.Redis;
-using static Slotwise.Reconcilers.Modules.SearchNote;
+using static Slotwise.Reconcilers.Modules.SearchProgress;
 using static Slotwise.Reconcilers.Objects.ModuleStage;
 using static Slotwise.Reconcilers.Tests.Modules.GivenModules;
 

@@ -16,8 +16,8 @@ public sealed class RefuseUpdateTests
         { "a master would try the image", Loaded(Open, replicas: 0).Wants(OtherImage), "refuses: ModuleNeedsReplica" },
         { "the image changes without modules", Given.Cluster(2, 0).Wants(OtherImage) },
         { "a webhook has replaced the image", Loaded(Open, 0).StatefulSet(0, Pinned).StatefulSet(1, Pinned) },
-        { "a module in use is removed", Unwanted(Open).Searched(SearchNote.Found) },
-        { "its image goes too", Unwanted(Open).Wants(OtherImage).Searched(SearchNote.Found), "refuses: ModuleInUse" },
+        { "a module in use is removed", Unwanted(Open).Searched(SearchProgress.Found) },
+        { "its image goes too", Unwanted(Open).Wants(OtherImage).Searched(SearchProgress.Found), "refuses: ModuleInUse" },
         { "module and image may go", Unwanted(Leaving).Wants(OtherImage) },
     };
 

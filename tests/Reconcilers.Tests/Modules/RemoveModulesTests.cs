@@ -18,7 +18,7 @@ public sealed class RemoveModulesTests
         { "a replica is silent", Unwanted(Open).Silent("orders-0-1"), Searches, Waits },
         { "a master is silent", Unwanted(Open).Silent("orders-0-0"), Waits },
         { "a slot is open", Unwanted(Open).Server("orders-0-0", one => one.Migrating = [(1, "orders-1-0")]), Waits },
-        { "a refusal holds nothing else back", Unwanted(Open).Searched(SearchNote.Found), Searches },
+        { "a refusal holds nothing else back", Unwanted(Open).Searched(SearchProgress.Found), Searches },
         { "no shard has a replica", Unwanted(Open, replicas: 0), "refuses: ModuleNeedsReplica" },
         { "clients may still call the module", Unwanted(Closing).WithFiles(), Waits },
         { "a user was made by hand", Unwanted(Closing).WithFiles().Closed().HasApp("orders-1-1"), Waits },

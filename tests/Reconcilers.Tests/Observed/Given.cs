@@ -224,7 +224,7 @@ sealed class Given
     /// <summary>A noted failover, in which a replica was to replace its master.</summary>
     public Given Failover(string candidate, string master, double secondsAgo)
     {
-        var note = new FailoverNote(_servers[candidate].Id, _servers[master].Id, Now.AddSeconds(-secondsAgo));
+        var note = new FailoverEntry(_servers[candidate].Id, _servers[master].Id, Now.AddSeconds(-secondsAgo));
         return Noted(_servers[master].Shard, FailoverHistory.Annotation.Name, note.ToString());
     }
 
@@ -269,14 +269,14 @@ sealed class Given
         var notes = new SortedDictionary<string, string>(StringComparer.Ordinal);
         if (_wasFormed)
         {
-            notes[ShardNotes.Formed.Name] = "true";
-            notes[ShardNotes.SeenTemplate.Name] = SeenTemplate.NoteFor(set).Text!;
-            notes[MemberNote.Annotation.Name] = string.Join(
+            notes[ShardAnnotations.Formed.Name] = "true";
+            notes[ShardAnnotations.SeenTemplate.Name] = SeenTemplate.AnnotationFor(set).Text!;
+            notes[MemberAnnotation.Annotation.Name] = string.Join(
             ", ",
                 from server in _servers.Values
                 where server.Shard == shard
                 let isMaster = server.Follows is null
-                let note = new MemberNote(server.Pod, GivenObjects.UidOf(server), server.Host, server.Id)
+                let note = new MemberAnnotation(server.Pod, GivenObjects.UidOf(server), server.Host, server.Id)
                 select server.Noted(note with { IsMaster = isMaster, IsInSync = !isMaster }));
         }
 

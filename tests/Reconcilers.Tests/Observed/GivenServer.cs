@@ -93,5 +93,5 @@ sealed class GivenServer(int shard, int ordinal)
     public long? VoteRequests { get; set; } = 0;
 
     /// <summary>What was noted of it before this pass, where that differs from what is true now.</summary>
-    public Func<MemberNote, MemberNote> Noted { get; set; } = note => note;
+    public Func<MemberAnnotation, MemberAnnotation> Noted { get; set; } = note => note;
 }

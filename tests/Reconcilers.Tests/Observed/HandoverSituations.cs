@@ -177,7 +177,7 @@ static class HandoverSituations
     public static double? SecondsSinceItStoodDown(ClusterView view)
     {
         var master = view.MasterOf(0)!.Id;
-        var attempts = FailoverHistory.Of(view.StatefulSet(0)).Notes.Where(note => note.Master == master);
+        var attempts = FailoverHistory.Of(view.StatefulSet(0)).Entries.Where(note => note.Master == master);
         return attempts.Min(note => (double?)(view.Observation.At - note.At).TotalSeconds);
     }
 
@@ -186,7 +186,7 @@ static class HandoverSituations
     /// it.
     /// </summary>
     public static double? SecondsAsMaster(ClusterView view) =>
-        view.Notes.Min(note => (view.Observation.At - note.LastElection?.At)?.TotalSeconds);
+        view.MemberAnnotations.Min(note => (view.Observation.At - note.LastElection?.At)?.TotalSeconds);
 
     static string Print(Func<string, string?> read, params string[] names) =>
         string.Concat(names.Where(name => read(name) is not null).Select(name => $"{name}:{read(name)}\n"));

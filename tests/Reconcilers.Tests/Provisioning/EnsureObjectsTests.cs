@@ -85,7 +85,7 @@ public sealed class EnsureObjectsTests
         },
         {
             "a shard was to be removed and stays after all",
-            Given.Cluster(2).Noted(1, ShardNotes.Draining.Name, "true"),
+            Given.Cluster(2).Noted(1, ShardAnnotations.Draining.Name, "true"),
             "the shard of StatefulSet orders-1 stays"
         },
         {
@@ -97,7 +97,7 @@ public sealed class EnsureObjectsTests
             "a shard that is to be removed was stopped when it was empty",
             Given.Cluster(3)
                 .Wants(spec => spec with { Shards = 2 })
-                .Noted(2, ShardNotes.RetiredNodeIds.Name, "")
+                .Noted(2, ShardAnnotations.RetiredNodeIds.Name, "")
                 .StatefulSet(2, Stop)
         },
 
@@ -181,7 +181,7 @@ public sealed class EnsureObjectsTests
         Claims = [.. objects.Claims.Select(claim =>
         {
             var set = objects.StatefulSets.Single(set => claim.Metadata.Name!.Contains($"{set.Metadata.Name}-"));
-            var saved = SavedStatefulSet.NoteFor(set, set).Text!;
+            var saved = SavedStatefulSet.AnnotationFor(set, set).Text!;
             var annotations = new Dictionary<string, string> { [SavedStatefulSet.Annotation.Name] = saved };
             return claim with { Metadata = claim.Metadata with { Annotations = annotations } };
         })],

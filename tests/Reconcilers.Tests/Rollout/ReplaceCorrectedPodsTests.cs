@@ -13,11 +13,11 @@ public sealed class ReplaceCorrectedPodsTests
     [InlineData(1, true)]
     public void A_master_is_replaced_only_if_a_restart_has_taken_its_memory(int restarts, bool isReplaced)
     {
-        var note = new MemberNote("orders-0-0", "", "host-0", new GivenServer(0, 0).Id) { IsMaster = true };
+        var note = new MemberAnnotation("orders-0-0", "", "host-0", new GivenServer(0, 0).Id) { IsMaster = true };
         var given = Given.NewServers(2, 0).Silent(note.Pod).Pod(note.Pod, pod => WithOtherFiles(pod, restarts));
         note = note with { PodUid = given.Build().Observation.Pods[0].Uid };
 
-        var plan = ReplaceCorrectedPods.Plan(given.Noted(0, MemberNote.Annotation.Name, $"{note}").Build());
+        var plan = ReplaceCorrectedPods.Plan(given.Noted(0, MemberAnnotation.Annotation.Name, $"{note}").Build());
 
         Assert.Equal(isReplaced, plan.Steps.Any(step => step is ReplacePod));
     }

@@ -165,7 +165,7 @@ public sealed class ReplaceStuckPodsTests
         },
         {
             "another container crashes in a shard that never had slots",
-            NewImage(3).Rolled(2, 1).Noted(0, MemberNote.Annotation.Name, null).Observed(SidecarCrashes),
+            NewImage(3).Rolled(2, 1).Noted(0, MemberAnnotation.Annotation.Name, null).Observed(SidecarCrashes),
             Changes(0)
         },
         {
@@ -233,12 +233,12 @@ public sealed class ReplaceStuckPodsTests
         },
         {
             "a new shard with a server that ran is to have less memory than masters use",
-            NewImage(3, LessMemory).Servers(UsesMuchMemory).Noted(2, MemberNote.Annotation.Name, null)
+            NewImage(3, LessMemory).Servers(UsesMuchMemory).Noted(2, MemberAnnotation.Annotation.Name, null)
                 .Server("orders-2-0", Crashes).Server("orders-2-1", HasNoImage)
         },
         {
             "a new shard is to have less memory than masters use",
-            NewImage(3, LessMemory).Servers(UsesMuchMemory).Noted(2, MemberNote.Annotation.Name, null)
+            NewImage(3, LessMemory).Servers(UsesMuchMemory).Noted(2, MemberAnnotation.Annotation.Name, null)
                 .Server("orders-2-0", HasNoImage).Server("orders-2-1", HasNoImage),
             Changes(2) + ", resources"
         },
@@ -352,7 +352,7 @@ public sealed class ReplaceStuckPodsTests
     {
         Annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [PodNotes.Template.Name] = "failed",
+            [PodAnnotations.Template.Name] = "failed",
         },
     };
 

@@ -55,7 +55,7 @@ public sealed class TimeUnreadyCanariesTests
 
     static Given Unlinked() => Unready().Server(Canary, Info("master_link_status", "down"));
 
-    static Given Timed(Given given) => given.Marked(Canary, $"{PodNotes.UnreadySince}=2026-01-01T11:55:00Z");
+    static Given Timed(Given given) => given.Marked(Canary, $"{PodAnnotations.UnreadySince}=2026-01-01T11:55:00Z");
 
     static Action<GivenServer> Info(string field, string value) => server => server.Info[field] = value;
 }

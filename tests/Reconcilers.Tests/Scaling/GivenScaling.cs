@@ -24,7 +24,7 @@ static class GivenScaling
     /// <summary>Shard 2 is to be removed, and still has its slots.</summary>
     public static Given ScalingIn() => Given.Cluster(3)
         .Wants(spec => spec with { Shards = 2 })
-        .Noted(2, ShardNotes.Draining.Name, "true")
+        .Noted(2, ShardAnnotations.Draining.Name, "true")
         .Recorded(OperationKind.ScalingIn);
 
     /// <summary>How many slots each master owns, from slot 0 on.</summary>

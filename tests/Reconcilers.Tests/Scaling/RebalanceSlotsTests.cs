@@ -69,7 +69,7 @@ public sealed class RebalanceSlotsTests
         },
         {
             "the surplus shard is not marked yet",
-            ScalingIn().Noted(2, ShardNotes.Draining.Name, null),
+            ScalingIn().Noted(2, ShardAnnotations.Draining.Name, null),
             "waits: ScalingIn"
         },
 

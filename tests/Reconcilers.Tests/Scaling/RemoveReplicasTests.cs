@@ -115,7 +115,7 @@ public sealed class RemoveReplicasTests
 
         var step = Assert.IsType<RetirePods>(Assert.Single(RemoveReplicas.Plan(given.Build()).Steps));
 
-        var retired = step.Change.Notes.SingleOrDefault(note => note.Name == ShardNotes.RetiredClaims.Name);
+        var retired = step.Change.Annotations.SingleOrDefault(note => note.Name == ShardAnnotations.RetiredClaims.Name);
         Assert.Equal(first, retired?.Text);
         Assert.Equal((2, false), (step.Change.Replicas, step.MustBeEmpty));
     }
@@ -139,11 +139,11 @@ public sealed class RemoveReplicasTests
     /// <summary>A replica was removed, and its volume is left.</summary>
     static Given Removed(VolumeRetention retention, string firstClaim) => Given.Cluster(1, replicas: 2, storage: "1Gi")
         .MadeFrom(spec => spec with { ReplicasPerShard = 1, Storage = spec.Storage! with { WhenScaled = retention } })
-        .Noted(0, ShardNotes.RetiredClaims.Name, firstClaim)
+        .Noted(0, ShardAnnotations.RetiredClaims.Name, firstClaim)
         .Observed(observation => observation with { Pods = [.. observation.Pods.Where(pod => pod.Ordinal < 2)] });
 
     static string Handover(double secondsAgo) =>
-        new FailoverNote(IdOf("orders-0-0"), IdOf("orders-0-2"), Given.Now.AddSeconds(-secondsAgo)).ToString();
+        new FailoverEntry(IdOf("orders-0-0"), IdOf("orders-0-2"), Given.Now.AddSeconds(-secondsAgo)).ToString();
 
     static RedisClusterSpec TwoAtATime(RedisClusterSpec spec) =>
         spec with { Update = new RedisClusterUpdate { MaxParallelShards = 2 } };

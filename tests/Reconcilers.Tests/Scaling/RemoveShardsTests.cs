@@ -97,7 +97,7 @@ public sealed class RemoveShardsTests
     {
         var step = Assert.IsType<RetirePods>(Assert.Single(RemoveShards.Plan(Recorded(secondsAgo: 7).Build()).Steps));
 
-        Assert.Equal(Shard2, step.Change.Notes.Single(note => note.Name == ShardNotes.RetiredNodeIds.Name).Text);
+        Assert.Equal(Shard2, step.Change.Annotations.Single(note => note.Name == ShardAnnotations.RetiredNodeIds.Name).Text);
         Assert.Equal((0, true), (step.Change.Replicas, step.MustBeEmpty));
     }
 
@@ -112,12 +112,12 @@ public sealed class RemoveShardsTests
 
     /// <summary>The operator has recorded that.</summary>
     static Given Recorded(int secondsAgo) =>
-        Emptied().Noted(2, ShardNotes.Emptied.Name, $"{Given.Now.AddSeconds(-secondsAgo):O}");
+        Emptied().Noted(2, ShardAnnotations.Emptied.Name, $"{Given.Now.AddSeconds(-secondsAgo):O}");
 
     /// <summary>The pods of shard 2 have ended, and all nodes have forgotten them.</summary>
     static Given Ended(VolumeRetention retention = VolumeRetention.Retain) => Emptied(storage: "1Gi")
         .Wants(spec => spec with { Storage = spec.Storage! with { WhenScaled = retention } })
-        .Noted(2, ShardNotes.RetiredNodeIds.Name, Shard2)
+        .Noted(2, ShardAnnotations.RetiredNodeIds.Name, Shard2)
         .StatefulSet(2, HasNoPods)
         .Observed(observation => observation with { Pods = [.. observation.Pods.Where(pod => pod.Shard < 2)] })
         .Servers(server => server.Believes["orders-2-0"] = server.Believes["orders-2-1"] = _ => null);

@@ -184,7 +184,7 @@ public sealed class RecoverUnclaimedSlotsTests
     /// <param name="host">Where the former node ran; a host that does not exist proves its end.</param>
     static Given OwnerGone(string? storage, string host = "removed-host")
     {
-        var note = new MemberNote("orders-1-0", "former-uid", host, Gone) { IsMaster = true };
+        var note = new MemberAnnotation("orders-1-0", "former-uid", host, Gone) { IsMaster = true };
         var node = new ClusterNode
         {
             Id = Gone,
@@ -194,7 +194,7 @@ public sealed class RecoverUnclaimedSlotsTests
             Slots = SlotSet.FromRange(5461, 10922),
         };
         return Given.Cluster(3, storage: storage)
-            .Noted(1, MemberNote.Annotation.Name, $"{note}")
+            .Noted(1, MemberAnnotation.Annotation.Name, $"{note}")
             .Servers(server => server.KeysIn = SlotSet.Empty)
             .Servers(server => server.AlsoKnows.Add(node))
             .Server("orders-1-0", successor => successor.Slots = SlotSet.Empty);

@@ -244,7 +244,7 @@ public sealed class SettleEpochsTests
 
     /// <summary>Notes that a server took over from orders-0-0.</summary>
     static string NoteOf(GivenServer successor) =>
-        new FailoverNote(successor.Id, new GivenServer(0, 0).Id, Given.Now.AddMinutes(-1)).ToString();
+        new FailoverEntry(successor.Id, new GivenServer(0, 0).Id, Given.Now.AddMinutes(-1)).ToString();
 
     static V1ContainerStatus Ended => new()
     {

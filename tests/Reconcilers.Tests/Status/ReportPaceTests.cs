@@ -20,7 +20,7 @@ public sealed class ReportPaceTests
         var (before, after) = (Status("False", "two pods"), Status("False", "three pods"));
         Assert.Equal(TimeSpan.Zero, _pace.Rest(Orders, before, after));
 
-        _pace.Note(Cluster("1", null), before);
+        _pace.Record(Cluster("1", null), before);
         _time.Advance(TimeSpan.FromSeconds(0.2));
         Assert.Equal(TimeSpan.FromSeconds(0.3), _pace.Rest(Orders, before, after));
         Assert.Equal(TimeSpan.Zero, _pace.Rest(Orders with { Name = "billing" }, before, after));
@@ -33,7 +33,7 @@ public sealed class ReportPaceTests
     public void A_condition_that_becomes_false_and_an_answer_to_a_new_spec_do_not_wait()
     {
         var before = Status("True", "all is well");
-        _pace.Note(Cluster("1", null), before);
+        _pace.Record(Cluster("1", null), before);
 
         Assert.Equal(TimeSpan.Zero, _pace.Rest(Orders, before, Status("False", "one pod is gone")));
         Assert.Equal(TimeSpan.Zero, _pace.Rest(Orders, before, before with { ObservedGeneration = 2 }));
@@ -45,7 +45,7 @@ public sealed class ReportPaceTests
     public void A_written_status_is_known_before_the_cache_shows_it()
     {
         var written = Status("False", "one pod is gone");
-        _pace.Note(Cluster("1", Status("True", "all is well")), written);
+        _pace.Record(Cluster("1", Status("True", "all is well")), written);
 
         Assert.Same(written, _pace.Refresh(Cluster("1", Status("True", "all is well"))).Status);
         var newer = Cluster("2", Status("False", "two pods"));

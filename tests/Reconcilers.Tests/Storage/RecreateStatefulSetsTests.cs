@@ -66,7 +66,7 @@ public sealed class RecreateStatefulSetsTests
     static Given Saved => Larger.Observed(observation =>
     {
         var live = observation.Objects.StatefulSets[0];
-        var copy = SavedStatefulSet.NoteFor(StatefulSets.Build(observation.Cluster, 0), live).Text!;
+        var copy = SavedStatefulSet.AnnotationFor(StatefulSets.Build(observation.Cluster, 0), live).Text!;
         var claims = observation.Objects.Claims
             .Select(claim => claim.Metadata.Name == "data-orders-0-0" ? Save(claim, copy) : claim);
         return observation with { Objects = observation.Objects with { Claims = [.. claims] } };
@@ -92,7 +92,7 @@ public sealed class RecreateStatefulSetsTests
     static Given FailedOver(double secondsAgo)
     {
         var (candidate, master) = (new GivenServer(0, 0).Id, new GivenServer(0, 1).Id);
-        var note = new FailoverNote(candidate, master, Given.Now.AddSeconds(-secondsAgo));
+        var note = new FailoverEntry(candidate, master, Given.Now.AddSeconds(-secondsAgo));
         return Larger.Noted(0, FailoverHistory.Annotation.Name, note.ToString());
     }
 

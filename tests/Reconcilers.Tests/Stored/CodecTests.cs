@@ -49,9 +49,9 @@ public sealed class CodecTests
     [Fact]
     public void A_patch_sets_and_removes_and_the_later_change_counts()
     {
-        NoteChange[] changes = [ShardNotes.Formed.Removal, ShardNotes.Formed.To(true), ShardNotes.Draining.To(false)];
+        AnnotationChange[] changes = [ShardAnnotations.Formed.Removal, ShardAnnotations.Formed.To(true), ShardAnnotations.Draining.To(false)];
         Assert.Equal(
             """{"resourceVersion":"7","annotations":{"slotwise.dev/draining":null,"slotwise.dev/formed":"true"}}""",
-            NoteChanges.Patch(changes, "7").ToJsonString());
+            AnnotationChanges.Patch(changes, "7").ToJsonString());
     }
 }

@@ -232,7 +232,7 @@ public sealed class StartGate
     /// <summary>How the wait for a silent replica ends; null if it has ended.</summary>
     string? FindWayOut(TimeSpan waited) => waited < Hung ? "waiting"
         : HasPermission ? null
-        : $"to start from this volume: {PodNotes.StartEmpty}={_was!.MyId}";
+        : $"to start from this volume: {PodAnnotations.StartEmpty}={_was!.MyId}";
 
     void RecallSilentReplicas(TimeSpan waited, params List<string>[] holders)
     {

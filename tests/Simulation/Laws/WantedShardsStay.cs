@@ -20,7 +20,7 @@ sealed class WantedShardsStay() : Law("8", "what is wanted is not drained")
         {
             Violated(write.ObjectName, "is deleted", "spec.shards asks for it");
         }
-        else if (notes?[ShardNotes.Draining.Name] is not null)
+        else if (notes?[ShardAnnotations.Draining.Name] is not null)
         {
             Violated(write.ObjectName, "is marked to be emptied", "spec.shards asks for it");
         }

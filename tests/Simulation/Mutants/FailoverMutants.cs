@@ -52,7 +52,7 @@ static class FailoverMutants
     static ClusterObservation WithEnded(ClusterObservation observation)
     {
         var present = observation.Pods.Select(pod => pod.Uid).ToList();
-        return observation with { EndedPods = [.. observation.Objects.StatefulSets.SelectMany(MemberNote.ReadAll).Select(note => note.PodUid).Where(uid => !present.Contains(uid))] };
+        return observation with { EndedPods = [.. observation.Objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).Select(note => note.PodUid).Where(uid => !present.Contains(uid))] };
     }
 
     static Plan WithoutSecondLook(Plan plan) => plan with { Steps = [.. plan.Steps.Select(step => step is PromoteReplica promotion ? promotion with { Trace = null } : step)] };

@@ -75,7 +75,7 @@ static class FeatureMutants
         new Mutant("never scale by itself", "the decisions of autoscaling are dropped")
         {
             Plan = Changing(plan =>
-                plan with { Steps = [.. plan.Steps.Where(step => step is not NoteShards { Reason: not null })] }),
+                plan with { Steps = [.. plan.Steps.Where(step => step is not RecordShardCount { Reason: not null })] }),
             Case = WorldWith("""
                 features {"resources":{"limits":{"memory":"256Mi"}},"autoscaling":{"minShards":1,"maxShards":2}}
                 at 15 use-cpu 95

@@ -85,7 +85,7 @@ static class PlanMutants
         select new DeleteObject<V1PersistentVolumeClaim>(observation.Key.Namespace, claim.Metadata.Name!, claim.Metadata.Uid!);
 
     static IEnumerable<V1StatefulSet> Marked(ClusterObservation observation) => observation.Objects.StatefulSets.Where(set =>
-        set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid) && set.Metadata.Annotations?.ContainsKey(ShardNotes.Draining.Name) == true);
+        set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid) && set.Metadata.Annotations?.ContainsKey(ShardAnnotations.Draining.Name) == true);
 
     static IEnumerable<ChangeStatefulSet> Shrink(ClusterObservation observation) =>
         from set in observation.Objects.StatefulSets

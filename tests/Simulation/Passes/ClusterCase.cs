@@ -314,6 +314,6 @@ sealed partial class ClusterCase
 
     sealed class ListedEvents(List<string> events) : IEventRecorder
     {
-        public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string note) => events.Add($"{type} {reason}: {note}");
+        public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string message) => events.Add($"{type} {reason}: {message}");
     }
 }

@@ -84,7 +84,7 @@ public sealed partial class RunWorld
 
     /// <summary>A replica moves a while after its note, which is no late write.</summary>
     string? FindDueMove() => !Outcome.IsRefused && Kubernetes.Caches.StatefulSets.OwnedBy(Key).Any(set =>
-        MoveNote.Annotation.Read(set) is { } note
+        RescheduleAnnotation.Annotation.Read(set) is { } note
         && note.IsDue(Simulator.Time.GetUtcNow() + (2 * Silence))
         && !note.IsDue(Simulator.Time.GetUtcNow() - (2 * Silence)))
             ? "a replica is about to move"
@@ -101,7 +101,7 @@ public sealed partial class RunWorld
         where Cluster is not null && !Outcome.IsRefused
         let isDue = Cluster!.Spec.FencesMasters && server.View.IsMaster
         let set = Kubernetes.Caches.StatefulSets.Get(Key with { Name = server.Name[..server.Name.LastIndexOf('-')] })
-        where isDue != server.Config.MinReplicasToWrite > 0 || (isDue && FenceNote.Of(set)?.Proof is null)
+        where isDue != server.Config.MinReplicasToWrite > 0 || (isDue && FenceAnnotation.Of(set)?.Proof is null)
         select $"{server.Name} is {(isDue ? "not" : "still")} fenced").FirstOrDefault();
 
     string? FindWrongAddress() => (

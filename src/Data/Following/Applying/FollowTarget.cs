@@ -12,7 +12,7 @@ sealed class FollowTarget : IDisposable
     public FollowTarget(ServerList servers, LuaScript script, IPorts ports, CancellationToken token)
     {
         Moves = new MovedSlots(ports);
-        Router = new SlotRouter(servers, [.. ApplyScript.Variants, script], Moves.Note, ports, token);
+        Router = new SlotRouter(servers, [.. ApplyScript.Variants, script], Moves.RecordMasters, ports, token);
     }
 
     public SlotRouter Router { get; }

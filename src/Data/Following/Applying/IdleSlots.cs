@@ -30,11 +30,11 @@ static class IdleSlots
     }
 
     /// <summary>Advances the marks that match the encoded checkpoint to the checkpoint's offset.</summary>
-    public static void Apply(byte[] note, Dictionary<int, Mark> marks)
+    public static void Apply(byte[] checkpoint, Dictionary<int, Mark> marks)
     {
-        using var reader = new BinaryReader(new MemoryStream(note));
+        using var reader = new BinaryReader(new MemoryStream(checkpoint));
         var place = Mark.Parse(reader.ReadString());
-        while (reader.BaseStream.Position < note.Length)
+        while (reader.BaseStream.Position < checkpoint.Length)
         {
             var first = reader.Read7BitEncodedInt();
             var count = reader.Read7BitEncodedInt();

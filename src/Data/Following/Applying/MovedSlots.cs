@@ -45,7 +45,7 @@ sealed class MovedSlots(IPorts ports)
         return isWhole ? (lineup, layout.Select(slots => $"{slots}").ToArray()) : null;
     }
 
-    public void Note(IReadOnlyList<ClusterNode> masters, bool hasLostOne)
+    public void RecordMasters(IReadOnlyList<ClusterNode> masters, bool hasLostOne)
     {
         var left = _masters.Join(masters, one => one.Id, one => one.Id, (old, now) => old.Slots.Except(now.Slots));
         var open = masters.SelectMany(master => master.Migrating.Concat(master.Importing)).Select(one => one.Slot);

@@ -53,11 +53,11 @@ sealed class SlotCopy : IDisposable
             var unmarked = marks.Where(stale, mark => !hadKeys && mark.Text == "");
             var copying = Mark.Copying(history);
             marks.Create(unmarked, copying, lineup);
-            var resets = stale.Except(unmarked).Select(at => new SlotUpdate(at, copying, [], SlotReset.ForgetNotes));
+            var resets = stale.Except(unmarked).Select(at => new SlotUpdate(at, copying, [], SlotReset.ClearBookkeeping));
             marks.Move(resets, lineup);
             var mark = fill(copy);
             copy._writer.Finish();
-            copy.NoteTtls();
+            copy.RecordTtls();
             if (hadKeys)
             {
                 copy.DeleteOthers();
@@ -82,13 +82,13 @@ sealed class SlotCopy : IDisposable
         {
             var own = shard.Node.Slots.Intersect(slots);
             var all = shard.Master.CountKeys(own, token) - (own.Contains(FollowKeys.ReportSlot) ? 1 : 0);
-            var notes = own.Where(_ => all > 0)
-                .Select(slot => new RedisCommand(["EXISTS", .. FollowKeys.NotesOf(slot)]));
-            return all - shard.Master.Send([.. notes], token).Sum(reply => reply.TryGetInteger(out var has) ? has : 0);
+            var existsCommands = own.Where(_ => all > 0)
+                .Select(slot => new RedisCommand(["EXISTS", .. FollowKeys.StateKeysOf(slot)]));
+            return all - shard.Master.Send([.. existsCommands], token).Sum(reply => reply.TryGetInteger(out var has) ? has : 0);
         });
 
-    /// <param name="notesTtls">Whether to record the keys with TTLs, which is needed if streaming follows.</param>
-    public void Add(ReadOnlySpan<byte> key, KeyTimes times, RdbValue value, bool notesTtls)
+    /// <param name="recordsTtls">Whether to record the keys with TTLs, which is needed if streaming follows.</param>
+    public void Add(ReadOnlySpan<byte> key, KeyTimes times, RdbValue value, bool recordsTtls)
     {
         var slot = SlotHash.Of(key);
         var fingerprint = ApplyScript.Fingerprint(key);
@@ -101,19 +101,19 @@ sealed class SlotCopy : IDisposable
         _payload.Fill(value);
         _payload.WriteTo(_writer.For(slot), key, times);
         _added.Write(fingerprint);
-        if (notesTtls && times.Expiry is not null)
+        if (recordsTtls && times.Expiry is not null)
         {
             _expiring.Add((slot, fingerprint));
         }
 
-        if (notesTtls && value.HasFieldTtls)
+        if (recordsTtls && value.HasFieldTtls)
         {
             _expiring.Add((slot, -fingerprint));
         }
 
         if (_expiring.Count >= 200_000)
         {
-            NoteTtls();
+            RecordTtls();
         }
     }
 
@@ -144,7 +144,7 @@ sealed class SlotCopy : IDisposable
     static bool HasKeys(Shard shard) =>
         shard.Master.Info.KeyCount > (shard.Node.Slots.Contains(FollowKeys.ReportSlot) ? 1 : 0);
 
-    void NoteTtls()
+    void RecordTtls()
     {
         var commands =
             from slot in _expiring.GroupBy(one => one.Slot, one => one.Fingerprint)

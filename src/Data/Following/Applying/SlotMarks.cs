@@ -16,7 +16,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     readonly HashSet<int> _haveOwed = [];
 
     /// <summary>The slots that store an <see cref="IdleSlots"/> checkpoint key.</summary>
-    readonly HashSet<int> _withIdleNotes = [];
+    readonly HashSet<int> _withCheckpoints = [];
 
     /// <summary>The slots that may have keys waiting to be re-read from the source.</summary>
     public IReadOnlyCollection<int> Owing => _owing;
@@ -58,7 +58,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
             var questions = proven.Select(slot => (slot, new RedisCommand("EXISTS", FollowKeys.Owed(slot))));
             foreach (var (slot, owes) in proven.Zip(target.Run(questions, token)))
             {
-                Note(slot, _marks[slot], owes);
+                Cache(slot, _marks[slot], owes);
             }
         }
 
@@ -70,11 +70,11 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     {
         foreach (var some in Where(slots, mark => mark.IsProof).Chunk(4096))
         {
-            var notes = target.Run(some.Select(slot => (slot, new RedisCommand("GET", FollowKeys.Idle(slot)))), token);
-            foreach (var (slot, note) in some.Zip(notes).Where(found => !found.Second.IsNull))
+            var checkpoints = target.Run(some.Select(slot => (slot, new RedisCommand("GET", FollowKeys.Idle(slot)))), token);
+            foreach (var (slot, checkpoint) in some.Zip(checkpoints).Where(found => !found.Second.IsNull))
             {
-                _withIdleNotes.Add(slot);
-                IdleSlots.Apply(note.Bytes.ToArray(), _marks);
+                _withCheckpoints.Add(slot);
+                IdleSlots.Apply(checkpoint.Bytes.ToArray(), _marks);
             }
         }
     }
@@ -92,15 +92,15 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         Move(settled, place);
 
         // Store each checkpoint in the middle slot, because slots at the ends of a range are migrated first.
-        var notes = slots.GroupBy(target.OwnerOf).Select(owned => owned.ToList()).ToDictionary(
+        var checkpoints = slots.GroupBy(target.OwnerOf).Select(owned => owned.ToList()).ToDictionary(
             owned => owned[owned.Count / 2],
             owned => IdleSlots.Write(place, owned.FindAll(slot => _marks[slot].WrittenOffset < place.Offset), _marks));
-        var sets = notes.Select(note => (note.Key, new RedisCommand("SET", FollowKeys.Idle(note.Key), note.Value)));
+        var sets = checkpoints.Select(checkpoint => (checkpoint.Key, new RedisCommand("SET", FollowKeys.Idle(checkpoint.Key), checkpoint.Value)));
         target.Run(sets, token, lineup);
-        var former = _withIdleNotes.Except(notes.Keys);
+        var former = _withCheckpoints.Except(checkpoints.Keys);
         target.Run(former.Select(slot => (slot, new RedisCommand("UNLINK", FollowKeys.Idle(slot)))), token);
-        _withIdleNotes.Clear();
-        _withIdleNotes.UnionWith(notes.Keys);
+        _withCheckpoints.Clear();
+        _withCheckpoints.UnionWith(checkpoints.Keys);
     }
 
     /// <summary>Throws if a failover has rolled marks back. An idle slot would not reveal that by itself.</summary>
@@ -121,7 +121,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
             foreach (var (update, reply) in some.Zip(target.Run(calls, token, lineup)))
             {
                 AssertKept(reply != ApplyScript.OtherMark);
-                Note(update.Slot, update.Next, reply.Items is [var owes, _] ? owes : reply);
+                Cache(update.Slot, update.Next, reply.Items is [var owes, _] ? owes : reply);
                 foreach (var pair in reply.Items is [_, var pairs] ? pairs.Items : [])
                 {
                     var offset = long.Parse(pair.Items[0].Bytes, CultureInfo.InvariantCulture);
@@ -172,7 +172,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         return mark.IsProof && mark.Choice != choice.Id ? mark with { History = "" } : mark;
     }
 
-    void Note(int slot, Mark mark, RespValue owes)
+    void Cache(int slot, Mark mark, RespValue owes)
     {
         _marks[slot] = mark;
         if (owes == RespValue.Integer(1))

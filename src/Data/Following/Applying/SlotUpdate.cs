@@ -11,8 +11,8 @@ enum SlotReset
     None,
 
     /// <summary>Deletes the slot's re-read queue and its record of keys with TTLs.</summary>
-    ForgetNotes,
+    ClearBookkeeping,
 
-    /// <summary>Like <see cref="ForgetNotes"/>, then queues all the target's keys in the slot for re-reading.</summary>
+    /// <summary>Like <see cref="ClearBookkeeping"/>, then queues all the target's keys in the slot for re-reading.</summary>
     DoubtKeys,
 }

@@ -22,7 +22,7 @@ sealed class DumpedSeries(FollowBoard board, Server source, CancellationToken to
     {
         if (CompactionRules.MayBeAmong(_ofModules, source, token))
         {
-            board.Note(Hazard.CompactionRules);
+            board.RecordHazard(Hazard.CompactionRules);
         }
 
         _ofModules.Clear();

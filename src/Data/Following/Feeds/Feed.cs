@@ -29,7 +29,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             catch (Exception error) when (error is TransferException or OperationCanceledException or IOException)
             {
                 var rest = TimeSpan.FromSeconds(Math.Min(3, 0.1 * state.Failures));
-                state.NoteFailure(error as TransferException ?? new(Failure.Interrupted, error.Message));
+                state.RecordFailure(error as TransferException ?? new(Failure.Interrupted, error.Message));
                 _board.Hold(state, SlotSet.Empty);
                 context.Ports.Rest(rest, _token);
             }
@@ -45,7 +45,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         using var master = context.Connect(state.Shard);
         Safeguards.AssertIsAnother(context, master);
         _restore.AssertIsOver(master);
-        state.NoteProcess(master.Info.RunId);
+        state.RecordRunId(master.Info.RunId);
         var marks = new SlotMarks(context.Target.Router, context.Target.Lineup, master.Choice, _token);
         var slots = _board.Hold(state, master.Slots);
         if (slots != master.Slots || slots.IsEmpty)
@@ -80,7 +80,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             throw new TransferException(Failure.Interrupted, $"the slots of {master.Server} have moved");
         }
 
-        state.NoteRound(null);
+        state.RecordRound(null);
         using var replay = new Replay(context, state, master, marks, slots);
         replay.Run();
         _needsCopy = replay.NeedsCopy;
@@ -90,9 +90,9 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
     {
         FunctionCopy.Run(context, state, master);
         var round = context.Now - began;
-        state.NoteRound(round);
-        state.NoteProgress(master, master.Info.MasterOffset);
-        _board.NoteSynced(master, slots, began);
+        state.RecordRound(round);
+        state.RecordProgress(master, master.Info.MasterOffset);
+        _board.RecordSynced(master, slots, began);
 
         // Pause for as long as the round took, so that the source spends at most half of its time on the scan.
         var next = context.Now.AddSeconds(Math.Max(2, round.TotalSeconds));
@@ -155,18 +155,18 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
         _restore.AwaitClearance(master);
         var wasFull = state.Problem?.Reason == Failure.DoesNotFit;
-        state.NoteCopyDue(master.KeysInDatabase);
+        state.RecordCopyDue(master.KeysInDatabase);
         copies.Wait(_token);
         try
         {
             if (state.Round is null)
             {
-                _board.NoteCopy(began);
+                _board.RecordCopy(began);
             }
 
             if (!marks.Where(slots, mark => mark.IsProof).IsEmpty || _needsCopy)
             {
-                _board.NoteRecopy($"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
+                _board.RecordRecopy($"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
             }
 
             CopyKeys(master, marks, slots, wasFull);
@@ -192,7 +192,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             (state.Round is null && !master.CountsReplicas()) || SourceCheck.AllowsStream(master.Server, _token);
         using var replica = master.FindReplica(mayStream ? state.Shard.Replicas : []);
         var hasStream = mayStream && TryLink(master, replica, after: null);
-        state.NoteCopyBegun();
+        state.RecordCopyBegun();
 
         // Check again: an entire restore of the source may have run while this copy waited for its turn.
         _restore.AssertIsCleared(master);

@@ -9,7 +9,7 @@ static class FunctionCopy
 {
     public static void Run(FollowContext context, FeedState feed, SourceMaster master)
     {
-        feed.NoteFunctions(Libraries.Read(master.Server, context.Token));
+        feed.RecordFunctions(Libraries.Read(master.Server, context.Token));
         try
         {
             context.CopyFunctions();

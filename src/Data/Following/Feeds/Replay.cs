@@ -131,7 +131,7 @@ sealed class Replay : IDisposable
         if (translation.BeginsRestore)
         {
             var restore = new SourceRestore(_context, _feed);
-            restore.NoteMarkInStream(_master);
+            restore.RecordMarkerInStream(_master);
             restore.AwaitClearance(_master);
 
             // Force a checkpoint, so that a later follower does not read this restore marker again.
@@ -141,22 +141,22 @@ sealed class Replay : IDisposable
         _lacksFunctions |= translation.ChangesFunctions;
         if (translation.Writes)
         {
-            Board.NoteWrite();
+            Board.RecordWrite();
         }
 
         if (translation.ChangesKeys)
         {
-            Board.NoteChange();
+            Board.RecordChange();
         }
 
         if (translation.WritesElsewhere)
         {
-            Board.NoteShared();
+            Board.RecordShared();
         }
 
         foreach (var hazard in translation.Hazards)
         {
-            Board.Note(hazard);
+            Board.RecordHazard(hazard);
         }
 
         foreach (var batch in translation.Batches)
@@ -200,7 +200,7 @@ sealed class Replay : IDisposable
         var place = _applier.Place;
         var database = hasOnlyZero ? 0 : listing.Offset == place.Offset ? place.Database : Mark.UnknownDatabase;
         _applier.TakeUp(listing.Offset, database, listing.Keys);
-        Board.NoteRecopy($"slots of {_master.Server}", "they have moved there or have lost their stream offset");
+        Board.RecordRecopy($"slots of {_master.Server}", "they have moved there or have lost their stream offset");
         return true;
     }
 
@@ -217,10 +217,10 @@ sealed class Replay : IDisposable
         if (_log.ReadUntil > _syncedAt || _context.Now - Board.WantedSync < Second)
         {
             _syncedAt = _log.ReadUntil;
-            Board.NoteSynced(_master, _applier.CompleteSlots, _syncedAt);
+            Board.RecordSynced(_master, _applier.CompleteSlots, _syncedAt);
         }
 
-        _feed.NoteProgress(_master, _applier.Place.Offset);
+        _feed.RecordProgress(_master, _applier.Place.Offset);
     }
 
     void CheckpointIfDue()

@@ -49,9 +49,9 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     }
 
     /// <summary>Records a restore seen in the stream, even a known one: a shard may have loaded an old file.</summary>
-    public void NoteMarkInStream(SourceMaster master)
+    public void RecordMarkerInStream(SourceMaster master)
     {
-        Note();
+        RecordRestore();
         ReadMarks(master);
     }
 
@@ -73,7 +73,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
             var isOver = context.Now > end;
             var isRequested = _board.Report.CatchesUpSince is not null;
             var wait = Interrupted(isRequested ? WaitsForOperator : WaitsForFeeds);
-            feed.NoteWait(isWaiting: true, isRequested || isOver ? wait : null);
+            feed.RecordWait(isWaiting: true, isRequested || isOver ? wait : null);
             if (_board.CanCatchUp)
             {
                 Request();
@@ -85,7 +85,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
             }
         }
 
-        feed.NoteWait(isWaiting: false, problem: null);
+        feed.RecordWait(isWaiting: false, problem: null);
     }
 
     static TransferException Interrupted(string message) => new(Failure.Interrupted, message);
@@ -109,14 +109,14 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
             : report);
     }
 
-    void Note() => _board.Change(report => report with { SawRestoreAt = context.Now });
+    void RecordRestore() => _board.Change(report => report with { SawRestoreAt = context.Now });
 
     void ReadMarks(SourceMaster master)
     {
         var libraries = Libraries.Read(master.Server, context.Token);
         if (libraries.Codes.ContainsKey(HalfMark.Library))
         {
-            Note();
+            RecordRestore();
             throw Interrupted($"{master.Server} is partially restored: following resumes after its restore");
         }
 

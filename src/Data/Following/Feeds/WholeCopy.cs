@@ -31,7 +31,7 @@ sealed class WholeCopy(FollowBoard board, FeedState feed, SourceMaster master, S
 
             if (isInDatabase && master.Choice.Matches(reader.Key))
             {
-                copy.Add(reader.Key, reader.Times, reader.Value, notesTtls: true);
+                copy.Add(reader.Key, reader.Times, reader.Value, recordsTtls: true);
             }
             else
             {
@@ -60,7 +60,7 @@ sealed class WholeCopy(FollowBoard board, FeedState feed, SourceMaster master, S
                 series.Add(key);
                 if (key.Value is { } value)
                 {
-                    copy.Add(key.Name, new KeyTimes(key.Expiry), value, notesTtls: false);
+                    copy.Add(key.Name, new KeyTimes(key.Expiry), value, recordsTtls: false);
                 }
             });
             series.Check();

@@ -65,7 +65,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
         }
     }
 
-    public void NoteProcess(string runId)
+    public void RecordRunId(string runId)
     {
         if (runId != RunId)
         {
@@ -82,20 +82,20 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
         former?.Dispose();
     }
 
-    public void NoteFunctions(Libraries functions) => Functions = functions;
+    public void RecordFunctions(Libraries functions) => Functions = functions;
 
-    public void NoteRound(TimeSpan? round) => Round = round;
+    public void RecordRound(TimeSpan? round) => Round = round;
 
-    public void NoteCopyDue(long keys)
+    public void RecordCopyDue(long keys)
     {
         Problem = null;
         _offsets = default;
         Progress.Begin("copying", keys: keys);
     }
 
-    public void NoteCopyBegun() => UnfinishedCopies++;
+    public void RecordCopyBegun() => UnfinishedCopies++;
 
-    public void NoteProgress(SourceMaster master, long applied)
+    public void RecordProgress(SourceMaster master, long applied)
     {
         _offsets = (applied, Math.Max(applied, master.Info.MasterOffset));
         Failures = 0;
@@ -115,13 +115,13 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
             : master.MissingChoice;
     }
 
-    public void NoteWait(bool isWaiting, TransferException? problem)
+    public void RecordWait(bool isWaiting, TransferException? problem)
     {
         _isWaiting = isWaiting;
         Problem = problem;
     }
 
-    public void NoteFailure(TransferException problem)
+    public void RecordFailure(TransferException problem)
     {
         // A wait that has merely timed out is restarted, so the feed still counts as waiting.
         _isWaiting &= problem == Problem;

@@ -120,20 +120,20 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
     }
 
     /// <summary>Records the slots as in sync, unless keys in another database await the user's decision.</summary>
-    public void NoteSynced(SourceMaster master, SlotSet slots, DateTimeOffset at)
+    public void RecordSynced(SourceMaster master, SlotSet slots, DateTimeOffset at)
     {
         if (master.OtherDatabase is not null)
         {
-            NoteShared();
+            RecordShared();
         }
 
         if (master.MissingChoice is null)
         {
-            NoteSynced(slots, at);
+            RecordSynced(slots, at);
         }
     }
 
-    public void NoteSynced(SlotSet slots, DateTimeOffset at)
+    public void RecordSynced(SlotSet slots, DateTimeOffset at)
     {
         if (at < _startedAt)
         {
@@ -151,16 +151,16 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         }
     }
 
-    public void NoteWrite() => WrittenAt = ports.Now;
+    public void RecordWrite() => WrittenAt = ports.Now;
 
-    public void NoteChange() => ChangedAt = ports.Now;
+    public void RecordChange() => ChangedAt = ports.Now;
 
-    public void NoteShared() => Change(report => report with { IsShared = true });
+    public void RecordShared() => Change(report => report with { IsShared = true });
 
     /// <summary>Records the error that blocks the follower as a whole, or clears it if null.</summary>
-    public void NoteProblem(TransferException? problem) => _problem = problem;
+    public void RecordProblem(TransferException? problem) => _problem = problem;
 
-    public void NoteCopy(DateTimeOffset at)
+    public void RecordCopy(DateTimeOffset at)
     {
         lock (_gate)
         {
@@ -169,7 +169,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
     }
 
     /// <summary>Records a recopy. Recopies in quick succession, as in a move of many slots, count as one.</summary>
-    public void NoteRecopy(string what, string why)
+    public void RecordRecopy(string what, string why)
     {
         lock (_gate)
         {
@@ -180,7 +180,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
             }
 
             _recopiedAt = ports.Now;
-            NoteChange();
+            RecordChange();
         }
     }
 
@@ -188,7 +188,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
         Change(report => report with { Warnings = [.. (report.Warnings ?? []).Union([warning]).Take(8)] });
 
     /// <summary>Records a hazard. It is never cleared, as a client may send the command only once a night.</summary>
-    public void Note(Hazard hazard) => Change(report =>
+    public void RecordHazard(Hazard hazard) => Change(report =>
     {
         var all = (report.Hazards ?? []).UnionBy([hazard], one => one.Kind)
             .Select(one => one.Kind == hazard.Kind ? one with { SeenAt = ports.Now } : one);

@@ -45,7 +45,7 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
     }
 
     public void RemoveMarks() => target.Run(
-        SlotSet.Full.Select(slot => (slot, new RedisCommand(["UNLINK", .. FollowKeys.NotesOf(slot)]))), token);
+        SlotSet.Full.Select(slot => (slot, new RedisCommand(["UNLINK", .. FollowKeys.StateKeysOf(slot)]))), token);
 
     /// <summary>Writes a report after the promotion. The operator stores its content, so the key may expire.</summary>
     public void Tell(FollowReport report)

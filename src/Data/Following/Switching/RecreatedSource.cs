@@ -43,7 +43,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
             var shards = finder.Find();
             if (finder.Uid == known.Uid)
             {
-                NoteReopening(shards, known);
+                DetectReopening(shards, known);
             }
             else if (finder.Uid is { } uid && !IsOwn(uid, target))
             {
@@ -67,7 +67,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
 
     static bool IsOpen(SourceGate gate) => !gate.HasBar && !gate.UsersHave(WriteBar.ReadOnlyMark);
 
-    void NoteReopening(IReadOnlyList<SourceShard> shards, SourceCluster known)
+    void DetectReopening(IReadOnlyList<SourceShard> shards, SourceCluster known)
     {
         if (ports.Now < _readsUsersAt)
         {

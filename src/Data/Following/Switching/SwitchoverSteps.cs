@@ -150,7 +150,7 @@ sealed class SwitchoverSteps(
         var left = _board.Report.ClosedServers ?? [];
         _leftClosed = left;
         _mayOpenLate = left.Intersect(gate.RunIds).Any();
-        var noted = _board.Report.SourceRights?.Where(right => left.Contains(right.Key.Split(' ')[0])) ?? [];
+        var recorded = _board.Report.SourceRights?.Where(right => left.Contains(right.Key.Split(' ')[0])) ?? [];
         var former = gate.IdentifyCluster();
         reporter.Save(report => report with
         {
@@ -158,7 +158,7 @@ sealed class SwitchoverSteps(
             SourceUid = gate.Uid,
             Former = former,
             ClosedServers = [.. left.Union(gate.RunIds)],
-            SourceRights = noted.UnionBy(_rights, right => right.Key).ToDictionary(),
+            SourceRights = recorded.UnionBy(_rights, right => right.Key).ToDictionary(),
         });
         _arrival.AwaitReplicas(Current.Cluster);
         if (gate.FindMovingSlots() is [_, ..])
@@ -251,7 +251,7 @@ sealed class SwitchoverSteps(
         var ended = Task.WhenAll(servers.Select(server => Name.TryEndEarlierAsync(server, context.Token))).Await();
         if (isInDoubt && ended.Contains(false))
         {
-            _board.Note(Hazard.LateOpening);
+            _board.RecordHazard(Hazard.LateOpening);
         }
     }
 

@@ -187,20 +187,20 @@ sealed class ArchiveRun : IDisposable
 
         foreach (var stream in _chains.All.Select(chain => chain.Stream).Except(_taps.ConvertAll(tap => tap.Stream)))
         {
-            var recorder = new StreamRecorder(stream, _chains, _spool, Note);
+            var recorder = new StreamRecorder(stream, _chains, _spool, RecordEvent);
             _taps.Add(new StreamTap(_context, _chains, recorder, token));
         }
     }
 
-    void Note(StreamEvent seen)
+    void RecordEvent(StreamEvent seen)
     {
         switch (seen)
         {
             case StreamEvent.Flush:
-                _seconds.NoteFlush(_context.Second);
+                _seconds.RecordFlush(_context.Second);
                 break;
             case StreamEvent.Restore:
-                _seconds.NoteRestore(_context.Second);
+                _seconds.RecordRestore(_context.Second);
                 break;
             default:
                 _untimedAt = _second;
@@ -211,9 +211,9 @@ sealed class ArchiveRun : IDisposable
     /// <summary>Closes the segment. The metadata is taken first, so the blocks contain all that it refers to.</summary>
     void CloseSegment()
     {
-        var notes = _seconds.TakeNotes();
+        var metadata = _seconds.TakeMetadata();
         _taps.ForEach(tap => tap.Recorder.EndBlock());
-        _spool.Close(notes, _second);
+        _spool.Close(metadata, _second);
     }
 
     void Upload(CancellationToken end)

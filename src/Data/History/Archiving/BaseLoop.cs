@@ -95,7 +95,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         _attempts[id] = (Now, givingWay.IsCancellationRequested ? null : failure?.In($"the base of {due.Master}"));
         if (hasForked && (due.Need == BaseNeed.Urgent || !taking.IsCompletedSuccessfully))
         {
-            forks.Note(id, Now);
+            forks.Record(id, Now);
         }
     }
 

@@ -48,7 +48,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
             {
                 if ((Find(master.Stream) ?? MakeChain(master)) is { } chain)
                 {
-                    activities.Add((master.Stream, master.Second, NoteSlots(chain, master, samples)));
+                    activities.Add((master.Stream, master.Second, RecordSlots(chain, master, samples)));
                 }
             }
 
@@ -132,7 +132,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         return master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null;
     }
 
-    SlotActivity NoteSlots(StreamChain chain, ServerSample master, IReadOnlyList<ServerSample> samples)
+    SlotActivity RecordSlots(StreamChain chain, ServerSample master, IReadOnlyList<ServerSample> samples)
     {
         var before = chain.SlotAccount;
         var replicas = samples.Where(one => one.Info.IsReplica && one.Stream == master.Stream);

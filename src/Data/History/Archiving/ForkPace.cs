@@ -11,7 +11,7 @@ sealed class ForkPace
     public static TimeSpan DelayAfter(int forks) => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(4, forks - 3), 1, 1800));
 
     /// <summary>Records a fork that failed, or that was needed to repair a broken chain.</summary>
-    public void Note(NodeId master, DateTimeOffset now)
+    public void Record(NodeId master, DateTimeOffset now)
     {
         _forks.RemoveAll(fork => now - fork.At > RememberedFor);
         _forks.Add((master, now));

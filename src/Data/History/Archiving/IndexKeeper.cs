@@ -77,7 +77,7 @@ sealed class IndexKeeper(ArchiveContext context, HistoryIndex first)
             }
 
             using var head = segment.Open();
-            Index = Index.With(segment.Id, SegmentFile.ReadNotes(head, file));
+            Index = Index.With(segment.Id, SegmentFile.ReadMetadata(head, file));
         }
     }
 

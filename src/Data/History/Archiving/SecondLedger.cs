@@ -38,7 +38,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     {
         if (round.HasHalfRestore)
         {
-            NoteRestore(round.Second);
+            RecordRestore(round.Second);
         }
 
         GiveUp(_waiting.Count(one => round.Second - one.Round.Second > WaitsFor));
@@ -70,7 +70,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     public void Miss(long second, string cause) => _missed.Add(new MissedSecond(second, cause));
 
     /// <summary>Records a flush. Called before the chain passes it, so no restorable second includes it yet.</summary>
-    public void NoteFlush(long second)
+    public void RecordFlush(long second)
     {
         lock (_lock)
         {
@@ -82,7 +82,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     }
 
     /// <summary>Discards the mixed moment, whose slots from before and after a restore would not match.</summary>
-    public void NoteRestore(long second)
+    public void RecordRestore(long second)
     {
         lock (_lock)
         {
@@ -91,20 +91,20 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
     }
 
-    public SegmentNotes TakeNotes()
+    public SegmentMetadata TakeMetadata()
     {
         var newer = ListCertainParts();
         lock (_lock)
         {
             _parts = newer.Aggregate(_parts, MixedMoment.Advance);
-            var notes = new SegmentNotes([.. _offered], [.. _missed], [.. _flushes], chains.All)
+            var metadata = new SegmentMetadata([.. _offered], [.. _missed], [.. _flushes], chains.All)
             {
                 Parts = _offered is [.., var last] && _parts.SequenceEqual(MixedMoment.Split(last)) ? null : _parts,
             };
             _offered.Clear();
             _missed.Clear();
             _flushes.Clear();
-            return notes;
+            return metadata;
         }
     }
 

@@ -59,12 +59,12 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
         }
     }
 
-    public void Close(SegmentNotes notes, long second)
+    public void Close(SegmentMetadata metadata, long second)
     {
         lock (_lock)
         {
             var blocks = _openBytes;
-            Append(SegmentFile.PackHead(notes, blocks));
+            Append(SegmentFile.PackHead(metadata, blocks));
             if (_diskError is not null)
             {
                 return;

@@ -60,5 +60,5 @@ sealed class SlotSetText : JsonConverter<SlotSet>
     RespectRequiredConstructorParameters = true,
     Converters = [typeof(SlotSetText)])]
 [JsonSerializable(typeof(HistoryIndex))]
-[JsonSerializable(typeof(SegmentNotes), TypeInfoPropertyName = "Segment")]
+[JsonSerializable(typeof(SegmentMetadata), TypeInfoPropertyName = "Segment")]
 sealed partial class HistoryFormatJson : JsonSerializerContext;

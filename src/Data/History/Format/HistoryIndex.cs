@@ -10,7 +10,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     /// <summary>A new index must precede any segment this many seconds or more after <see cref="At"/>.</summary>
     public const int ValidFor = 60;
 
-    const int MostNotes = 200;
+    const int MaxEvents = 200;
     const int Hour = HistoryNames.Hour;
 
     /// <summary>Flushes within this many seconds count as one, because clients flush masters one by one.</summary>
@@ -65,16 +65,16 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         return this with { Spans = spans, Packed = [.. Packed.Except(hours)] };
     }
 
-    public HistoryIndex With(SegmentId segment, SegmentNotes notes) => this with
+    public HistoryIndex With(SegmentId segment, SegmentMetadata metadata) => this with
     {
         Last = segment,
-        Chains = notes.Chains,
-        Parts = notes.Parts ?? (notes.Seconds is [.., var last] ? MixedMoment.Split(last) : []),
-        Spans = OfferedSpan.Join(Spans.Concat(notes.Seconds.Select(OfferedSpan.Of))),
-        Missed = [.. Missed.Concat(notes.Missed).TakeLast(MostNotes)],
-        Flushes = JoinFlushes(notes.Flushes),
-        Held = HistoryRetention.HoldBeforeFalls(Held, Newest, notes.Seconds),
-        Newest = notes.Seconds is [.., var newest] ? newest : Newest,
+        Chains = metadata.Chains,
+        Parts = metadata.Parts ?? (metadata.Seconds is [.., var last] ? MixedMoment.Split(last) : []),
+        Spans = OfferedSpan.Join(Spans.Concat(metadata.Seconds.Select(OfferedSpan.Of))),
+        Missed = [.. Missed.Concat(metadata.Missed).TakeLast(MaxEvents)],
+        Flushes = JoinFlushes(metadata.Flushes),
+        Held = HistoryRetention.HoldBeforeFalls(Held, Newest, metadata.Seconds),
+        Newest = metadata.Seconds is [.., var newest] ? newest : Newest,
     };
 
     /// <summary>Returns this index with the restorable seconds of another archiver run added.</summary>
@@ -83,7 +83,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         Spans = OfferedSpan.Join(Spans.Concat(other.Spans)),
         Packed = PackedHour.Pack(Packed.Concat(other.Packed), added: [], listed: []),
         Broken = OfferedSpan.Join(Broken.Concat(other.Broken)),
-        Missed = [.. Missed.Union(other.Missed).OrderBy(note => note.Second).TakeLast(MostNotes)],
+        Missed = [.. Missed.Union(other.Missed).OrderBy(missed => missed.Second).TakeLast(MaxEvents)],
         Flushes = JoinFlushes(other.Flushes),
         Held = HistoryRetention.Limit(Held.Concat(other.Held)),
         KeptFrom = Math.Max(KeptFrom, other.KeptFrom),
@@ -123,7 +123,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     {
         var hasUnlisted = packed.Count > 0 && Enumerable.Sequence(from / Hour * Hour, to, Hour)
             .Any(start => packed.GetValueOrDefault(start)?.HasAny(from, to) == true);
-        var causes = Missed.Where(note => note.Second >= from && note.Second <= to).Select(note => note.Cause)
+        var causes = Missed.Where(missed => missed.Second >= from && missed.Second <= to).Select(missed => missed.Cause)
             .Distinct().Take(2).DefaultIfEmpty("the cause is not on record");
         var cause = to < KeptFrom ? "retention has removed it"
             : Broken.Any(new OfferedSpan(from, to, Since: 0).Overlaps) ? "files were missing from the store"
@@ -149,6 +149,6 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
             }
         }
 
-        return [.. joined.TakeLast(MostNotes)];
+        return [.. joined.TakeLast(MaxEvents)];
     }
 }

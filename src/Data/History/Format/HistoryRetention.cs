@@ -38,7 +38,7 @@ static class HistoryRetention
             Spans = spans,
             Packed = [.. index.Packed.Where(hour => hour.Start >= index.KeptFrom)],
             Broken = [.. index.Broken.Where(broken => broken.To >= index.KeptFrom || spans.Exists(broken.Overlaps))],
-            Missed = [.. index.Missed.Where(note => note.Second >= index.KeptFrom)],
+            Missed = [.. index.Missed.Where(missed => missed.Second >= index.KeptFrom)],
             Flushes = [.. index.Flushes.Where(flush => flush.At >= index.KeptFrom)],
         };
     }
@@ -46,7 +46,7 @@ static class HistoryRetention
     /// <summary>Whether a restorable or future second may need the files with the given timestamp.</summary>
     public static bool Needs(HistoryIndex index, long stamp) =>
         stamp >= index.KeptFrom
-        || index.Spans.Any(span => stamp >= span.Since && stamp <= span.To + SegmentNotes.LongestDelay)
+        || index.Spans.Any(span => stamp >= span.Since && stamp <= span.To + SegmentMetadata.LongestDelay)
         || index.Packed.Any(hour => stamp >= hour.Since)
         || index.Chains.Any(chain => chain.Bases.Any(one => stamp >= one.Since));
 

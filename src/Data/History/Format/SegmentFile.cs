@@ -15,13 +15,13 @@ static class SegmentFile
     const int ChecksumLength = 8;
 
     /// <summary>Metadata up to this size is read with one request.</summary>
-    const int UsualNotes = 64 << 10;
+    const int TypicalMetadataSize = 64 << 10;
 
     static ReadOnlySpan<byte> Magic => "SLOTHIST"u8;
 
-    public static byte[] PackHead(SegmentNotes notes, long bytesOfBlocks)
+    public static byte[] PackHead(SegmentMetadata metadata, long bytesOfBlocks)
     {
-        var packed = HistoryDocument.Pack(notes, HistoryFormatJson.Default.Segment);
+        var packed = HistoryDocument.Pack(metadata, HistoryFormatJson.Default.Segment);
         using var head = new MemoryStream();
         using var writer = new BinaryWriter(head);
         writer.Write(Magic);
@@ -49,29 +49,29 @@ static class SegmentFile
         writer.Write(XxHash3.HashToUInt64(block.Written()));
     }
 
-    public static SegmentNotes ReadNotes(IStore store, StoredFile file, CancellationToken token)
+    public static SegmentMetadata ReadMetadata(IStore store, StoredFile file, CancellationToken token)
     {
-        using var start = store.Read(file with { Size = Math.Min(file.Size, HeadLength + UsualNotes) }, token);
+        using var start = store.Read(file with { Size = Math.Min(file.Size, HeadLength + TypicalMetadataSize) }, token);
         var length = ReadHead(start, file);
-        if (length <= UsualNotes)
+        if (length <= TypicalMetadataSize)
         {
             return Parse(Take(start, length, file), file);
         }
 
         using var longer = store.Read(file with { Size = HeadLength + length }, token);
-        return ReadNotes(longer, file);
+        return ReadMetadata(longer, file);
     }
 
-    public static SegmentNotes ReadNotes(Stream stored, StoredFile file) =>
+    public static SegmentMetadata ReadMetadata(Stream stored, StoredFile file) =>
         Parse(Take(stored, ReadHead(stored, file), file), file);
 
     /// <summary>Reads the blocks and verifies the entire file. Each block is valid until the next is read.</summary>
     public static IEnumerable<StreamBlock> ReadBlocks(IStore store, StoredFile file, CancellationToken token)
     {
         using var stored = store.Read(file, token);
-        var notes = Take(stored, ReadHead(stored, file), file);
-        AssertSound(notes, file);
-        var left = file.Size - HeadLength - notes.Length;
+        var metadata = Take(stored, ReadHead(stored, file), file);
+        AssertSound(metadata, file);
+        var left = file.Size - HeadLength - metadata.Length;
         var buffer = new byte[Math.Clamp(left, BlockHeadLength, 2 * LargestBlock)];
         while (left > 0)
         {
@@ -109,18 +109,18 @@ static class SegmentFile
     static int ReadHead(Stream stored, StoredFile file)
     {
         var head = Take(stored, HeadLength, file).AsSpan();
-        var notes = BinaryPrimitives.ReadInt32LittleEndian(head[8..]);
+        var metadata = BinaryPrimitives.ReadInt32LittleEndian(head[8..]);
         var blocks = BinaryPrimitives.ReadInt64LittleEndian(head[12..]);
-        var fits = notes is > 0 and < HistoryDocument.Largest && HeadLength + notes + blocks == file.Size;
-        return head.StartsWith(Magic) && fits ? notes : throw Damaged(file);
+        var fits = metadata is > 0 and < HistoryDocument.Largest && HeadLength + metadata + blocks == file.Size;
+        return head.StartsWith(Magic) && fits ? metadata : throw Damaged(file);
     }
 
-    static SegmentNotes Parse(byte[] notes, StoredFile file) =>
-        HistoryDocument.Read(new MemoryStream(notes), HistoryFormatJson.Default.Segment, file.Name);
+    static SegmentMetadata Parse(byte[] metadata, StoredFile file) =>
+        HistoryDocument.Read(new MemoryStream(metadata), HistoryFormatJson.Default.Segment, file.Name);
 
-    static void AssertSound(byte[] notes, StoredFile file)
+    static void AssertSound(byte[] metadata, StoredFile file)
     {
-        using var plain = Packing.Unpack(new MemoryStream(notes), key: null);
+        using var plain = Packing.Unpack(new MemoryStream(metadata), key: null);
         if (TransferException.Catch(() => plain.CopyTo(Stream.Null)) is not null)
         {
             throw Damaged(file);

@@ -48,14 +48,14 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     /// <param name="run">The ID of an archiver run, or null for any.</param>
     public (SegmentId Segment, ArchivedSecond Second) FindSecond(long second, string? run)
     {
-        var segments = ListSegments(second, second + SegmentNotes.LongestDelay);
+        var segments = ListSegments(second, second + SegmentMetadata.LongestDelay);
         TransferException? damage = null;
         foreach (var segment in segments.Where(segment => segment.Id.Run == (run ?? segment.Id.Run)))
         {
             try
             {
-                var notes = SegmentFile.ReadNotes(store, segment.File, token);
-                if (notes.Seconds.FirstOrDefault(one => one.Second == second) is { } found)
+                var metadata = SegmentFile.ReadMetadata(store, segment.File, token);
+                if (metadata.Seconds.FirstOrDefault(one => one.Second == second) is { } found)
                 {
                     return (segment.Id, found);
                 }
@@ -105,7 +105,7 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         $"the segment {HistoryNames.OfHour(owner, id.Stamp)}{id}.* of {HistoryTime.Format(id.Stamp)}", "is missing");
 
     MixedMoment? ReadMixed(ListedSegment? segment) =>
-        segment is not null && SegmentFile.ReadNotes(store, segment.File, token).Parts is [_, ..] parts
+        segment is not null && SegmentFile.ReadMetadata(store, segment.File, token).Parts is [_, ..] parts
             ? new MixedMoment(segment.Id, parts)
             : null;
 }

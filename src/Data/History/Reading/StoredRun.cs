@@ -61,11 +61,11 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
             index = HistoryDocument.Read(stored, HistoryFormatJson.Default.HistoryIndex, file.Name);
             var later = history.ListSegments(index.At, index.At + HistoryIndex.ValidFor)
                 .FindAll(segment => segment.Id.Run == run && segment.Id.Stamp > index.Last.Stamp);
-            var read = Workers.RunAsync(later, Workers.Readers, TryReadNotes, token).Await();
-            foreach (var (segment, (notes, failure)) in later.Zip(read))
+            var read = Workers.RunAsync(later, Workers.Readers, TryReadMetadata, token).Await();
+            foreach (var (segment, (metadata, failure)) in later.Zip(read))
             {
                 index = segment.Previous == index.Last
-                    ? index.With(segment.Id, notes ?? throw failure!)
+                    ? index.With(segment.Id, metadata ?? throw failure!)
                     : throw history.Missing(segment.Previous);
             }
 
@@ -76,11 +76,11 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
             return new StoredRun(files, index, error);
         }
 
-        (SegmentNotes?, TransferException?) TryReadNotes(ListedSegment segment, CancellationToken stop)
+        (SegmentMetadata?, TransferException?) TryReadMetadata(ListedSegment segment, CancellationToken stop)
         {
-            SegmentNotes? notes = null;
-            var failure = TransferException.Catch(() => notes = SegmentFile.ReadNotes(store, segment.File, stop));
-            return (notes, failure);
+            SegmentMetadata? metadata = null;
+            var failure = TransferException.Catch(() => metadata = SegmentFile.ReadMetadata(store, segment.File, stop));
+            return (metadata, failure);
         }
     }
 }

@@ -108,7 +108,7 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
             done[index] = new ReplayedShard(file, findings);
             if (file.Store == Moment.Store)
             {
-                parked!.Note(index, done[index], token);
+                parked!.WriteMetadata(index, done[index], token);
             }
         });
 

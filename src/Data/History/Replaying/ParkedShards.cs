@@ -18,7 +18,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
     const long UsableFor = HistoryRetention.Day;
 
     const long AbandonedAfter = (2 * HistoryRetention.Day) + HistoryNames.Hour;
-    const string OfNote = ".json.zst";
+    const string MetadataSuffix = ".json.zst";
 
     static readonly TimeSpan CleansUpWithin = TimeSpan.FromMinutes(1);
 
@@ -62,14 +62,14 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
     public Dictionary<int, ReplayedShard> Find(CancellationToken token)
     {
         var files = store.List(Start, token).ToList();
-        var notes =
+        var found =
             from file in files
-            where file.Name.EndsWith(OfNote, StringComparison.Ordinal) && Now - TimeOf(file) < UsableFor
-            let note = TryRead(file, token)
-            where note is not null && files.Contains(new StoredFile(note.File, note.Bytes))
-            select note;
-        return notes.DistinctBy(note => note.Shard).ToDictionary(
-            note => note.Shard, note => new ReplayedShard(Open(note.File, note.Bytes, note.Sha256), note.Findings));
+            where file.Name.EndsWith(MetadataSuffix, StringComparison.Ordinal) && Now - TimeOf(file) < UsableFor
+            let metadata = TryRead(file, token)
+            where metadata is not null && files.Contains(new StoredFile(metadata.File, metadata.Bytes))
+            select metadata;
+        return found.DistinctBy(metadata => metadata.Shard).ToDictionary(
+            metadata => metadata.Shard, metadata => new ReplayedShard(Open(metadata.File, metadata.Bytes, metadata.Sha256), metadata.Findings));
     }
 
     public RdbFile Write(int shard, Snapshot copy, CancellationToken token)
@@ -89,14 +89,14 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
     }
 
     /// <summary>Writes the metadata that lets later pods reuse the file instead of repeating its replay.</summary>
-    public void Note(int shard, ReplayedShard replayed, CancellationToken token)
+    public void WriteMetadata(int shard, ReplayedShard replayed, CancellationToken token)
     {
         var (name, bytes) = replayed.File.Stored;
-        var note = new ParkedNote(shard, name, bytes, replayed.File.Sha256!, replayed.Findings);
+        var metadata = new CachedShardMetadata(shard, name, bytes, replayed.File.Sha256!, replayed.Findings);
         using var packed = new MemoryStream();
-        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(note, ParkedJson.Default.Metadata));
+        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(metadata, ParkedJson.Default.Metadata));
         Packing.Pack(plain, packed, key);
-        TransferException.Catch(() => store.Put($"{Start}{Now}.{shard}{OfNote}", packed.ToArray(), token));
+        TransferException.Catch(() => store.Put($"{Start}{Now}.{shard}{MetadataSuffix}", packed.ToArray(), token));
     }
 
     /// <summary>Deletes this restore's files. Any that cannot be deleted are cleaned up later as abandoned.</summary>
@@ -119,7 +119,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
 
     RdbFile Open(string name, long bytes, string sha256) => new(store, new(name, bytes), key) { Sha256 = sha256 };
 
-    ParkedNote? TryRead(StoredFile file, CancellationToken token)
+    CachedShardMetadata? TryRead(StoredFile file, CancellationToken token)
     {
         try
         {
@@ -136,11 +136,11 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
 
 sealed record ReplayedShard(RdbFile File, ShardFindings Findings);
 
-sealed record ParkedNote(int Shard, string File, long Bytes, string Sha256, ShardFindings Findings);
+sealed record CachedShardMetadata(int Shard, string File, long Bytes, string Sha256, ShardFindings Findings);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(ParkedNote), TypeInfoPropertyName = "Metadata")]
+[JsonSerializable(typeof(CachedShardMetadata), TypeInfoPropertyName = "Metadata")]
 sealed partial class ParkedJson : JsonSerializerContext;

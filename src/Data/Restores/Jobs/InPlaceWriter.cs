@@ -33,9 +33,9 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         await link.AwaitAsync(cluster, RestoreStage.Writing, onReplicas: true, token);
         var guard = new ExactGuard(cluster, token);
         await guard.BeginAsync();
-        var noting = Task.Run(onBegun, token);
-        await cluster.KeepAliveAsync(noting, token);
-        var warning = await noting;
+        var recording = Task.Run(onBegun, token);
+        await cluster.KeepAliveAsync(recording, token);
+        var warning = await recording;
         import.Progress.Begin("deleting the chosen keys");
         await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Delete(), token);
         foreach (var master in cluster.Masters)

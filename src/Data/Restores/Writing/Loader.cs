@@ -66,7 +66,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
                 if (bytes > Survey.LongestHeld)
                 {
                     var length = await MeasurePayloadAsync(server, key, token);
-                    survey.NotePayload(key, length ?? bytes, target);
+                    survey.RecordPayload(key, length ?? bytes, target);
                 }
             }
         }

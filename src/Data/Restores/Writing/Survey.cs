@@ -84,7 +84,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
                 survey.FirstOfModule.TryAdd(module, reader.Number);
             }
 
-            survey.NoteLength(reader, length, target);
+            survey.RecordLength(reader, length, target);
             survey.HasStreams |= reader.Value.IsStream;
             survey.Lasting += reader.Times.Expiry is null && !reader.Value.HasFieldTtls && length > 2 ? 1 : 0;
             survey.Count(reader.Key, Estimate(reader, length));
@@ -137,7 +137,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
         return !hasExpired && file.Holds(key, slot) && !IsForeign(slot) && Tally.Includes(database, key) ? slot : null;
     }
 
-    public void NotePayload(ReadOnlySpan<byte> key, long length, Target target)
+    public void RecordPayload(ReadOnlySpan<byte> key, long length, Target target)
     {
         target.AssertTakes(length + KeyWriter.FooterLength);
         var slot = SlotHash.Of(key);
@@ -175,7 +175,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
         }
     }
 
-    void NoteLength(RdbReader reader, long length, Target target)
+    void RecordLength(RdbReader reader, long length, Target target)
     {
         if (ValueInParts.Suits(reader.Type, reader.Input.Sizes))
         {
@@ -184,7 +184,7 @@ sealed class Survey(RdbFile file, KeyChoice choice)
         }
         else if (length > LongestHeld)
         {
-            NotePayload(reader.Key, length, target);
+            RecordPayload(reader.Key, length, target);
             LargeValues[reader.Number] = length;
         }
     }

@@ -17,7 +17,7 @@ static class KeyLossCheck
             yield return new(Urgency.Warning, Name, advice.Problem, advice.Remedy);
         }
 
-        if (LossNote.Of(seen.CredentialsSecret) is { } loss && seen.At - loss.At < Recent)
+        if (KeyLossAnnotation.Of(seen.CredentialsSecret) is { } loss && seen.At - loss.At < Recent)
         {
             yield return new(
                 Urgency.Note,

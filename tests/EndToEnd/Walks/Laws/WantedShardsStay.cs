@@ -14,7 +14,7 @@ sealed class WantedShardsStay : WalkLaw
     {
         var now = view.Sets.ToDictionary(
             set => set.Metadata.Name!,
-            set => (set.Metadata.Uid!, set.Metadata.Annotations?.ContainsKey(ShardNotes.Draining.Name) == true, set.Spec?.Replicas ?? 0));
+            set => (set.Metadata.Uid!, set.Metadata.Annotations?.ContainsKey(ShardAnnotations.Draining.Name) == true, set.Spec?.Replicas ?? 0));
         var wanted = view.Wishes.LeastSince(view.At - LongEnough);
         var before = _before;
         _before = now;

@@ -70,7 +70,7 @@ public sealed class StartGateTests
         ChangeVolume(world, volume, situation.Volume);
         if (situation.MayStartEmpty)
         {
-            var annotation = $"\"{PodNotes.StartEmpty}\": \"{server.View.Id}\"";
+            var annotation = $"\"{PodAnnotations.StartEmpty}\": \"{server.View.Id}\"";
             world.Patch<V1Pod>(server.Name, $$"""{"metadata": {"annotations": { {{annotation}} } } }""");
             world.Wait(90);
         }

@@ -38,7 +38,7 @@ public sealed class ServiceAddressTests
         // An operator of commit 6c6a79b reads these as directives that go back to their defaults.
         var map = Assert.Single(world.Caches.ConfigMaps.List());
         var usersPart = map.Data![ConfigMaps.RedisConfKey].Split("\n\n")[0];
-        var defaults = DirectiveNotes.Of(map).Defaults;
+        var defaults = DirectiveAnnotation.Of(map).Defaults;
         Assert.Contains("\ncluster-announce-bus-port 0\ncluster-announce-ip \"\"\n", usersPart);
         Assert.Equal(("0", ""), (defaults["cluster-announce-bus-port"], defaults["cluster-announce-ip"]));
 

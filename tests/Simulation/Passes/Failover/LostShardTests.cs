@@ -41,7 +41,7 @@ public sealed class LostShardTests
 
         Assert.Equal(slots, world.Master(1).View.Slots);
         Assert.Contains(world.Events, line => line.StartsWith($"Warning SlotsReassigned: {world.Master(1).Name} was given slots {slots} empty", StringComparison.Ordinal));
-        Assert.Equal(slots, world.Caches.Secrets.List().Select(LossNote.Of).OfType<LossNote>().Single().Lost?.Slots);
+        Assert.Equal(slots, world.Caches.Secrets.List().Select(KeyLossAnnotation.Of).OfType<KeyLossAnnotation>().Single().Lost?.Slots);
         world.Forget(slots);
         world.AssertWhole(3, 1);
     }

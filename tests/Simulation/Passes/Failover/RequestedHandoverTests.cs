@@ -91,7 +91,7 @@ public sealed class RequestedHandoverTests
     {
         var world = ClusterCase.Formed(shards: 1);
         var replica = world.Replica(0);
-        var other = new FailoverNote(replica.View.Id, world.Master(0).View.Id, DateTimeOffset.UnixEpoch);
+        var other = new FailoverEntry(replica.View.Id, world.Master(0).View.Id, DateTimeOffset.UnixEpoch);
         Request(world, replica.Name);
 
         world.Pass(planned: () => world.Patch<V1StatefulSet>(

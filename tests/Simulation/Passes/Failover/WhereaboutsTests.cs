@@ -14,10 +14,10 @@ public sealed class WhereaboutsTests
 
         Assert.Equal(
             [
-                new MemberNote(master.Name, world.Pod(master.Name).Metadata.Uid!, world.HostOf(master.Name).Name, master.View.Id) { IsMaster = true },
-                new MemberNote(replica.Name, world.Pod(replica.Name).Metadata.Uid!, world.HostOf(replica.Name).Name, replica.View.Id) { IsInSync = true },
+                new MemberAnnotation(master.Name, world.Pod(master.Name).Metadata.Uid!, world.HostOf(master.Name).Name, master.View.Id) { IsMaster = true },
+                new MemberAnnotation(replica.Name, world.Pod(replica.Name).Metadata.Uid!, world.HostOf(replica.Name).Name, replica.View.Id) { IsInSync = true },
             ],
-            MemberNote.ReadAll(world.Set("orders-1")).OrderByDescending(note => note.IsMaster));
+            MemberAnnotation.ReadAll(world.Set("orders-1")).OrderByDescending(note => note.IsMaster));
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class WhereaboutsTests
         world.RunUntil(() => world.Condition("Ready").Status == "False");
         world.Settle();
 
-        var notes = MemberNote.ReadAll(world.Set("orders-0"));
+        var notes = MemberAnnotation.ReadAll(world.Set("orders-0"));
         Assert.Equal(2, notes.Count);
         Assert.DoesNotContain(notes, note => note.Id == former.View.Id);
         Assert.Contains(notes, note => note.PodUid == world.Pod(former.Name).Metadata.Uid);

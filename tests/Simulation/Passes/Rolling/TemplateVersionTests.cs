@@ -111,7 +111,7 @@ public sealed class TemplateVersionTests
         roll.World.Change(spec => spec with { Resources = Amounts("2", "1Gi") });
         roll.World.Settle();
         Assert.Equal(before.Keys, roll.Replaced(before));
-        Assert.All(roll.World.Caches.StatefulSets.List(), set => Assert.DoesNotContain(ShardNotes.FormerStamp.Name, set.Metadata.Annotations!.Keys));
+        Assert.All(roll.World.Caches.StatefulSets.List(), set => Assert.DoesNotContain(ShardAnnotations.FormerStamp.Name, set.Metadata.Annotations!.Keys));
     }
 
     static V1ResourceRequirements Amounts(string cpu, string memory) => new() { Limits = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["cpu"] = cpu, ["memory"] = memory } };

@@ -45,7 +45,7 @@ sealed class SimulatedFollower : IDisposable
         var failure = TransferException.Catch(Step);
         if (_work is var (board, reporter, switchover))
         {
-            board.NoteProblem(failure ?? switchover.Problem);
+            board.RecordProblem(failure ?? switchover.Problem);
             TransferException.Catch(() => reporter.Save(same => same));
             if (HasEnded)
             {
@@ -66,11 +66,11 @@ sealed class SimulatedFollower : IDisposable
         if (_look.At != default && master.Get(ServerKeys.Counter) != $"{_look.Writes}")
         {
             master.Set(ServerKeys.Counter, $"{_look.Writes}");
-            board.NoteWrite();
+            board.RecordWrite();
         }
 
-        feed.NoteProcess(source.RunId);
-        board.NoteSynced(SlotSet.Full, _look.At);
+        feed.RecordRunId(source.RunId);
+        board.RecordSynced(SlotSet.Full, _look.At);
         _look = (_world.Now, source.Writes);
     }
 

@@ -55,7 +55,7 @@ public sealed class GrowthTests
         Assert.Null(world.Note("orders-1", "argocd.argoproj.io/tracking-id"));
         Assert.Equal("2Gi", VolumeClaims.SizeOf(world.Set("orders-1")).ToString());
         Assert.Equal(note, world.Note("orders-1", FailoverHistory.Annotation.Name));
-        Assert.Equal("true", world.Note("orders-1", ShardNotes.Formed.Name));
+        Assert.Equal("true", world.Note("orders-1", ShardAnnotations.Formed.Name));
     }
 
     /// <summary>Law 13: for the moment in which the new one has no notes, a failover that servers remember would be forgotten.</summary>

@@ -52,7 +52,7 @@ sealed class VolumeCase
 
     public void NoteLoss()
     {
-        var note = $"\"{LossNote.Annotation}\":\"{new LossNote(World.Simulator.Time.GetUtcNow(), [])}\"";
+        var note = $"\"{KeyLossAnnotation.Annotation}\":\"{new KeyLossAnnotation(World.Simulator.Time.GetUtcNow(), [])}\"";
         World.Patch<V1Secret>("orders-credentials", $$"""{"metadata":{"annotations":{ {{note}} } } }""");
     }
 
@@ -72,7 +72,7 @@ sealed class VolumeCase
                 : [],
             World.Caches.Claims.List().Select(one => $"{VolumeClaims.CapacityOf(one)} {one.Spec!.StorageClassName}"));
         Assert.All(World.Servers, server => Assert.Equal(spec.Storage is not null, KeepsFile(server.Name)));
-        Assert.DoesNotContain(World.Caches.StatefulSets.List(), ShardNotes.OutdatedClaims.IsOn);
+        Assert.DoesNotContain(World.Caches.StatefulSets.List(), ShardAnnotations.OutdatedClaims.IsOn);
     }
 
     public bool KeepsFile(string pod) => World.Ask(World.Server(pod), [new("INFO", "persistence")])[0].AsText()!

@@ -72,7 +72,7 @@ public sealed class ZoneLossTests
         {
             var (_, left) = _run.Cut(_run.FullestZone);
             var raised = new RaisedTimeout(TimeSpan.FromSeconds(15), _run.World.Simulator.Time.GetUtcNow());
-            var note = NoteChanges.Patch([RaisedTimeout.Annotation.To(raised)], null);
+            var note = AnnotationChanges.Patch([RaisedTimeout.Annotation.To(raised)], null);
             var patch = new JsonObject { ["metadata"] = note };
             var set = _run.World.Kubernetes.Store.List<V1StatefulSet>().First().Metadata;
             _run.World.Kubernetes.Store.Patch<V1StatefulSet>(set.NamespaceProperty, set.Name!, patch, null, "test");
@@ -131,7 +131,7 @@ public sealed class ZoneLossTests
 
         var user = _run.World.Kubernetes.User;
         await ObjectReference.Of(await user.GetAsync<V1Pod>("default", replica.Name, default))
-            .NoteAsync<V1Pod>(user, HandoverRequest.Annotation.To(_run.World.Simulator.Time.GetUtcNow()), default);
+            .AnnotateAsync<V1Pod>(user, HandoverRequest.Annotation.To(_run.World.Simulator.Time.GetUtcNow()), default);
 
         _run.Expect(await _run.WatchAsync(90, () => isLost), "no handover begins");
         Assert.Equal(2, _run.Masters.Count);

@@ -10,20 +10,20 @@ namespace Slotwise.Reconcilers.State;
 /// A hash of the fenced master's process and of all processes that can keep it accepting writes; null if no operator
 /// may rely on the fence.
 /// </param>
-public sealed record FenceNote(NodeId Master, string? Proof = null)
+public sealed record FenceAnnotation(NodeId Master, string? Proof = null)
 {
-    public static readonly Annotation<FenceNote> Annotation =
+    public static readonly Annotation<FenceAnnotation> Annotation =
         new("slotwise.dev/fence", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    public static FenceNote? Of(V1StatefulSet? set) => Annotation.Read(set);
+    public static FenceAnnotation? Of(V1StatefulSet? set) => Annotation.Read(set);
 
-    static FenceNote? Parse(string text) =>
+    static FenceAnnotation? Parse(string text) =>
         text.Split(' ') is [var id, .. var rest] && NodeId.TryParse(id, out var master)
-            ? new FenceNote(master, rest.FirstOrDefault())
+            ? new FenceAnnotation(master, rest.FirstOrDefault())
             : null;
 
     /// <summary>Whether the spec asks for fencing, or some fences have yet to be lifted.</summary>
-    public static bool AreKept(ClusterView view) => view.GetOrDerive(nameof(FenceNote), view =>
+    public static bool AreKept(ClusterView view) => view.GetOrDerive(nameof(FenceAnnotation), view =>
         view.Spec.FencesMasters
         || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && Of(set) is not null));
 

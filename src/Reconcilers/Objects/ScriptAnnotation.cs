@@ -1,19 +1,19 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>The annotation entry for a script set: <c>0=HASH,gate@TIME</c> or <c>1=HASH,untried</c>.</summary>
-public sealed record ScriptNote(int Number, string Hash, bool IsUntried, DateTimeOffset? NewGateSince)
+public sealed record ScriptAnnotation(int Number, string Hash, bool IsUntried, DateTimeOffset? NewGateSince)
 {
     const string Untried = "untried";
     const string Gate = "gate@";
 
-    public static readonly Annotation<IReadOnlyList<ScriptNote>> Annotation =
+    public static readonly Annotation<IReadOnlyList<ScriptAnnotation>> Annotation =
         new("slotwise.dev/scripts", Carrier.ConfigMap, Lasts.WithObject, Codecs.List(" ", Codecs.Of(Parse)));
 
     public override string ToString() => $"{Number}={Hash}"
         + (IsUntried ? $",{Untried}" : "")
         + (NewGateSince is null ? "" : $",{Gate}{Codecs.RoundedTime.Write(NewGateSince)}");
 
-    static ScriptNote? Parse(string text) =>
+    static ScriptAnnotation? Parse(string text) =>
         text.Split('=', ',') is [var digits, var hash, .. var marks] && Codecs.Count.Parse(digits) is { } number
             ? new(number, hash, marks is [Untried, ..], ParseGateTime(marks.LastOrDefault()))
             : null;

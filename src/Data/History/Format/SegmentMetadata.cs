@@ -3,7 +3,7 @@ namespace Slotwise.Data.History.Format;
 /// <summary>A segment's unencrypted metadata. Times are Unix seconds. See docs/contributing/formats.md.</summary>
 /// <param name="Seconds">The seconds that became restorable with this segment.</param>
 /// <param name="Chains">The state of each replication stream, from which the next archiver resumes.</param>
-sealed record SegmentNotes(
+sealed record SegmentMetadata(
     IReadOnlyList<ArchivedSecond> Seconds,
     IReadOnlyList<MissedSecond> Missed,
     IReadOnlyList<SeenFlush> Flushes,

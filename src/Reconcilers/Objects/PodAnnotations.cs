@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>The annotations of pods and their templates whose values have no type of their own.</summary>
-public static class PodNotes
+public static class PodAnnotations
 {
     /// <summary>The template's stamp: a hash of its content, which shows whether a pod is up to date.</summary>
     public static readonly Annotation<string> Template =

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Autoscaling;
 /// <summary>
 /// Writes the <see cref="AutoscaledShards"/> annotation, unless the ConfigMap changed since it was read.
 /// </summary>
-public sealed record NoteShards(V1ObjectMeta Map, AutoscaledShards? Note, string Description) : IObjectStep
+public sealed record RecordShardCount(V1ObjectMeta Map, AutoscaledShards? Annotation, string Description) : IObjectStep
 {
     /// <summary>The explanation of the scaling decision; null if the shard count stays the same.</summary>
     public string? Reason { get; init; }
@@ -16,17 +16,17 @@ public sealed record NoteShards(V1ObjectMeta Map, AutoscaledShards? Note, string
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = NoteChanges.Patch([AutoscaledShards.Annotation.To(Note)], Map.ResourceVersion);
+        var metadata = AnnotationChanges.Patch([AutoscaledShards.Annotation.To(Annotation)], Map.ResourceVersion);
         await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Reason is null
             ? new(StepResult.Done, Description)
-            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}") with { IsWarning = Note!.RetryAfter > 0 };
+            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}") with { IsWarning = Annotation!.RetryAfter > 0 };
     }
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Objects.Note<V1ConfigMap>(Map.Name!, AutoscaledShards.Annotation.To(Note));
-        if (Note is { Shards: var shards } && cluster.Seen is { Cluster: var resource } seen)
+        cluster.Objects.Annotate<V1ConfigMap>(Map.Name!, AutoscaledShards.Annotation.To(Annotation));
+        if (Annotation is { Shards: var shards } && cluster.Seen is { Cluster: var resource } seen)
         {
             cluster.Change(seen with { Cluster = resource with { Spec = resource.Spec with { Shards = shards } } });
         }

@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.Projection;
 namespace Slotwise.Reconcilers.Steps;
 
 /// <summary>Sets or removes an annotation on an object.</summary>
-public sealed record WriteNote<T>(ObjectReference Target, NoteChange Note, string Description)
+public sealed record AnnotateObject<T>(ObjectReference Target, AnnotationChange Change, string Description)
     : IObjectStep, IQuietRepair
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
@@ -11,9 +11,9 @@ public sealed record WriteNote<T>(ObjectReference Target, NoteChange Note, strin
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        await Target.NoteAsync<T>(api, Note, cancellationToken);
+        await Target.AnnotateAsync<T>(api, Change, cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }
 
-    public void Project(ProjectedCluster cluster) => cluster.Objects.Note<T>(Target.Name, Note);
+    public void Project(ProjectedCluster cluster) => cluster.Objects.Annotate<T>(Target.Name, Change);
 }

@@ -6,9 +6,9 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="Risk">The lowest placement risk seen so far.</param>
 /// <param name="Tries">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>
 /// <param name="Since">When that risk was first seen, or the time of the last such move.</param>
-public sealed record MoveNote(int Risk, int Tries, DateTimeOffset Since)
+public sealed record RescheduleAnnotation(int Risk, int Tries, DateTimeOffset Since)
 {
-    public static readonly Annotation<MoveNote> Annotation =
+    public static readonly Annotation<RescheduleAnnotation> Annotation =
         new("slotwise.dev/moves", Carrier.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
     /// <summary>Whether a move is due: after a minute, times five for each failed move, up to a week.</summary>
@@ -17,7 +17,7 @@ public sealed record MoveNote(int Risk, int Tries, DateTimeOffset Since)
 
     public override string ToString() => $"{Risk} {Tries} {Codecs.RoundedTime.Format(Since)}";
 
-    static MoveNote? Parse(string text) =>
+    static RescheduleAnnotation? Parse(string text) =>
         text.Split(' ') is [var first, var second, var time]
         && Codecs.Count.Parse(first) is { } risk
         && Codecs.Count.Parse(second) is { } tries

@@ -4,15 +4,15 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="Basis">The stamp (hash) of the pod's template without its resources.</param>
 /// <param name="Wanted">The template stamp that the pod gets when the resize completes; null afterwards.</param>
 /// <param name="Failure">Why the resize failed, so that the pod has to be replaced instead.</param>
-public sealed record ResizeNote(
+public sealed record ResizeAnnotation(
     string Basis, string? Wanted = null, DateTimeOffset Since = default, int Restarts = 0, string? Failure = null)
 {
-    public static readonly Annotation<ResizeNote> Annotation =
+    public static readonly Annotation<ResizeAnnotation> Annotation =
         new("slotwise.dev/resize", Carrier.Pod, Lasts.WithObject, Codecs.Of(Parse));
 
-    public static ResizeNote? Of(PodObservation pod) => Annotation.Read(pod.Pod);
+    public static ResizeAnnotation? Of(PodObservation pod) => Annotation.Read(pod.Pod);
 
-    static ResizeNote? Parse(string text) =>
+    static ResizeAnnotation? Parse(string text) =>
         text.Split(' ', 5) switch
         {
             [var basis] => new(basis),

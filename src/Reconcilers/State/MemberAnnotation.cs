@@ -10,9 +10,9 @@ namespace Slotwise.Reconcilers.State;
 /// [stood=VOTE-REQUESTS@TIME]</c>.
 /// </remarks>
 /// <param name="NodeName">The name of the pod's Kubernetes node.</param>
-public sealed record MemberNote(string Pod, string PodUid, string NodeName, NodeId Id)
+public sealed record MemberAnnotation(string Pod, string PodUid, string NodeName, NodeId Id)
 {
-    public static readonly Annotation<IReadOnlyList<MemberNote>> Annotation =
+    public static readonly Annotation<IReadOnlyList<MemberAnnotation>> Annotation =
         new("slotwise.dev/members", Carrier.StatefulSet, Lasts.WithObject, Codecs.List(", ", Codecs.Of(Parse)));
 
     const string Master = "master";
@@ -50,7 +50,7 @@ public sealed record MemberNote(string Pod, string PodUid, string NodeName, Node
     public (long VoteRequests, DateTimeOffset At)? LastElection { get; init; }
 
     /// <summary>Reads the entries of a StatefulSet's annotation, skipping those that cannot be parsed.</summary>
-    public static IReadOnlyList<MemberNote> ReadAll(V1StatefulSet? set) => Annotation.Read(set) ?? [];
+    public static IReadOnlyList<MemberAnnotation> ReadAll(V1StatefulSet? set) => Annotation.Read(set) ?? [];
 
     public override string ToString()
     {
@@ -69,9 +69,9 @@ public sealed record MemberNote(string Pod, string PodUid, string NodeName, Node
         return string.Join(' ', words.OfType<string>());
     }
 
-    static MemberNote? Parse(string text) =>
+    static MemberAnnotation? Parse(string text) =>
         text.Split(' ') is [var pod, var uid, var nodeName, var id, .. var marks] && NodeId.TryParse(id, out var nodeId)
-            ? new MemberNote(pod, uid, nodeName, nodeId)
+            ? new MemberAnnotation(pod, uid, nodeName, nodeId)
             {
                 IsMaster = marks.Contains(Master),
                 IsInSync = marks.Contains(InSync),

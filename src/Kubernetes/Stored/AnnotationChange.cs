@@ -1,9 +1,9 @@
 namespace Slotwise.Kubernetes.Stored;
 
 /// <summary>Sets or removes an annotation. It comes from an <see cref="Annotation{T}"/>, or is a copy.</summary>
-public sealed record NoteChange
+public sealed record AnnotationChange
 {
-    internal NoteChange(string name, string? text)
+    internal AnnotationChange(string name, string? text)
     {
         Name = name;
         Text = text;
@@ -19,11 +19,11 @@ public sealed record NoteChange
 }
 
 /// <summary>Applies annotation changes. Of two changes to the same annotation, the later one wins.</summary>
-public static class NoteChanges
+public static class AnnotationChanges
 {
     /// <summary>Builds the metadata of a merge patch.</summary>
     /// <param name="resourceVersion">Makes the patch fail on any other version of the object.</param>
-    public static JsonObject Patch(IEnumerable<NoteChange> changes, string? resourceVersion = null)
+    public static JsonObject Patch(IEnumerable<AnnotationChange> changes, string? resourceVersion = null)
     {
         JsonObject metadata = resourceVersion is null ? [] : new() { ["resourceVersion"] = resourceVersion };
         foreach (var change in changes.OrderBy(change => change.Name, StringComparer.Ordinal))
@@ -34,29 +34,29 @@ public static class NoteChanges
         return metadata;
     }
 
-    public static V1ObjectMeta With(this V1ObjectMeta metadata, params IEnumerable<NoteChange> changes)
+    public static V1ObjectMeta With(this V1ObjectMeta metadata, params IEnumerable<AnnotationChange> changes)
     {
-        var notes = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var change in CopyOf(metadata).Concat(changes))
         {
             if (change.Text is null)
             {
-                notes.Remove(change.Name);
+                annotations.Remove(change.Name);
             }
             else
             {
-                notes[change.Name] = change.Text;
+                annotations[change.Name] = change.Text;
             }
         }
 
-        return metadata with { Annotations = notes.Count == 0 ? null : notes };
+        return metadata with { Annotations = annotations.Count == 0 ? null : annotations };
     }
 
     /// <summary>Copies all annotations verbatim, so that those of a later release survive too.</summary>
-    public static IEnumerable<NoteChange> CopyOf(V1ObjectMeta? metadata) =>
-        metadata?.Annotations?.Select(note => new NoteChange(note.Key, note.Value)) ?? [];
+    public static IEnumerable<AnnotationChange> CopyOf(V1ObjectMeta? metadata) =>
+        metadata?.Annotations?.Select(annotation => new AnnotationChange(annotation.Key, annotation.Value)) ?? [];
 
-    internal static void WriteTo(this NoteChange change, JsonNode metadata)
+    internal static void WriteTo(this AnnotationChange change, JsonNode metadata)
     {
         metadata["annotations"] ??= new JsonObject();
         metadata["annotations"]![change.Name] = change.Text;

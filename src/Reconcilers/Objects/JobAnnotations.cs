@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>The annotations of Jobs.</summary>
-public static class JobNotes
+public static class JobAnnotations
 {
     /// <summary>A hash of the Job's inputs, so that a corrected spec starts a new Job.</summary>
     public static readonly Annotation<string> MadeFrom =

@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>Records a loss of keys in the <see cref="LossNote"/>, which the alert and retention read.</summary>
-public static class NoteLoss
+/// <summary>Records a loss of keys in the <see cref="KeyLossAnnotation"/>, which the alert and retention read.</summary>
+public static class RecordLoss
 {
     /// <summary>Within this time, a retried step that reassigns slots without their keys is the same loss.</summary>
     static readonly TimeSpan SameLossWithin = TimeSpan.FromSeconds(10);
@@ -19,30 +19,30 @@ public static class NoteLoss
     public static RuleResult Plan(ClusterView view, IReadOnlyList<IStep> steps)
     {
         var (secret, now) = (view.Observation.CredentialsSecret, view.Observation.At);
-        var noted = LossNote.Of(secret);
+        var recorded = KeyLossAnnotation.Of(secret);
         var losers = view.Members.Select(member => member.Server)
             .Where(server => server.Start is StartDecision.Emptied or StartDecision.Resigned or StartDecision.Restored)
             .ToList();
-        var fresh = losers.ExceptBy(noted?.Processes ?? [], one => one.Info.RunId).ToList();
+        var fresh = losers.ExceptBy(recorded?.Processes ?? [], one => one.Info.RunId).ToList();
         var givenUp = steps.Where(step => IsLoss(view, step)).Select(step => SlotsOf(view, step)).ToList();
-        var isRepeated = now - noted?.At < SameLossWithin
-            && SlotSet.UnionOf(givenUp).IsSubsetOf(noted!.Lost?.Slots ?? SlotSet.Full);
+        var isRepeated = now - recorded?.At < SameLossWithin
+            && SlotSet.UnionOf(givenUp).IsSubsetOf(recorded!.Lost?.Slots ?? SlotSet.Full);
         var lostAt = givenUp.Count > 0 && !isRepeated ? now : fresh.Max(one => (DateTimeOffset?)now - one.Info.Uptime);
         if (secret is null || lostAt is not { } at)
         {
             return RuleResult.Nothing;
         }
 
-        var earlier = at - noted?.At < SameAlertWithin ? noted!.Lost : null;
+        var earlier = at - recorded?.At < SameAlertWithin ? recorded!.Lost : null;
         var slots = SlotSet.UnionOf([.. givenUp, .. fresh.Select(ShardSlotsOf), earlier?.Slots ?? SlotSet.Empty]);
-        var note = new LossNote(noted?.At > at ? noted.At : at, [.. losers.Select(one => one.Info.RunId)])
+        var annotation = new KeyLossAnnotation(recorded?.At > at ? recorded.At : at, [.. losers.Select(one => one.Info.RunId)])
         {
             Lost = slots.IsEmpty ? null : new(earlier?.Since ?? at, slots),
         };
         return RuleResult.Of(
         [
-            new WriteNote<V1Secret>(
-                ObjectReference.Of(secret), LossNote.Annotation.To(note), "record the loss of keys"),
+            new AnnotateObject<V1Secret>(
+                ObjectReference.Of(secret), KeyLossAnnotation.Annotation.To(annotation), "record the loss of keys"),
         ]);
     }
 

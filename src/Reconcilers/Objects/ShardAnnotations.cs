@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// annotation and the replica count change in one write, and steps for different shards never write to the same object
 /// at once.
 /// </remarks>
-public static class ShardNotes
+public static class ShardAnnotations
 {
     /// <summary>
     /// Marks that the cluster was once complete. From then on, a slot without an owner is lost, not merely unassigned.

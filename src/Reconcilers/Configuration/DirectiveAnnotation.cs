@@ -13,33 +13,33 @@ namespace Slotwise.Reconcilers.Configuration;
 /// <param name="Removed">Removed directives with unknown defaults, which only a restart brings back.</param>
 /// <param name="Defaults">The values from before the user set each directive, to restore on its removal.</param>
 /// <param name="Readings">How CONFIG GET reports values that it spells differently than they were set.</param>
-public sealed record DirectiveNotes(
+public sealed record DirectiveAnnotation(
     IReadOnlyCollection<string> Fixed,
     IReadOnlyCollection<string> Removed,
     IReadOnlyDictionary<string, string> Defaults,
     IReadOnlyDictionary<string, DirectiveReading> Readings)
 {
-    public static readonly Annotation<DirectiveNotes> Annotation =
+    public static readonly Annotation<DirectiveAnnotation> Annotation =
         new("slotwise.dev/directives", Carrier.ConfigMap, Lasts.WithObject, Codecs.Of(Parse));
 
-    static readonly DirectiveNotes None = new(
+    static readonly DirectiveAnnotation None = new(
         [],
         [],
         new SortedDictionary<string, string>(StringComparer.Ordinal),
         new SortedDictionary<string, DirectiveReading>(StringComparer.Ordinal));
 
     /// <summary>Reads the annotation from a ConfigMap. The result is empty if it is missing or malformed.</summary>
-    public static DirectiveNotes Of(V1ConfigMap? map) => Annotation.Read(map) ?? None;
+    public static DirectiveAnnotation Of(V1ConfigMap? map) => Annotation.Read(map) ?? None;
 
-    static DirectiveNotes Parse(string text)
+    static DirectiveAnnotation Parse(string text)
     {
         try
         {
-            return JsonNode.Parse(text) is not JsonObject notes ? None : new DirectiveNotes(
-                ReadNames(notes["fixed"]),
-                ReadNames(notes["removed"]),
-                ReadEntries(notes["defaults"], value => value!.GetValue<string>()),
-                ReadEntries(notes["readings"], ReadReading));
+            return JsonNode.Parse(text) is not JsonObject learned ? None : new DirectiveAnnotation(
+                ReadNames(learned["fixed"]),
+                ReadNames(learned["removed"]),
+                ReadEntries(learned["defaults"], value => value!.GetValue<string>()),
+                ReadEntries(learned["readings"], ReadReading));
         }
         catch (Exception e)
             when (e is JsonException or InvalidOperationException or NullReferenceException or ArgumentException)
@@ -59,19 +59,19 @@ public sealed record DirectiveNotes(
     }.ToJsonString();
 
     /// <summary>Adds a directive that a server accepts only at startup.</summary>
-    public DirectiveNotes WithFixed(string name) => this with { Fixed = [.. Fixed.Union([name])] };
+    public DirectiveAnnotation WithFixed(string name) => this with { Fixed = [.. Fixed.Union([name])] };
 
     /// <summary>Adds directives that the user removed and whose defaults are unknown.</summary>
-    public DirectiveNotes WithRemoved(IEnumerable<string> names) => this with { Removed = [.. Removed.Union(names)] };
+    public DirectiveAnnotation WithRemoved(IEnumerable<string> names) => this with { Removed = [.. Removed.Union(names)] };
 
     /// <summary>Adds the value that a directive has before it is set for the first time.</summary>
-    public DirectiveNotes WithDefault(string name, string value) =>
+    public DirectiveAnnotation WithDefault(string name, string value) =>
         this with { Defaults = With(Defaults, name, value) };
 
     /// <summary>Adds how a server reports a value. Servers of different versions may report it differently.</summary>
-    public DirectiveNotes WithReading(string name, string value, string reading)
+    public DirectiveAnnotation WithReading(string name, string value, string reading)
     {
-        var known = Readings.GetValueOrDefault(name) is { } noted && noted.Value == value ? noted.Readings : [];
+        var known = Readings.GetValueOrDefault(name) is { } recorded && recorded.Value == value ? recorded.Readings : [];
         return known.Contains(reading, StringComparer.Ordinal)
             ? this
             : this with { Readings = With(Readings, name, new DirectiveReading(value, [.. known, reading])) };
@@ -111,9 +111,9 @@ public sealed record DirectiveNotes(
 public sealed record DirectiveReading(string Value, IReadOnlyList<string> Readings);
 
 /// <summary>Writes what was learned about directives to the ConfigMap's annotation.</summary>
-/// <param name="Notes">The complete new content of the annotation.</param>
+/// <param name="Learned">The complete new content of the annotation.</param>
 /// <param name="Purpose">A human-readable description of what was learned.</param>
-public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes Notes, string Purpose) : IObjectStep
+public sealed record RecordDirectives(ObjectReference Map, DirectiveAnnotation Learned, string Purpose) : IObjectStep
 {
     public StepLabel Label => new("record-settings");
 
@@ -123,7 +123,7 @@ public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes No
     {
         try
         {
-            await Map.NoteAsync<V1ConfigMap>(api, DirectiveNotes.Annotation.To(Notes), cancellationToken);
+            await Map.AnnotateAsync<V1ConfigMap>(api, DirectiveAnnotation.Annotation.To(Learned), cancellationToken);
             return new StepOutcome(StepResult.Done, Purpose);
         }
         catch (KubernetesApiException e)
@@ -133,7 +133,7 @@ public sealed record ChangeDirectiveNotes(ObjectReference Map, DirectiveNotes No
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Note<V1ConfigMap>(Map.Name, DirectiveNotes.Annotation.To(Notes));
+        cluster.Objects.Annotate<V1ConfigMap>(Map.Name, DirectiveAnnotation.Annotation.To(Learned));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>Updates the PVC annotations from which an <see cref="InheritedFence"/> is derived.</summary>
-public static class NoteFence
+public static class RecordInheritedFence
 {
     public static RuleResult Plan(ClusterView view)
     {
@@ -15,14 +15,14 @@ public static class NoteFence
             return RuleResult.Nothing;
         }
 
-        var note = InheritedFence.NoteFor(WriteState.Of(view).Now);
+        var annotation = InheritedFence.AnnotationFor(WriteState.Of(view).Now);
         return RuleResult.Of(
         [
             .. from claim in view.Observation.Objects.Claims
-               where note.Changes(claim)
-               select new WriteNote<V1PersistentVolumeClaim>(
+               where annotation.Changes(claim)
+               select new AnnotateObject<V1PersistentVolumeClaim>(
                    ObjectReference.Of(claim),
-                   note,
+                   annotation,
                    $"record on PVC {claim.Metadata.Name} whether clients may write"),
         ]);
     }

@@ -2,20 +2,20 @@ namespace Slotwise.Reconcilers.State;
 
 /// <summary>The annotation on the credentials Secret for the last key loss: <c>TIME PROCESS... LOST</c>.</summary>
 /// <param name="Processes">The run_ids of the servers whose losses have already been recorded.</param>
-public sealed record LossNote(DateTimeOffset At, IReadOnlyList<string> Processes)
+public sealed record KeyLossAnnotation(DateTimeOffset At, IReadOnlyList<string> Processes)
 {
-    public static readonly Annotation<LossNote> Annotation =
+    public static readonly Annotation<KeyLossAnnotation> Annotation =
         new("slotwise.dev/keys-lost", Carrier.Credentials, Lasts.WithObject, Codecs.Of(Parse));
 
     /// <summary>The slots that lost keys; null if they are unknown.</summary>
     public SlotLoss? Lost { get; init; }
 
-    public static LossNote? Of(V1Secret? secret) => Annotation.Read(secret);
+    public static KeyLossAnnotation? Of(V1Secret? secret) => Annotation.Read(secret);
 
-    static LossNote? Parse(string text) =>
+    static KeyLossAnnotation? Parse(string text) =>
         text.Split(' ') is [var time, .. var processes]
         && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
-            ? new LossNote(at, Array.FindAll(processes, word => SlotLoss.Parse(word) is null))
+            ? new KeyLossAnnotation(at, Array.FindAll(processes, word => SlotLoss.Parse(word) is null))
             {
                 Lost = SlotLoss.Parse(processes.LastOrDefault() ?? ""),
             }
