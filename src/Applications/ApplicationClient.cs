@@ -70,7 +70,7 @@ public sealed class ApplicationClient : IAsyncDisposable
 
         // The first attempt runs outside the retry pipeline, which would allocate for every command.
         var attempt = await AttemptAsync(command, options).WaitAsync(cancellationToken);
-        if (attempt.MayPass)
+        if (attempt.IsTransient)
         {
             attempt = await RetryAsync(attempt, command, options, start, cancellationToken);
         }
@@ -126,7 +126,7 @@ public sealed class ApplicationClient : IAsyncDisposable
             attempt = attempt with { Failure = failure };
         }
 
-        if (attempt.MayPass)
+        if (attempt.IsTransient)
         {
             _watch.LookSoon();
         }

@@ -10,7 +10,7 @@ sealed record Attempt(ListedMember Server, RespValue Reply, RedisException? Fail
     public bool FollowedAsk { get; init; }
 
     /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
-    public bool MayPass => Failure is RedisConnectionException
+    public bool IsTransient => Failure is RedisConnectionException
         or RedisServerException { Code: "MOVED" or "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN" };
 
     public bool IsUncertain => Failure is RedisConnectionException { MayHaveBeenCarriedOut: true };

@@ -37,7 +37,7 @@ static class CommandRetry
             async _ =>
             {
                 var attempt = ++attempts == 1 ? first : await repeat();
-                return new Result(attempt, attempt.MayPass && (isIdempotent || !attempt.IsUncertain), timeLeft());
+                return new Result(attempt, attempt.IsTransient && (isIdempotent || !attempt.IsUncertain), timeLeft());
             },
             cancellationToken);
         return last.Attempt;

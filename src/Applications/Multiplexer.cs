@@ -146,7 +146,7 @@ sealed class Multiplexer
             Redirects = (redirected is null ? 0 : 1) + (LibraryForms.IsRedirection(error) ? 1 : 0),
             FollowedAsk = redirected?.RetransmissionReason == Library.RetransmissionReasonType.Ask,
         };
-        if (attempt.MayPass)
+        if (attempt.IsTransient)
         {
             AskLast(server);
         }

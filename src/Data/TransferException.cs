@@ -7,7 +7,7 @@ public sealed class TransferException(Failure reason, string message, Exception?
     public Failure Reason => reason;
 
     /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
-    public bool MayPass => reason is Failure.Interrupted or Failure.StoreUnavailable;
+    public bool IsTransient => reason is Failure.Interrupted or Failure.StoreUnavailable;
 
     /// <summary>Whether the user can resolve the failure by giving approval.</summary>
     public bool IsQuestion { get; init; }

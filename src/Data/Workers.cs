@@ -67,7 +67,7 @@ static class Workers
         new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
-                ShouldHandle = new PredicateBuilder().Handle<TransferException>(error => error.MayPass),
+                ShouldHandle = new PredicateBuilder().Handle<TransferException>(error => error.IsTransient),
                 MaxRetryAttempts = Attempts - 1,
                 DelayGenerator = retry => new(TimeSpan.FromSeconds(Math.Pow(retry.AttemptNumber + 1, 2))),
                 OnRetry = retry =>

@@ -37,7 +37,7 @@ public sealed partial class RedisClusterController(
     public static ControllerOptions Options { get; } = new()
     {
         Workers = 32,
-        PassTimeout = TimeSpan.FromSeconds(60),
+        ReconcileTimeout = TimeSpan.FromSeconds(60),
         Gather = TimeSpan.FromMilliseconds(50),
     };
 
@@ -87,7 +87,7 @@ public sealed partial class RedisClusterController(
             return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
-        using var measure = new PassMeasure(key, time);
+        using var measure = new ReconcileTelemetry(key, time);
         var cluster = _pace.Refresh(cached);
         var observation = await ObserveAsync(cluster, cancellationToken);
         AnnounceInterventions(observation);
@@ -137,7 +137,7 @@ public sealed partial class RedisClusterController(
 
     async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
-        using var span = PassMeasure.StartObserving();
+        using var span = ReconcileTelemetry.StartObserving();
         return Watchers.AddFindings(await observer.ObserveAsync(cluster, cancellationToken));
     }
 

@@ -119,7 +119,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
             AssertWhole(manifest, folder);
             return new ListedBackup(folder.Key, manifest, Damage: null);
         }
-        catch (TransferException error) when (!error.MayPass)
+        catch (TransferException error) when (!error.IsTransient)
         {
             return new ListedBackup(folder.Key, Manifest: null, error);
         }

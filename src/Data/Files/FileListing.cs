@@ -29,7 +29,7 @@ static class FileListing
         {
             return Get(store, name, token);
         }
-        catch (TransferException error) when (!error.MayPass)
+        catch (TransferException error) when (!error.IsTransient)
         {
             return null;
         }

@@ -107,7 +107,7 @@ sealed class SlotRouter(
                 replies[call.Index] = answer;
                 if (answer.IsError && owner!.Refusal("a write", answer.ErrorText) is var refusal)
                 {
-                    _failure = refusal.MayPass || answer.ErrorCode == "NOSCRIPT" ? refusal : throw refusal;
+                    _failure = refusal.IsTransient || answer.ErrorCode == "NOSCRIPT" ? refusal : throw refusal;
                     again.Add(call);
                 }
             }
@@ -119,7 +119,7 @@ sealed class SlotRouter(
 
             return owner is null ? calls : again;
         }
-        catch (TransferException error) when (error.MayPass)
+        catch (TransferException error) when (error.IsTransient)
         {
             _failure = error;
             return calls;

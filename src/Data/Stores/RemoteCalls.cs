@@ -68,7 +68,7 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder()
-                    .Handle<TransferException>(error => error.MayPass && Time.GetElapsedTime(started) < longest),
+                    .Handle<TransferException>(error => error.IsTransient && Time.GetElapsedTime(started) < longest),
                 MaxRetryAttempts = Attempts - 1,
                 DelayGenerator = retry => new(TimeSpan.FromMilliseconds(100 * Math.Pow(retry.AttemptNumber + 1, 2))),
             })
@@ -143,9 +143,9 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
     Failure ReasonOf(Exception error)
     {
         var (status, code) = describe(error) ?? default;
-        var mayPass = status is < 300 or 408 or 429 or >= 500
+        var isTransient = status is < 300 or 408 or 429 or >= 500
             || code is "NoSuchUpload" or "RequestTimeout" or "IncompleteBody" or "BadDigest" or "OperationAborted";
-        return mayPass && error.GetBaseException() is not (AuthenticationException or FileNotFoundException)
+        return isTransient && error.GetBaseException() is not (AuthenticationException or FileNotFoundException)
             ? Failure.StoreUnavailable
             : Failure.StoreRefused;
     }

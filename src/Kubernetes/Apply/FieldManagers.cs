@@ -13,7 +13,7 @@ public static class FieldManagers
     /// </summary>
     /// <param name="managers">The object's <c>metadata.managedFields</c>.</param>
     /// <param name="annotations">Annotations to transfer too. All other metadata stays with its managers.</param>
-    public static JsonArray? PassToOperator(JsonArray managers, IEnumerable<string> annotations)
+    public static JsonArray? TransferToOperator(JsonArray managers, IEnumerable<string> annotations)
     {
         var entries = managers.DeepClone().AsArray();
         var writers = entries.OfType<JsonObject>().Where(entry => entry["subresource"] is null).ToList();
@@ -22,14 +22,14 @@ public static class FieldManagers
             return null;
         }
 
-        var passed = new JsonObject();
+        var transferred = new JsonObject();
         foreach (var fields in writers.Select(writer => writer[Fields]).OfType<JsonObject>())
         {
-            Move(fields, passed, ["f:spec"]);
-            Move(fields, passed, ["f:data"]);
+            Move(fields, transferred, ["f:spec"]);
+            Move(fields, transferred, ["f:data"]);
             foreach (var name in annotations)
             {
-                Move(fields, passed, ["f:metadata", "f:annotations", $"f:{name}"]);
+                Move(fields, transferred, ["f:metadata", "f:annotations", $"f:{name}"]);
             }
         }
 
@@ -39,7 +39,7 @@ public static class FieldManagers
             ["operation"] = "Apply",
             ["apiVersion"] = writers[0]["apiVersion"]?.DeepClone(),
             ["fieldsType"] = "FieldsV1",
-            [Fields] = passed,
+            [Fields] = transferred,
         });
         return entries;
     }

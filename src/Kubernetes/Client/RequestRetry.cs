@@ -20,12 +20,12 @@ static class RequestRetry
             BackoffType = DelayBackoffType.Exponential,
             Delay = TimeSpan.FromMilliseconds(200),
             UseJitter = true,
-            ShouldHandle = arguments => ValueTask.FromResult(MayPass(arguments.Outcome.Exception)),
+            ShouldHandle = arguments => ValueTask.FromResult(IsTransient(arguments.Outcome.Exception)),
             DelayGenerator = arguments => ValueTask.FromResult((arguments.Outcome.Exception as KubernetesApiException)?.RetryAfter),
         })
         .Build();
 
-    static bool MayPass(Exception? exception) => exception switch
+    static bool IsTransient(Exception? exception) => exception switch
     {
         KubernetesApiException { IsExpired: true } => false,
         KubernetesApiException refusal => !(refusal.RetryAfter > LongestWait)

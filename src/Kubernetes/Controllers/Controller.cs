@@ -16,7 +16,7 @@ public sealed partial class Controller<T>(
 {
     readonly List<IInformer> _informers = [];
     readonly List<(Informer<T> Informer, Func<T, bool>? IsUrgent)> _primaries = [];
-    long _passes;
+    long _reconcileCount;
 
     public WorkQueue<NamespacedName> Queue { get; } = new(time);
 
@@ -123,7 +123,7 @@ public sealed partial class Controller<T>(
         {
             try
             {
-                await PassAsync(key, stopping);
+                await ReconcileAsync(key, stopping);
             }
             finally
             {
@@ -132,12 +132,12 @@ public sealed partial class Controller<T>(
         }
     }
 
-    async Task PassAsync(NamespacedName key, CancellationToken stopping)
+    async Task ReconcileAsync(NamespacedName key, CancellationToken stopping)
     {
-        var id = Interlocked.Increment(ref _passes).ToString(CultureInfo.InvariantCulture);
+        var id = Interlocked.Increment(ref _reconcileCount).ToString(CultureInfo.InvariantCulture);
         using var scope = logger.BeginScope(
             (KeyValuePair<string, object>[])[new("namespace", key.Namespace), new("name", key.Name), new("reconcileId", id)]);
-        using var timeout = new CancellationTokenSource(options.PassTimeout ?? Timeout.InfiniteTimeSpan, time);
+        using var timeout = new CancellationTokenSource(options.ReconcileTimeout ?? Timeout.InfiniteTimeSpan, time);
         try
         {
             var result = await reconciler.ReconcileAsync(key, timeout.Token);
@@ -154,7 +154,7 @@ public sealed partial class Controller<T>(
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            LogTooSlow(logger, key, options.PassTimeout!.Value.TotalSeconds);
+            LogTooSlow(logger, key, options.ReconcileTimeout!.Value.TotalSeconds);
             Queue.AddRateLimited(key, IsUrgent(key));
         }
         catch (Exception exception) when (stopping.IsCancellationRequested

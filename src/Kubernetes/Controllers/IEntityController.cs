@@ -22,5 +22,5 @@ public sealed record ControllerOptions
     public TimeSpan Gather { get; init; }
 
     /// <summary>The timeout of one reconcile; null for none.</summary>
-    public TimeSpan? PassTimeout { get; init; }
+    public TimeSpan? ReconcileTimeout { get; init; }
 }

@@ -84,7 +84,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
 
                 reached = time.GetTimestamp();
             }
-            catch (Exception exception) when (IsPassing(exception, cancellationToken) && time.GetElapsedTime(reached) < GivesUpAfter)
+            catch (Exception exception) when (IsTransient(exception, cancellationToken) && time.GetElapsedTime(reached) < GivesUpAfter)
             {
                 LogTrouble(logger, name.Namespace, name.Name, exception.Message);
             }
@@ -131,7 +131,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                     return $"lease {name} is held by {holder}";
                 }
             }
-            catch (Exception exception) when (IsPassing(exception, cancellationToken))
+            catch (Exception exception) when (IsTransient(exception, cancellationToken))
             {
                 LogTrouble(logger, name.Namespace, name.Name, exception.Message);
             }
@@ -242,13 +242,13 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
             await api.ReplaceLeaseAsync(free, timeout.Token);
             LogReleased(logger, name.Namespace, name.Name);
         }
-        catch (Exception exception) when (IsPassing(exception, CancellationToken.None))
+        catch (Exception exception) when (IsTransient(exception, CancellationToken.None))
         {
             LogTrouble(logger, name.Namespace, name.Name, exception.Message);
         }
     }
 
-    static bool IsPassing(Exception exception, CancellationToken cancellationToken) =>
+    static bool IsTransient(Exception exception, CancellationToken cancellationToken) =>
         exception is KubernetesApiException or KubernetesUnreachableException
         || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 

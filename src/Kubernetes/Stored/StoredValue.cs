@@ -48,5 +48,5 @@ public enum Lasts
     UntilUserRemoves,
 
     /// <summary>It exists only in memory during one reconcile, and never reaches the API server.</summary>
-    OnePass,
+    OneReconcile,
 }

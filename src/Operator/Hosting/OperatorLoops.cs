@@ -28,7 +28,7 @@ sealed class OperatorLoops(
     static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(25);
 
     /// <summary>A reconcile that runs this long has ignored its cancellation.</summary>
-    static readonly TimeSpan Stuck = RedisClusterController.Options.PassTimeout!.Value * 2;
+    static readonly TimeSpan Stuck = RedisClusterController.Options.ReconcileTimeout!.Value * 2;
 
     static readonly TimeSpan FirstReport = TimeSpan.FromSeconds(2);
     static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);

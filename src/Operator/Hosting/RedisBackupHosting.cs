@@ -10,10 +10,10 @@ static class RedisBackupHosting
     public static HostedKind Host(KindServices services)
     {
         var (clusters, jobs) = (services.Clusters, services.Jobs);
-        var passes = new RedisBackupController(
+        var reconciler = new RedisBackupController(
             clusters.Caches, jobs, services.Kubernetes, services.Place, services.Events, services.Time);
         var controller = new Controller<RedisBackup>(
-            passes,
+            reconciler,
             RedisClusterController.Options with { Workers = 4 },
             services.Time,
             services.Loggers.CreateLogger<Controller<RedisBackup>>());

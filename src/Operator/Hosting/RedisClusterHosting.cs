@@ -18,13 +18,13 @@ static class RedisClusterHosting
         var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
         var passwords = new RandomPasswordSource();
         var watchers = new ClusterWatchers(caches, api, redis, passwords, events, time, log);
-        var passes = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
+        var reconciler = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
             Figures = telemetry?.Clusters,
             Watchers = watchers,
         };
         var controller = new Controller<RedisCluster>(
-            passes, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
+            reconciler, RedisClusterController.Options, time, loggers.CreateLogger<Controller<RedisCluster>>());
         informers.Attach(controller);
         watchers.ReconcileRequested += cluster => controller.Queue.Add(cluster);
         routes.Changed = image.Changed = cluster => controller.Queue.Add(cluster);
@@ -42,7 +42,7 @@ static class RedisClusterHosting
         return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, run)
         {
             EndAsync = () => Task.WhenAll(
-                passes.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
+                reconciler.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
                 watchers.FinishAsync()),
         };
     }

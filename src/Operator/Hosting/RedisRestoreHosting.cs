@@ -10,10 +10,10 @@ static class RedisRestoreHosting
     public static HostedKind Host(KindServices services)
     {
         var (clusters, jobs) = (services.Clusters, services.Jobs);
-        var passes = new RedisRestoreController(
+        var reconciler = new RedisRestoreController(
             clusters.Caches, jobs, services.Kubernetes, services.Events, services.Time);
         var controller = new Controller<RedisRestore>(
-            passes,
+            reconciler,
             RedisClusterController.Options with { Workers = 4 },
             services.Time,
             services.Loggers.CreateLogger<Controller<RedisRestore>>());

@@ -121,7 +121,7 @@ public sealed class BackupPlan
     void Follow(JobRun run, V1Job? wanted)
     {
         IsRunning = run.IsRunning || run.Report is not null;
-        Message = run.Report is { MayPass: true } failed ? $"the Job tries again, after: {failed.Message}"
+        Message = run.Report is { IsTransient: true } failed ? $"the Job tries again, after: {failed.Message}"
             : IsRunning ? $"Job {run.Job.Metadata.Name} is running; its log shows the progress"
             : run.DescribeWait("backup", _now);
         var hasFailed = _now - run.EndedAt > ReportsWithin || (!run.IsRunning && _now - run.ChangedAt > StartsWithin);
@@ -129,7 +129,7 @@ public sealed class BackupPlan
         {
             Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
         }
-        else if (hasFailed || run.Report is { MayPass: false })
+        else if (hasFailed || run.Report is { IsTransient: false })
         {
             Steps.Add(new RecordBackupResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
         }

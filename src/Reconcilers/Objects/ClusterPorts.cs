@@ -29,7 +29,7 @@ public static class ClusterPorts
 
     /// <summary>An annotation, only in memory, that <see cref="WithBusInUse"/> sets to keep an old bus port.</summary>
     static readonly Annotation<bool> KeepsBus =
-        new("slotwise.dev/keeps-bus", Carrier.RedisCluster, Lasts.OnePass, Codecs.Mark(""));
+        new("slotwise.dev/keeps-bus", Carrier.RedisCluster, Lasts.OneReconcile, Codecs.Mark(""));
 
     /// <summary>The ports on which Valkey Search modules call each other: a client port plus 20294.</summary>
     public static IReadOnlyList<int> Search { get; } = [26673, 26675];

@@ -126,7 +126,7 @@ public sealed record JobReport(string Reason, string Message)
 
     /// <summary>Whether the failure may be transient, so that the Job's next pod may succeed.</summary>
     [JsonPropertyName("mayPass")]
-    public bool MayPass { get; init; }
+    public bool IsTransient { get; init; }
 
     public StoredBackup? Backup { get; init; }
 

@@ -84,7 +84,7 @@ public static class RestoreInPlace
         }
 
         var facts = new ObservedRun(view, run);
-        var hasFailed = facts.Job is { Report.MayPass: false } or { EndedAt: not null } || facts.Idle > StartsWithin;
+        var hasFailed = facts.Job is { Report.IsTransient: false } or { EndedAt: not null } || facts.Idle > StartsWithin;
 
         // Stay stalled while a later Job runs, so that each retry does not reset the alert.
         var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartsWithin;

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.State;
 sealed class StrayKeySearch(TimeProvider time)
 {
     /// <summary>The time budget for searches in one reconcile. Remaining masters wait for the next one.</summary>
-    static readonly TimeSpan PerPass = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan TimePerReconcile = TimeSpan.FromSeconds(1);
 
     readonly Lock _lock = new();
 
@@ -39,7 +39,7 @@ sealed class StrayKeySearch(TimeProvider time)
             var last = before?.GetValueOrDefault(PromotionOf(master)) ?? new Result(foreign, SlotSet.Empty);
             var suspects = last.Suspects.Intersect(foreign);
             var held = suspects.IsEmpty || !master.Server.HoldsKeys ? SlotSet.Empty
-                : time.GetElapsedTime(start) < PerPass ? await SearchAsync(master, suspects, details)
+                : time.GetElapsedTime(start) < TimePerReconcile ? await SearchAsync(master, suspects, details)
                 : null;
 
             // Keys of a migrating slot are stray only if they remain after the slot is closed.

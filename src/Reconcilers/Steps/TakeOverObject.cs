@@ -21,7 +21,7 @@ public sealed record TakeOverObject<T>(
         var orphan = ObjectReference.Of(Observed);
         var metadata = new ChangeOwners<T>(Observed, [Owner], Description).Metadata();
         var managers = await api.GetFieldManagersAsync<T>(orphan.Namespace, orphan.Name, cancellationToken);
-        if (FieldManagers.PassToOperator(managers, Annotations) is { } passed)
+        if (FieldManagers.TransferToOperator(managers, Annotations) is { } passed)
         {
             metadata["managedFields"] = passed;
         }

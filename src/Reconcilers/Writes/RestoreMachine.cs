@@ -164,7 +164,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             _ when run is { IsExact: true, Stage: Writing }
                 && (half is { HasBegun: true } || facts.IsMarked != false) =>
                 null,
-            { JobReport: { MayPass: false } report } => report,
+            { JobReport: { IsTransient: false } report } => report,
             { HasJobEnded: true } when run.Stage < Writing => facts.JobReport ?? new("JobFailed", facts.JobTrouble!),
             _ when facts.Idle > (run.ClosesWrites ? Short : 2 * Short) => new(
                 "JobFailed", facts.JobTrouble ?? "the Job could not be created: see the events of the RedisCluster"),

@@ -30,7 +30,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     bool _clientHasEnded;
     bool _isInRequest;
     bool _isInReply;
-    bool _isPassingReplies;
+    bool _isForwardingReplies;
     long _serverReads;
 
     // Used only by the task that forwards replies, so it needs no lock.
@@ -48,7 +48,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var draining = drain.Register(() => SetFlag(ref _isDraining, true));
-        var directions = Task.WhenAll(RunToEndAsync(PassRepliesAsync, stop.Token), RunToEndAsync(PassRequestsAsync, stop.Token));
+        var directions = Task.WhenAll(RunToEndAsync(ForwardRepliesAsync, stop.Token), RunToEndAsync(ForwardRequestsAsync, stop.Token));
         await _ended.Task;
         await stop.CancelAsync();
         await directions;
@@ -75,7 +75,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    async Task PassRequestsAsync(CancellationToken stop)
+    async Task ForwardRequestsAsync(CancellationToken stop)
     {
         var scanner = new RequestScanner(_conversation);
         for (var length = 0; ;)
@@ -166,7 +166,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         {
             lock (_lock)
             {
-                if (seen == _serverReads && !_isPassingReplies)
+                if (seen == _serverReads && !_isForwardingReplies)
                 {
                     return;
                 }
@@ -192,7 +192,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    async Task PassRepliesAsync(CancellationToken stop)
+    async Task ForwardRepliesAsync(CancellationToken stop)
     {
         var scanner = new ReplyScanner(_conversation);
         byte[] unscanned = [];
@@ -208,13 +208,13 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             {
                 unscanned.CopyTo(buffer, 0);
                 length = unscanned.Length + await server.ReadAsync(buffer.AsMemory(unscanned.Length..BufferSize), stop);
-                if (length == unscanned.Length || !TryBeginPassing())
+                if (length == unscanned.Length || !TryBeginForwarding())
                 {
                     return;
                 }
 
-                var passed = await PassAsync(scanner, buffer.AsMemory(0, length), stop);
-                unscanned = passed == length ? [] : buffer[passed..length];
+                var consumed = await ForwardAsync(scanner, buffer.AsMemory(0, length), stop);
+                unscanned = consumed == length ? [] : buffer[consumed..length];
             }
             finally
             {
@@ -224,23 +224,23 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             lock (_lock)
             {
                 _isInReply = unscanned.Length > 0 || !scanner.IsBetweenReplies;
-                SetFlag(ref _isPassingReplies, false);
+                SetFlag(ref _isForwardingReplies, false);
             }
         }
     }
 
-    bool TryBeginPassing()
+    bool TryBeginForwarding()
     {
         lock (_lock)
         {
             _serverReads++;
-            _isPassingReplies = true;
+            _isForwardingReplies = true;
             return !_ended.Task.IsCompleted;
         }
     }
 
     // Forwards the data of one read in one write. Returns the number of bytes consumed.
-    async ValueTask<int> PassAsync(ReplyScanner scanner, ReadOnlyMemory<byte> replies, CancellationToken stop)
+    async ValueTask<int> ForwardAsync(ReplyScanner scanner, ReadOnlyMemory<byte> replies, CancellationToken stop)
     {
         ArrayBufferWriter<byte>? changed = null;
         var used = 0;
@@ -337,7 +337,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
                 _hasRoom?.TrySetResult();
             }
 
-            var isAnswered = !_conversation.OwesReply && !_isInReply && !_isPassingReplies;
+            var isAnswered = !_conversation.OwesReply && !_isInReply && !_isForwardingReplies;
             if (isAnswered && (_clientHasEnded || (_isDraining && !_isInRequest && !_conversation.IsInTransaction)))
             {
                 _ended.TrySetResult();

@@ -94,7 +94,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         {
             return new BackupCatalogue(source.Store, token).Read($"{id}").Namespace;
         }
-        catch (TransferException error) when (!error.MayPass)
+        catch (TransferException error) when (!error.IsTransient)
         {
             return null;
         }
@@ -153,7 +153,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         {
             objections.AddRange(_removal.ListObjections(uses.OrdersOf(ns, lostAt), release).Distinct());
         }
-        catch (TransferException error) when (!error.MayPass)
+        catch (TransferException error) when (!error.IsTransient)
         {
             objections.Add($"the store's pins and holds cannot be read: {error.Message}");
         }

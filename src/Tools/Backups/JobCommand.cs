@@ -76,8 +76,8 @@ static class JobCommand
     static JobReport Describe(TransferException error, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        var mayPass = error.MayPass || error.Reason is Failure.ClusterUnavailable or Failure.ClusterIncomplete;
-        return new JobReport($"{error.Reason}", error.Message) { MayPass = mayPass };
+        var isTransient = error.IsTransient || error.Reason is Failure.ClusterUnavailable or Failure.ClusterIncomplete;
+        return new JobReport($"{error.Reason}", error.Message) { IsTransient = isTransient };
     }
 
     static async Task<JobReport> BackUpAsync(JobTask task, IStore store, CancellationToken token)

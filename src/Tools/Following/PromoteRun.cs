@@ -13,7 +13,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
 {
     static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(30);
     static readonly TimeSpan IsSeenWithin = TimeSpan.FromMinutes(1);
-    static readonly TimeSpan FailurePassesWithin = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan FailureGracePeriod = TimeSpan.FromSeconds(20);
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
@@ -89,7 +89,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
 
     /// <summary>Returns how long to wait in a state. A reported failure may be stale or transient.</summary>
     static TimeSpan PatienceFor(V1Condition? state) =>
-        state is null ? IsSeenWithin : state.Status == "True" ? EndsWithin : FailurePassesWithin;
+        state is null ? IsSeenWithin : state.Status == "True" ? EndsWithin : FailureGracePeriod;
 
     /// <summary>Waits for the status to reflect the spec, as a script may promote right after changing it.</summary>
     async Task<RedisCluster> AwaitCurrentStatusAsync(CancellationToken token)

@@ -86,7 +86,7 @@ public sealed class Rehearsal
         return live.Where(refusal => !copied.Any(other => other.Reason == refusal.Reason));
     }
 
-    Forecast Run(Func<ClusterView, PassPlan> planPass, Func<bool> mayGoOn)
+    Forecast Run(Func<ClusterView, PassPlan> planReconcile, Func<bool> mayGoOn)
     {
         if (SlotPlan.Of(_first) is null && !_first.Spec.Paused)
         {
@@ -100,7 +100,7 @@ public sealed class Rehearsal
         var lastStep = _first.Observation.At;
         while (true)
         {
-            var plan = view == _first ? FirstPlan : planPass(view);
+            var plan = view == _first ? FirstPlan : planReconcile(view);
             var idle = view.Observation.At - lastStep;
             if (!plan.IsSettled && CarryOut(view, plan, cluster.Value))
             {

@@ -139,7 +139,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder()
-                    .Handle<Exception>(error => MayPass(error) && time.GetUtcNow() - began <= AnswersWithin),
+                    .Handle<Exception>(error => IsTransient(error) && time.GetUtcNow() - began <= AnswersWithin),
                 MaxRetryAttempts = int.MaxValue,
                 Delay = LooksEvery,
             })
@@ -159,7 +159,7 @@ sealed class OrderedRestore(IKubernetesApi api, TextWriter progress, TimeProvide
             throw new UserErrorException($"{ErrorText.TryDescribe(error)}. {Leave(restore)}", error);
         }
 
-        static bool MayPass(Exception error) =>
+        static bool IsTransient(Exception error) =>
             error is KubernetesUnreachableException or KubernetesApiException { IsNotFound: false, IsForbidden: false };
     }
 

@@ -116,7 +116,7 @@ public sealed class MockBucketTests : IDisposable
 
         Assert.Contains(words, error.Message);
         Assert.DoesNotContain("TOP-SECRET", $"{error}");
-        Assert.False(error.MayPass);
+        Assert.False(error.IsTransient);
     }
 
     [Fact]

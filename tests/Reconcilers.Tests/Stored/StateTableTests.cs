@@ -69,7 +69,7 @@ public sealed class StateTableTests
         Lasts.WithObject => "with the object",
         Lasts.WhileNeeded => "while needed",
         Lasts.UntilUserRemoves => "until you remove it",
-        Lasts.OnePass => "one reconcile",
+        Lasts.OneReconcile => "one reconcile",
         _ => $"{lifetime}",
     };
 }

@@ -44,7 +44,7 @@ public sealed class RestoreMachineTests
         ["Missing ends with its Job"] =
             (At(RestoreStage.Writing), Counted with { JobReport = new("BadFile", "") }, "Ending BadFile"),
         ["a failure that may pass is waited out"] =
-            (At(RestoreStage.Writing), Counted with { JobReport = new("Any", "") { MayPass = true } }, "Writing"),
+            (At(RestoreStage.Writing), Counted with { JobReport = new("Any", "") { IsTransient = true } }, "Writing"),
         ["a mark closes a cluster without a restore"] = (new(), Counted with { IsMarked = true }, "half"),
         ["accepted keys open once their marks are gone"] =
             (new() { Half = Half }, Counted with { IsAccepted = true }, ""),

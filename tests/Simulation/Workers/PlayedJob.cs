@@ -35,7 +35,7 @@ abstract class PlayedJob(RunWorld world, ContainerStart start, string user) : Wo
         }
         else
         {
-            Exit(1, new JobReport("ClusterUnavailable", "a master is missing") { MayPass = true }.ToJson());
+            Exit(1, new JobReport("ClusterUnavailable", "a master is missing") { IsTransient = true }.ToJson());
         }
     }
 

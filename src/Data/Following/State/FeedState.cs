@@ -28,7 +28,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
     public ReplicationLink? Link { get; private set; }
 
     /// <summary>The replication ID that the feed is streaming, or null while it is not streaming.</summary>
-    public string? History => Problem is null or { MayPass: true } && !IsRetired ? Link?.History : null;
+    public string? History => Problem is null or { IsTransient: true } && !IsRetired ? Link?.History : null;
 
     public TransferException? Problem { get; private set; }
 

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Following.State;
 sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports)
 {
     /// <summary>How long transient errors go unreported, as a failover on either side needs no user action.</summary>
-    static readonly TimeSpan PassesWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan TransientGrace = TimeSpan.FromSeconds(5);
 
     readonly Lock _gate = new();
     readonly Dictionary<FeedState, SlotSet> _held = [];
@@ -173,7 +173,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
     {
         lock (_gate)
         {
-            if (ports.Now - _recopiedAt > PassesWithin)
+            if (ports.Now - _recopiedAt > TransientGrace)
             {
                 var text = $"{what} were copied again at {ports.Now:yyyy-MM-dd HH:mm} UTC, as {why}";
                 _report = _report with { Recopies = _report.Recopies + 1, LastRecopy = text };
@@ -213,10 +213,10 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
     {
         var now = ports.Now;
         var feeds = Feeds.Where(feed => !feed.IsRetired).ToList();
-        var isPatient = now - syncedAt < PassesWithin || now - _startedAt < PassesWithin;
+        var isPatient = now - syncedAt < TransientGrace || now - _startedAt < TransientGrace;
         var problem = feeds.Select(feed => feed.Problem).Prepend(_problem).OfType<TransferException>()
-            .OrderBy(MayPass)
-            .FirstOrDefault(problem => !(isPatient && MayPass(problem)));
+            .OrderBy(IsTransient)
+            .FirstOrDefault(problem => !(isPatient && IsTransient(problem)));
         var isAnswered = SyncedAt > _askedAt;
         return _report with
         {
@@ -241,6 +241,6 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
             TotalKeys = feeds.Sum(feed => feed.Progress.TotalKeys),
         };
 
-        static bool MayPass(TransferException one) => one.MayPass || one.Reason == Failure.SourceUnreachable;
+        static bool IsTransient(TransferException one) => one.IsTransient || one.Reason == Failure.SourceUnreachable;
     }
 }

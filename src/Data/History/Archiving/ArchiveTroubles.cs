@@ -17,7 +17,7 @@ enum ArchivePart
 sealed record ArchiveTrouble(string Reason, string Message)
 {
     /// <summary>Whether the problem is transient, so that the next attempt is likely to succeed.</summary>
-    public bool IsPassing { get; init; }
+    public bool IsTransient { get; init; }
 
     public static ArchiveTrouble? Of(TransferException? error) =>
         error is null ? null : new($"{error.Reason}", error.Message);
@@ -38,7 +38,7 @@ sealed class ArchiveTroubles
 
     /// <summary>Returns the message of a component's problem, or null if there is none or it is transient.</summary>
     public string? FindLasting(ArchivePart part) =>
-        _troubles[(int)part] is { IsPassing: false } one ? one.Message : null;
+        _troubles[(int)part] is { IsTransient: false } one ? one.Message : null;
 
     public void Set(ArchivePart part, ArchiveTrouble? trouble)
     {

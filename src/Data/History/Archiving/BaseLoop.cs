@@ -10,7 +10,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
 
     static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan RestsAfterMove = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan PassesWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan TransientGrace = TimeSpan.FromMinutes(5);
 
     readonly Dictionary<NodeId, (DateTimeOffset At, TransferException? Failure)> _attempts = [];
     HashSet<SlotSet>? _layout;
@@ -45,8 +45,8 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     {
         _failsSince = failure is null ? null : _failsSince ?? Now;
         var trouble = ArchiveTrouble.Of(failure);
-        var isPassing = failure is { MayPass: true } && Now - _failsSince < PassesWithin;
-        context.Troubles.Set(ArchivePart.Bases, isPassing ? trouble! with { IsPassing = true } : trouble);
+        var isTransient = failure is { IsTransient: true } && Now - _failsSince < TransientGrace;
+        context.Troubles.Set(ArchivePart.Bases, isTransient ? trouble! with { IsTransient = true } : trouble);
     }
 
     /// <summary>Throttles forks. The pause also lets the samples reflect what the last fork changed.</summary>

@@ -43,7 +43,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
                 next = now + context.Limits.SweepsEvery;
                 var failure = TransferException.Catch(Sweep);
                 context.Troubles.Set(ArchivePart.Retention, ArchiveTrouble.Of(failure));
-                if (failure is { MayPass: true })
+                if (failure is { IsTransient: true })
                 {
                     // The failure was logged. Clear it, or a store outage would be reported until the next sweep.
                     context.Troubles.Set(ArchivePart.Retention, null);
@@ -89,7 +89,7 @@ sealed class HistorySweep(ArchiveContext context, IndexKeeper keeper, ChainLedge
 
     ArchiveTrouble? Audit(IStore store) =>
         TransferException.Catch(new HistoryAudit(context, store, keeper, chains, token).Check)
-            is { MayPass: false } found
+            is { IsTransient: false } found
             ? ArchiveTrouble.Of(found)
             : null;
 

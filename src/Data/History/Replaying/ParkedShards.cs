@@ -54,7 +54,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
         });
         token.ThrowIfCancellationRequested();
         return refusal is null ? null
-            : refusal.MayPass ? throw refusal
+            : refusal.IsTransient ? throw refusal
             : $"{store.Place} does not let it write and delete the replayed shards";
     }
 
@@ -127,7 +127,7 @@ sealed class ParkedShards(IStore store, BackupOwner owner, string id, Encryption
             using var plain = Packing.Unpack(stored, key);
             return JsonSerializer.Deserialize(plain, ParkedJson.Default.Metadata);
         }
-        catch (Exception error) when (error is JsonException or TransferException { MayPass: false })
+        catch (Exception error) when (error is JsonException or TransferException { IsTransient: false })
         {
             return null;
         }

@@ -75,12 +75,12 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         using var found = new FoundSource(source, chosen);
         try
         {
-            var result = await PassStagesAsync(grant.Stage, search, found, token);
+            var result = await RunStagesAsync(grant.Stage, search, found, token);
             found.Discard();
             return result;
         }
         catch (TransferException error)
-            when (error is { MayPass: false, Reason: not (Failure.ClusterUnavailable or Failure.ServerRefused) }
+            when (error is { IsTransient: false, Reason: not (Failure.ClusterUnavailable or Failure.ServerRefused) }
                 && !_mayWrite && grant.Stage < RestoreStage.Writing)
         {
             // The operator will fail this run, so discard its files. Keep them if the run is writing or only paused:
@@ -90,7 +90,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         }
     }
 
-    async Task<ImportResult> PassStagesAsync(
+    async Task<ImportResult> RunStagesAsync(
         RestoreStage first, SourceSearch search, FoundSource found, CancellationToken token)
     {
         var opened = await RetryAsync(() => Task.FromResult(found.Open(Choice, Progress, token)), token);

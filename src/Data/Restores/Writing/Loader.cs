@@ -95,7 +95,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             values.ReadNumber("SELECT");
             foreach (var key in keys)
             {
-                Pass(values, key, writers.For(SlotHash.Of(key)), buffer);
+                ForwardKey(values, key, writers.For(SlotHash.Of(key)), buffer);
                 progress.AddKey();
             }
         }
@@ -130,7 +130,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             ? length
             : null;
 
-    static void Pass(BulkConnection values, byte[] key, KeyWriter writer, byte[] buffer)
+    static void ForwardKey(BulkConnection values, byte[] key, KeyWriter writer, byte[] buffer)
     {
         var times = new KeyTimes(values.ReadNumber("PEXPIRETIME") is > 0 and var expiry ? expiry : null);
         if (values.ReadNumber("DUMP") - KeyWriter.FooterLength is > 0 and { } length)

@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Telemetry;
 
 /// <summary>Times and traces one reconcile. Its outcome is "failed" unless <see cref="Conclude"/> is called.</summary>
-sealed class PassMeasure(NamespacedName cluster, TimeProvider time) : IDisposable
+sealed class ReconcileTelemetry(NamespacedName cluster, TimeProvider time) : IDisposable
 {
     const string Failed = "failed";
 
