@@ -167,7 +167,7 @@ public static class Rules
 
         // The rules above roll out a new value only after it has passed its canary test here. Certificates are tested
         // last, as they may wait for a kubelet.
-        view => TryNewValues.Plan(view, FindNewValues),
+        view => RunCanaries.Plan(view, FindNewValues),
 
         // Last, because these rules only record and report, and nothing waits for that.
         ReportFailedHandovers.Plan,
@@ -310,7 +310,7 @@ public static class Rules
     [
         .. NewRules.Of(view),
         .. NewDirectives.Of(view).Values,
-        .. AddressState.Of(view).Trial is { } addresses ? [addresses] : Array.Empty<NewValue>(),
+        .. AddressState.Of(view).Canary is { } addresses ? [addresses] : Array.Empty<NewValue>(),
         .. NewCertificate.Of(view),
     ];
 

@@ -109,8 +109,8 @@ sealed class KeyReader : IDisposable
     /// </summary>
     bool AllowsTransactions()
     {
-        using var trial = _connection.Server.ConnectAgainAsync(_token).Await();
-        return trial.Send([new("MULTI"), Shard.Replication, new("EXEC")], _token)[^1].Items is [{ IsError: false }];
+        using var probe = _connection.Server.ConnectAgainAsync(_token).Await();
+        return probe.Send([new("MULTI"), Shard.Replication, new("EXEC")], _token)[^1].Items is [{ IsError: false }];
     }
 
     /// <returns>The groups that were refused.</returns>

@@ -23,7 +23,7 @@ public sealed class AddressState
             ? file
             : StartAddresses.Of(map: null);
         IsWanted = view.Spec.AnnouncesServices && ScriptState.Of(view).KnowServices;
-        Trial = IsWanted && !File.AreAnnounced && view.HadAllSlotsAssigned ? DescribeTrial() : null;
+        Canary = IsWanted && !File.AreAnnounced && view.HadAllSlotsAssigned ? DescribeCanary() : null;
     }
 
     /// <summary>The per-pod Services, by pod name.</summary>
@@ -36,7 +36,7 @@ public sealed class AddressState
     public bool IsWanted { get; }
 
     /// <summary>The canary test; null unless a serving cluster is switching to Service addresses.</summary>
-    public NewValue? Trial { get; }
+    public NewValue? Canary { get; }
 
     /// <summary>
     /// The addresses to write to the ConfigMap. A deleted Service's address is kept while a server uses it, because the
@@ -54,7 +54,7 @@ public sealed class AddressState
                 byPod[pod] = service.Spec!.ClusterIP!;
             }
 
-            return new StartAddresses(_view.Observation.ServersUid, byPod, IsWanted && Trial?.IsProven(_view) != false);
+            return new StartAddresses(_view.Observation.ServersUid, byPod, IsWanted && Canary?.IsProven(_view) != false);
         }
     }
 
@@ -86,7 +86,7 @@ public sealed class AddressState
 
     bool IsPinged(Member member) => _view.Tables.Any(table => table.Find(member.Id) is { PingSentMs: > 0 });
 
-    NewValue DescribeTrial()
+    NewValue DescribeCanary()
     {
         var servers = _view.Members.Where(MayAnnounce).ToList();
         return new NewValue(

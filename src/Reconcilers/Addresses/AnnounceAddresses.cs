@@ -17,7 +17,7 @@ public static class AnnounceAddresses
     public static RuleResult Plan(ClusterView view)
     {
         var state = AddressState.Of(view);
-        var isGivenUp = InvalidSpec.Of(view).Count == 0 && (!state.IsWanted || state.Trial?.Refuse(view) is not null);
+        var isGivenUp = InvalidSpec.Of(view).Count == 0 && (!state.IsWanted || state.Canary?.Refuse(view) is not null);
         return RuleResult.Join(view.Members.Select(member => Plan(view, member, isGivenUp)));
     }
 
@@ -80,7 +80,7 @@ public static class AnnounceAddresses
 
     /// <summary>Reports a blocked cluster bus without a canary: new clusters have none, and networks change.</summary>
     static RuleResult ReportClosedBus(ClusterView view, Member member) =>
-        AddressState.Of(view) is { Trial: null } state
+        AddressState.Of(view) is { Canary: null } state
         && member.Server.Info.Uptime > LeadsWithin
         && state.FindUnansweredPing(member, LeadsWithin) is { } harm
             ? RuleResult.Of([Refuse($"{member} {harm}")])

@@ -35,7 +35,7 @@ public static class ConfigFile
         }
 
         // No replica is left to canary-test a correction, and the file itself may be the cause.
-        if (!view.Members.Any(member => FirstServer.IsSpare(view, member)))
+        if (!view.Members.Any(member => CanarySelector.IsSpare(view, member)))
         {
             Correct(view, file);
         }

@@ -52,7 +52,7 @@ public sealed class ConfigState
         FixedLines = WriteFixedLines(lines);
         LiveValues =
         [
-            .. from name in Wanted.Keys.Union(File?.Keys ?? []).Union(TrialNotes.Of(view).Directives)
+            .. from name in Wanted.Keys.Union(File?.Keys ?? []).Union(CanaryAnnotation.Of(view).Directives)
                    .Order(StringComparer.Ordinal)
                let value = Wanted.GetValueOrDefault(name) ?? DefaultOf(name)
                where value is not null && !IsFixed(name)
@@ -137,7 +137,7 @@ public sealed class ConfigState
     /// Whether the directive skips the canary test. A promoted cache must evict from its first write on. Values derived
     /// from a normal memory limit are the operator's own, and <see cref="MemoryLimit"/> checks that the keys fit.
     /// </summary>
-    public bool NeedsNoTrial(string name) => name switch
+    public bool NeedsNoCanary(string name) => name switch
     {
         EvictionPolicy => WriteState.Of(_view).Next?.Stage == FollowStage.Cleaning,
         MemoryLimit.Directive or MemoryLimit.Backlog => MaxMemory >= UsualMemory

@@ -42,7 +42,7 @@ public sealed class NewDirectives
                     _abandoned.Add(Describe(name, value, lacking) with { IsDue = false, Objection = null });
                 }
             }
-            else if (!_config.NeedsNoTrial(name) && (inFile != value || IsInFileUntried(name, value, lacking)))
+            else if (!_config.NeedsNoCanary(name) && (inFile != value || IsInFileUntested(name, value, lacking)))
             {
                 _new[name] = Describe(name, value, lacking);
             }
@@ -53,7 +53,7 @@ public sealed class NewDirectives
         AreAllProven = together.TrueForAll(value => value.IsProven(view));
     }
 
-    /// <summary>The new values that <see cref="TryNewValues"/> is to canary-test.</summary>
+    /// <summary>The new values that <see cref="RunCanaries"/> is to canary-test.</summary>
     public IEnumerable<NewValue> Values =>
         _new.Select(entry => entry.Value with { IsDue = !_postponed.Contains(entry.Key) && !IsAnyRefused })
             .Concat(_abandoned);
@@ -93,18 +93,18 @@ public sealed class NewDirectives
             return value;
         }
 
-        var mustRevert = IsAnyRefused && tried.FindTrial(_view) is { Run: null };
+        var mustRevert = IsAnyRefused && tried.FindCanary(_view) is { Run: null };
         return mustRevert && _config.FormerValue(name) is var former && former != value ? former : null;
     }
 
     /// <summary>Whether the value entered redis.conf untested, as in a new cluster or after failed starts.</summary>
-    bool IsInFileUntried(string name, string value, List<Member> lacking) =>
+    bool IsInFileUntested(string name, string value, List<Member> lacking) =>
         (lacking.Count > 0 && lacking.Count == _view.Members.Count)
-        || (TrialNotes.Of(_view).Trials.Count > 0
-            && TrialNotes.Of(_view).Find(TrialNotes.FieldOf(name), FingerprintOf(value)) is { PassedOn: [] });
+        || (CanaryAnnotation.Of(_view).Tests.Count > 0
+            && CanaryAnnotation.Of(_view).Find(CanaryAnnotation.FieldOf(name), FingerprintOf(value)) is { PassedOn: [] });
 
     NewValue Describe(string name, string value, List<Member> lacking) => new(
-        TrialNotes.FieldOf(name),
+        CanaryAnnotation.FieldOf(name),
         FingerprintOf(value),
         _view.Members,
         lacking,

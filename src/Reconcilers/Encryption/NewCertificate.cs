@@ -12,12 +12,12 @@ public static class NewCertificate
     const string Roots = "spec.tls (the roots)";
     const string Certificate = "spec.tls (the certificate)";
 
-    /// <summary>The values for <see cref="TryNewValues"/>.</summary>
+    /// <summary>The values for <see cref="RunCanaries"/>.</summary>
     public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrDerive(nameof(NewCertificate), Find);
 
     /// <summary>Whether the certificate has failed one of its canary tests.</summary>
-    public static bool HasFailed(ClusterView view, TlsSettings settings) => Trials(view, settings)
-        .Any(trial => trial.Failure?.Stands(view.Observation) == true);
+    public static bool HasFailed(ClusterView view, TlsSettings settings) => CanaryTests(view, settings)
+        .Any(test => test.Failure?.Stands(view.Observation) == true);
 
     /// <summary>Whether these settings may be applied to any server and written to the ConfigMap.</summary>
     public static bool Admits(ClusterView view, TlsSettings settings)
@@ -42,7 +42,7 @@ public static class NewCertificate
             && view.Members.All(member => TlsSettings.IsKnownTo(member.Server.Config));
         var isTrusted = view.Members.All(member => !isDue || tls.Wanted(member).Certificate == newest.Certificate);
         var certificate = Describe(Certificate, offered => IsSame(offered, newest)) with { IsDue = isDue && isTrusted };
-        var hasOtherRoots = !isTrusted || Trials(view, newest).Any(trial => trial.Field == Roots);
+        var hasOtherRoots = !isTrusted || CanaryTests(view, newest).Any(test => test.Field == Roots);
         return hasOtherRoots
             ? [Describe(Roots, offered => offered?.Ids.Contains(newest.Certificate) == true), certificate]
             : [certificate];
@@ -64,11 +64,11 @@ public static class NewCertificate
     /// <summary>Whether servers start with the certificate and it works. The ConfigMap may have it untested.</summary>
     static bool IsEstablished(ClusterView view, TlsSettings newest) =>
         IsSame(TlsState.Of(view).Config?.Settings, newest)
-        && Trials(view, newest).All(trial => trial.PassedOn.Count > 0)
+        && CanaryTests(view, newest).All(test => test.PassedOn.Count > 0)
         && (view.Members.Count == 0 || view.Members.Any(member => IsSame(TlsState.SettingsOf(member), newest)));
 
-    static IEnumerable<Trial> Trials(ClusterView view, TlsSettings settings) => TrialNotes.Of(view).Trials
-        .Where(trial => trial.Field is Roots or Certificate && trial.Fingerprint == FingerprintOf(settings));
+    static IEnumerable<CanaryTest> CanaryTests(ClusterView view, TlsSettings settings) => CanaryAnnotation.Of(view).Tests
+        .Where(test => test.Field is Roots or Certificate && test.Fingerprint == FingerprintOf(settings));
 
     static bool IsSame(TlsSettings? one, TlsSettings other) =>
         one is not null && FingerprintOf(one) == FingerprintOf(other);

@@ -212,7 +212,7 @@ public sealed class TlsState
         var hasFile = ConfigState.Of(_view).Map is not null;
         var isProven = NewCertificate.Admits(_view, Goal);
         var isEverywhere = isProven && members.All(one => SettingsOf(one) == Goal && IsEncrypted(one));
-        var mustNotWait = isProven || !members.Any(member => FirstServer.IsSpare(_view, member));
+        var mustNotWait = isProven || !members.Any(member => CanarySelector.IsSpare(_view, member));
         var isDue = (members.Count > 0 ? isEverywhere : !hasFile)
             || IsLockedOut
             || (Config?.Settings is { } old && !_files.IsValid(old.Certificate, now) && mustNotWait);

@@ -45,7 +45,7 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplate
     /// Whether a canary is resized first: the CPU limit is lowered, or the memory limit is lowered to less than twice
     /// the server's resident memory, which a fork may need.
     /// </summary>
-    public bool NeedsTrial => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
+    public bool NeedsCanary => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
 
     /// <summary>Returns the new limit if it is lower than the current one or none is set yet; otherwise null.</summary>
     public decimal? Lowered(string name) =>

@@ -23,7 +23,7 @@ public static class RenewBrokenPods
             return RollSteps.Renew(view, shard, urgent, urgent.Reason);
         }
 
-        var failed = broken.Find(renewal => MayBeFailedTrial(view, shard, renewal));
+        var failed = broken.Find(renewal => MayBeFailedCanary(view, shard, renewal));
         var isClaimRefused = shard is { LacksPods: true, SetChange: not null } && ShardAnnotations.PodRefused.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
             || (view.Spec.Update.Paused && view.Observation.WasFormed)
@@ -63,7 +63,7 @@ public static class RenewBrokenPods
     /// Whether the pod may be the failed canary of a storage change. A pod that is only briefly down keeps its volume
     /// until its turn, so that a bad StorageClass does not take down a second replica.
     /// </summary>
-    static bool MayBeFailedTrial(ClusterView view, ShardRoll shard, Renewal renewal) =>
+    static bool MayBeFailedCanary(ClusterView view, ShardRoll shard, Renewal renewal) =>
         ClaimDeletion.IsBlank(view, renewal.Claim!, renewal.Pod)
         || (VolumeChange.HasBegun(view, shard.Shard) && IsOtherwiseHealthy(view, shard));
 

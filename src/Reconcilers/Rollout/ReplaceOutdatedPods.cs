@@ -21,10 +21,10 @@ public static class ReplaceOutdatedPods
     /// How long the first pod of a template must run before another pod gets it, because a pod that crashes soon after
     /// its start is briefly ready too.
     /// </summary>
-    static readonly TimeSpan Trial = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan CanaryPeriod = TimeSpan.FromSeconds(10);
 
     /// <summary>How long an updated pod must run after a crash. Kubelets back off 10 s, 20 s, 40 s and so on.</summary>
-    static readonly TimeSpan TrialAfterCrash = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan CanaryPeriodAfterCrash = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -84,7 +84,7 @@ public static class ReplaceOutdatedPods
 
     /// <summary>Whether a pod of the template with this stamp is healthy and has run for the canary period.</summary>
     static bool HasLasted(ClusterView view, string? stamp) => RollState.Of(view).MadeFrom(stamp).Any(member =>
-        view.Observation.At - member.Pod.StartedAt >= Trial
+        view.Observation.At - member.Pod.StartedAt >= CanaryPeriod
         && ServerHealth.IsWhole(view, member));
 
     /// <summary>
@@ -98,17 +98,17 @@ public static class ReplaceOutdatedPods
 
     static string? WhyUnready(ClusterView view, ShardRoll shard, Member member) =>
         !ServerHealth.IsWhole(view, member) ? $"{member} is not ready"
-        : IsOnTrial(view, shard, member.Pod) ? $"{member} has only just started from the new template"
+        : IsInCanaryPeriod(view, shard, member.Pod) ? $"{member} has only just started from the new template"
         : null;
 
-    static bool IsOnTrial(ClusterView view, ShardRoll shard, PodObservation pod)
+    static bool IsInCanaryPeriod(ClusterView view, ShardRoll shard, PodObservation pod)
     {
         var age = view.Observation.At - pod.StartedAt;
 
         // A start time far in the future means that the node's clock is ahead. That must not block the update.
         return shard.IsCurrent(pod)
-            && age > -Trial
-            && (pod.HasRestarted ? age < TrialAfterCrash : age < Trial && !HasLasted(view, shard.Stamp));
+            && age > -CanaryPeriod
+            && (pod.HasRestarted ? age < CanaryPeriodAfterCrash : age < CanaryPeriod && !HasLasted(view, shard.Stamp));
     }
 
     static RuleResult PlanShard(ClusterView view, ShardRoll shard)

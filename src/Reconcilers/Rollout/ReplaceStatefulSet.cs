@@ -231,11 +231,11 @@ public sealed record ReplaceStatefulSet(
     /// </summary>
     async Task<V1StatefulSet> TrySuccessorAsync(IKubernetesApi kubernetes, CancellationToken cancellationToken)
     {
-        var trial = Successor with { Metadata = Successor.Metadata with { Name = $"{Set.Name}-trial" } };
+        var dryRunSet = Successor with { Metadata = Successor.Metadata with { Name = $"{Set.Name}-trial" } };
         try
         {
             var options = new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, DryRun = true };
-            return await kubernetes.ApplyAsync(trial, options, cancellationToken);
+            return await kubernetes.ApplyAsync(dryRunSet, options, cancellationToken);
         }
         catch (KubernetesApiException e)
             when (e.IsForbidden && e.Message.Contains("exceeded quota", StringComparison.Ordinal))

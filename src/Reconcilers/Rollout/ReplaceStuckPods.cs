@@ -27,8 +27,8 @@ public static class ReplaceStuckPods
         var stuck = roll.Shards
             .Where(shard => IsHeldBack(view, shard) || shard.Pods.Any(pod => IsStuck(view, shard, pod)))
             .ToList();
-        var isTrying = view.Observation.WasFormed && roll.Shards.Any(shard => IsTrying(view, shard));
-        var refusals = isTrying || roll.Shards.Any(shard => shard.IsDue) ? Explain(view) : [];
+        var hasCanary = view.Observation.WasFormed && roll.Shards.Any(shard => IsRunningCanary(view, shard));
+        var refusals = hasCanary || roll.Shards.Any(shard => shard.IsDue) ? Explain(view) : [];
         if (view.Spec.Update.Paused && view.Observation.WasFormed)
         {
             return RuleResult.Of([.. refusals, .. stuck.Take(1).Select(RefuseWhilePaused)]);
@@ -47,7 +47,7 @@ public static class ReplaceStuckPods
         }
 
         var stranded = lacksMemory ? [] : roll.Shards.SelectMany(shard => ReplaceStranded(view, shard));
-        var steps = InTurn(view, stuck, isTrying).SelectMany(shard => PlanShard(view, shard));
+        var steps = InTurn(view, stuck, hasCanary).SelectMany(shard => PlanShard(view, shard));
         steps = stuck.Count == 0 ? steps : steps.Take(RepeatedSize.StatefulSetsAtOnce(view.Spec));
         return new RuleResult([.. steps, .. stranded], [], refusals);
     }
@@ -78,7 +78,7 @@ public static class ReplaceStuckPods
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
         var failsToStart = pod.StartProblem is not null && isHarmless;
         var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > Creation;
-        return failsToStart || isStuckCreating || IsFailedTrial(view, shard, pod) || IsLeavingMesh(view, shard, pod);
+        return failsToStart || isStuckCreating || IsFailedCanary(view, shard, pod) || IsLeavingMesh(view, shard, pod);
     }
 
     /// <summary>
@@ -118,7 +118,7 @@ public static class ReplaceStuckPods
     /// Whether the pod's template has started nowhere, while its master works with another one. The template is then
     /// the likely cause even if no error says so: a mount may be missing, or the server may be unreachable.
     /// </summary>
-    static bool IsFailedTrial(ClusterView view, ShardRoll shard, PodObservation pod)
+    static bool IsFailedCanary(ClusterView view, ShardRoll shard, PodObservation pod)
     {
         var roll = RollState.Of(view);
         return roll.Stamps.Of(pod.Pod.Metadata) is { } stamp
@@ -128,7 +128,7 @@ public static class ReplaceStuckPods
     }
 
     /// <summary>Whether the desired template has started nowhere, and this shard has or awaits its canary.</summary>
-    static bool IsTrying(ClusterView view, ShardRoll shard)
+    static bool IsRunningCanary(ClusterView view, ShardRoll shard)
     {
         if (RollState.Of(view).HasStarted(shard.Stamp))
         {
@@ -201,12 +201,12 @@ public static class ReplaceStuckPods
     /// Returns the stuck shards that may get the desired template now: all if it has started somewhere, else one at a
     /// time. A cluster that was never formed has nothing to lose, so all its shards may try.
     /// </summary>
-    static IEnumerable<ShardRoll> InTurn(ClusterView view, List<ShardRoll> stuck, bool isTrying)
+    static IEnumerable<ShardRoll> InTurn(ClusterView view, List<ShardRoll> stuck, bool hasCanary)
     {
         var roll = RollState.Of(view);
         var started = stuck.Where(shard => roll.HasStarted(shard.Stamp));
         var untried = stuck
-            .Where(shard => !isTrying && !roll.HasStarted(shard.Stamp))
+            .Where(shard => !hasCanary && !roll.HasStarted(shard.Stamp))
             .OrderBy(shard => roll.HasStarted(shard.LiveStamp));
         return started.Concat(view.Observation.WasFormed ? untried.Take(1) : untried);
     }

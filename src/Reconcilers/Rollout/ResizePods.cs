@@ -18,7 +18,7 @@ public static class ResizePods
     static readonly TimeSpan PatienceInTrouble = TimeSpan.FromSeconds(10);
 
     /// <summary>How long after the canary's resize request its server must respond for the resize to pass.</summary>
-    static readonly TimeSpan Trial = TimeSpan.FromSeconds(1.5);
+    static readonly TimeSpan CanaryPeriod = TimeSpan.FromSeconds(1.5);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
     [
@@ -77,7 +77,7 @@ public static class ResizePods
     {
         var (pod, annotation) = (ObjectReference.Of(resize.Pod.Pod), resize.Annotation);
         var age = view.Observation.At - annotation?.Since;
-        var hasPassed = IsProven(view, resize) || (age >= Trial && resize.Pod.Server is not null) || age > Patience;
+        var hasPassed = IsProven(view, resize) || (age >= CanaryPeriod && resize.Pod.Server is not null) || age > Patience;
         if (annotation is not null && resize.HasArrived && hasPassed)
         {
             return RuleResult.Of([new EndResize(pod, annotation with { Failure = null })]);
@@ -90,14 +90,14 @@ public static class ResizePods
         }
 
         var awaited = annotation is not null && resize.IsRequested ? "its kubelet" : FindAwaited(view, resize);
-        var soon = view.IntervalAfter(Trial + (age ?? Trial));
+        var soon = view.IntervalAfter(CanaryPeriod + (age ?? CanaryPeriod));
         return awaited is null
             ? RuleResult.Of([new ResizePod(pod, annotation ?? resize.Next, resize.Wanted)])
             : RuleResult.Of(new Wait("Updating", $"the resize of {pod} waits for {awaited}", soon) { IsLocal = true });
     }
 
     static bool IsProven(ClusterView view, PodResize resize) =>
-        !FindPossible(view).Exists(one => one.NeedsTrial) || HasStamp(view, resize.Next.Wanted);
+        !FindPossible(view).Exists(one => one.NeedsCanary) || HasStamp(view, resize.Next.Wanted);
 
     static bool HasStamp(ClusterView view, string? stamp) =>
         view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == stamp);

@@ -75,14 +75,14 @@ public static class RollBackStorage
         let former = StorageChoice.Former.Read(shard.Set)
         where !view.Spec.Update.Paused && former is not null && former != StorageChoice.Of(shard.Set)
         from pod in shard.Pods
-        where IsCanary(view, shard, pod) && CanaryFailure.HasFailed(view, shard, pod)
+        where IsCanary(view, shard, pod) && CanaryPodFailure.HasFailed(view, shard, pod)
         let retryAt = view.Observation.At + FailedUpdate.DelayAfter(attempts)
-        let message = $"{CanaryFailure.Describe(shard, pod)}. {ReplaceStuckPods.AdviseOnClaim(view, pod)}"
+        let message = $"{CanaryPodFailure.Describe(shard, pod)}. {ReplaceStuckPods.AdviseOnClaim(view, pod)}"
             + $"The change of spec.storage is rolled back, and is retried at {Codecs.RoundedTime.Format(retryAt)}. "
             + "Correct the spec, or revert the change"
         let generation = view.Observation.Cluster.Metadata.Generation ?? 0
         let target = AtPresentSize(former, shard)
-        select new FailedStorage(generation, attempts, retryAt, target, CanaryFailure.ReasonOf(pod), message))
+        select new FailedStorage(generation, attempts, retryAt, target, CanaryPodFailure.ReasonOf(pod), message))
         .FirstOrDefault();
 }
 

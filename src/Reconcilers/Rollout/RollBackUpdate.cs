@@ -71,7 +71,7 @@ public static class RollBackUpdate
     static bool HasRollbackFailed(ClusterView view, ShardRoll shard, DateTimeOffset since) => shard.Pods.Any(pod =>
         !shard.IsCurrent(pod)
         && pod.Pod.Metadata.CreationTimestamp >= since
-        && CanaryFailure.HasFailed(view, shard, pod, isUrgent: false));
+        && CanaryPodFailure.HasFailed(view, shard, pod, isUrgent: false));
 
     static FailedUpdate? FindFailure(ClusterView view, ShardRoll shard)
     {
@@ -89,10 +89,10 @@ public static class RollBackUpdate
         }
 
         var retryAt = Codecs.RoundedTime.Format(now + FailedUpdate.DelayAfter(attempts));
-        var message = $"{CanaryFailure.Describe(shard, canary)}. The update is rolled back"
+        var message = $"{CanaryPodFailure.Describe(shard, canary)}. The update is rolled back"
             + (FailedUpdate.IsRetriedInTime(view) ? $", and is retried at {retryAt}" : $". {HowToRetry}")
             + ". Correct the spec, or revert the change";
-        return new(shard.Stamp!, generation, attempts, now, new(CanaryFailure.ReasonOf(canary), message));
+        return new(shard.Stamp!, generation, attempts, now, new(CanaryPodFailure.ReasonOf(canary), message));
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ public static class RollBackUpdate
         where shard.IsCurrent(pod) && shard.RenewalOf(pod) is null && !RollBackStorage.IsCanary(view, shard, pod)
         let mayHaveWritten = pod.IsRunning || shard.HasServed(pod)
         where !mayHaveWritten || (view.MasterOf(shard.Shard) is { } master && !shard.IsCurrent(master.Pod))
-        where CanaryFailure.HasFailed(view, shard, pod)
+        where CanaryPodFailure.HasFailed(view, shard, pod)
         select pod).FirstOrDefault();
 
     /// <summary>

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Records since when a running canary has been unready without making progress, for <see cref="CanaryFailure"/>. The
+/// Records since when a running canary has been unready without making progress, for <see cref="CanaryPodFailure"/>. The
 /// pod's age is no substitute for that time, as a healthy replica stays unready throughout a long sync.
 /// </summary>
 public static class TimeUnreadyCanaries

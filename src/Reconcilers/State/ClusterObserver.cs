@@ -68,7 +68,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),
             VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, LackingPrograms.Directive,
             SlotStats.Directive,
-            .. objects.ConfigMaps.SelectMany(map => TrialNotes.Of(map).Directives),
+            .. objects.ConfigMaps.SelectMany(map => CanaryAnnotation.Of(map).Directives),
             .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
         ];

@@ -42,21 +42,21 @@ public sealed record NewValue(
     public static string VersionOf(Member member) => $"{ServerVersion.Of(member.Server.Info)}";
 
     /// <summary>Returns the canary test record of exactly this value; null if it was never tested.</summary>
-    public Trial? FindTrial(ClusterView view) => TrialNotes.Of(view).Find(Field, Fingerprint);
+    public CanaryTest? FindCanary(ClusterView view) => CanaryAnnotation.Of(view).Find(Field, Fingerprint);
 
     /// <summary>Returns a refusal if the value has failed its test or is known to be fatal; otherwise null.</summary>
     public Refusal? Refuse(ClusterView view) =>
-        FindTrial(view)?.Failure is { } failure && failure.Stands(view.Observation)
+        FindCanary(view)?.Failure is { } failure && failure.Stands(view.Observation)
             ? new Refusal(failure.Reason, failure.Message)
             : IsProven(view) ? null : Objection;
 
     /// <summary>Whether the value may be set on all servers and written to their startup files.</summary>
     public bool IsProven(ClusterView view)
     {
-        if (FindTrial(view) is { } trial)
+        if (FindCanary(view) is { } canary)
         {
-            return trial is { PassedOn.Count: > 0, Run: null, Failure: null }
-                && Servers.All(server => trial.PassedOn.Contains(VersionOf(server)));
+            return canary is { PassedOn.Count: > 0, Run: null, Failure: null }
+                && Servers.All(server => canary.PassedOn.Contains(VersionOf(server)));
         }
 
         // All servers already run with the value. A single one may be a canary whose record is not in the cache yet.

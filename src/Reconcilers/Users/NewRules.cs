@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 public static class NewRules
 {
-    /// <summary>Returns the new rules as values for <see cref="TryNewValues"/> to test.</summary>
+    /// <summary>Returns the new rules as values for <see cref="RunCanaries"/> to test.</summary>
     public static IEnumerable<NewValue> Of(ClusterView view) =>
         UserState.Of(view).Users.Select(UserState.Of(view).FindNewRules).OfType<NewValue>();
 

@@ -102,7 +102,7 @@ public sealed class UserState
     public IReadOnlyList<ServerReference> Lacking(AclUser admitted, AclUser wanted) =>
     [
         .. from server in Lacking(admitted)
-           where FindNewRules(wanted)?.FindTrial(_view)?.Run?.PodUid != server.PodUid
+           where FindNewRules(wanted)?.FindCanary(_view)?.Run?.PodUid != server.PodUid
            select server,
     ];
 

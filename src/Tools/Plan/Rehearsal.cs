@@ -197,7 +197,7 @@ public sealed class Rehearsal
         return earlier with { Text = move.Text, Move = move };
     }
 
-    Refusal? Refuse(ClusterView view, IStep step) => step is GiveValue trial ? Refuse(view, trial.Give)
+    Refusal? Refuse(ClusterView view, IStep step) => step is StartCanary canary ? Refuse(view, canary.Give)
         : step is ConfigureServers configure
         ? configure.Changes.Select(change => DirectiveOutlook.Refuse(configure.FirstServer(view), change))
             .FirstOrDefault(refusal => refusal is not null)

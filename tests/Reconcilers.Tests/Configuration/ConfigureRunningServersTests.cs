@@ -15,7 +15,7 @@ public sealed class ConfigureRunningServersTests
     static readonly RuleTable Table = new(view => RuleResult.Join(
     [
         ConfigureRunningServers.Plan(view),
-        TryNewValues.Plan(view, view => NewDirectives.Of(view).Values) with { Waits = [] },
+        RunCanaries.Plan(view, view => NewDirectives.Of(view).Values) with { Waits = [] },
     ]))
     {
         { "every server has what the spec says", Given.Cluster(3) },

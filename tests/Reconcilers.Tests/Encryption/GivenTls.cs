@@ -88,10 +88,10 @@ static class GivenTls
     public static Given HasPassed(this Given given, ServerCertificate certificate) => given.Observed(observation =>
     {
         var version = NewValue.VersionOf(Member.Of(observation.Pods)[0]);
-        var notes = new TrialNotes([new("spec.tls (the certificate)", $"{certificate.Id} None", [version])]);
+        var notes = new CanaryAnnotation([new("spec.tls (the certificate)", $"{certificate.Id} None", [version])]);
         var map = observation.Objects.ConfigMaps[0];
         var annotations = map.Metadata.Annotations!.ToDictionary();
-        annotations[TrialNotes.Annotation.Name] = notes.Text!;
+        annotations[CanaryAnnotation.Annotation.Name] = notes.Text!;
         var noted = map with { Metadata = map.Metadata with { Annotations = annotations } };
         return observation with { Objects = observation.Objects with { ConfigMaps = [noted] } };
     });

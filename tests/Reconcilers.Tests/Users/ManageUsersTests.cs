@@ -20,7 +20,7 @@ public sealed class ManageUsersTests
     static readonly string Two = ClientUsers.Hash("two");
 
     static readonly RuleTable Table = new(view =>
-        RuleResult.Join([ManageUsers.Plan(view), TryNewValues.Plan(view, NewRules.Of) with { Waits = [] }]))
+        RuleResult.Join([ManageUsers.Plan(view), RunCanaries.Plan(view, NewRules.Of) with { Waits = [] }]))
     {
         { "the spec says nothing of users", Given.Cluster(3) },
         { "every server has the password", Protected(One).SecretHolds("one") },

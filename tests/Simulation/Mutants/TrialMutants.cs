@@ -12,7 +12,7 @@ static class TrialMutants
         new("take silence for a pass", "a value whose server does not answer any more is noted as proven")
         {
             Plan = plan => view => Change(plan(view), step =>
-                step is NoteTrials { After.Running: { Run.IsUnanswered: true } trial } note
+                step is RecordCanaries { After.Running: { Run.IsUnanswered: true } trial } note
                     ? note with { After = note.After.With(Passed(view, trial)) }
                     : step),
         };
@@ -21,7 +21,7 @@ static class TrialMutants
         new("forget what a value did", "a trial that has ended its server counts as interrupted")
         {
             Plan = plan => view => Change(plan(view), step =>
-                step is NoteTrials { After.Trials: [.., { Failure: not null }], Before.Running: { } trial } note
+                step is RecordCanaries { After.Tests: [.., { Failure: not null }], Before.Running: { } trial } note
                     ? note with { After = note.Before.With(trial with { Run = null }) }
                     : step),
         };
@@ -30,6 +30,6 @@ static class TrialMutants
 
     static Plan Change(Plan plan, Func<IStep, IStep> change) => plan with { Steps = [.. plan.Steps.Select(change)] };
 
-    static Trial Passed(ClusterView view, Trial trial) =>
+    static CanaryTest Passed(ClusterView view, CanaryTest trial) =>
         trial with { Run = null, PassedOn = [.. view.Members.Select(NewValue.VersionOf)] };
 }

@@ -24,9 +24,9 @@ public sealed partial class RunWorld
     {
         var map = Kubernetes.Caches.ConfigMaps.Get(Key with { Name = ClusterNames.ConfigMap(Key.Name) });
         if (Cluster?.Status?.ObservedGeneration == Cluster?.Metadata.Generation
-            && TrialNotes.Of(map).Trials.Any(trial => trial.Failure is { RefusedBy: null }))
+            && CanaryAnnotation.Of(map).Tests.Any(trial => trial.Failure is { RefusedBy: null }))
         {
-            var notes = new JsonObject { [TrialNotes.Annotation.Name] = null };
+            var notes = new JsonObject { [CanaryAnnotation.Annotation.Name] = null };
             var patch = new JsonObject { ["metadata"] = new JsonObject { ["annotations"] = notes } };
             AsUser("has blamed values tried again", () => Kubernetes.User.MergePatchAsync<V1ConfigMap>(
                 Key.Namespace, ClusterNames.ConfigMap(Key.Name), patch, null, CancellationToken.None));

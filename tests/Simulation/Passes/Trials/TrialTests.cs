@@ -263,7 +263,7 @@ public sealed class TrialTests
     }
 
     static string? Notes(ClusterCase world) => world.Caches.ConfigMaps.Get(ClusterCase.Key with { Name = Map })!
-        .Metadata.Annotations!.GetValueOrDefault(TrialNotes.Annotation.Name);
+        .Metadata.Annotations!.GetValueOrDefault(CanaryAnnotation.Annotation.Name);
 
     static void Give(ClusterCase world, string kind, bool isFatal)
     {

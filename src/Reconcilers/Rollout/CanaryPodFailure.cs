@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>Decides when the first pod of a change counts as failed, and describes that failure.</summary>
-static class CanaryFailure
+static class CanaryPodFailure
 {
     /// <summary>The default timeout. A registry may be down briefly, or a Secret may be applied late.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -5,12 +5,12 @@ namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
 /// Tests every new value on one canary server before a second server gets it (law 14). The test is recorded first, so
-/// that a restarted operator knows what crashed the canary. <see cref="TrialJudge"/> evaluates the test.
+/// that a restarted operator knows what crashed the canary. <see cref="CanaryEvaluator"/> evaluates the test.
 /// </summary>
 /// <remarks>
 /// Startup-only values are not tested here. They are in the pod template, whose first pod is the canary.
 /// </remarks>
-public static class TryNewValues
+public static class RunCanaries
 {
     /// <summary>
     /// How long until an unaccepted value is reported. Kubelets mostly sync certificates in 2 minutes.
@@ -27,8 +27,8 @@ public static class TryNewValues
         }
 
         var values = findValues(view).ToList();
-        var result = values.Find(value => value.FindTrial(view)?.Run is not null) is { } running
-            ? new TrialJudge(view, running).Judge()
+        var result = values.Find(value => value.FindCanary(view)?.Run is not null) is { } running
+            ? new CanaryEvaluator(view, running).Judge()
             : BeginNext(view, values);
         var refusals = values.Select(value => value.Refuse(view) ?? ReportUntaken(view, value));
         return result with { Refusals = [.. refusals.OfType<Refusal>()] };
@@ -39,7 +39,7 @@ public static class TryNewValues
     /// a file that has not arrived yet as for an unusable one.
     /// </summary>
     static Refusal? ReportUntaken(ClusterView view, NewValue value) =>
-        view.Observation.At - value.FindTrial(view)?.UntakenSince > TakenWithin
+        view.Observation.At - value.FindCanary(view)?.UntakenSince > TakenWithin
             ? new Refusal(
                 "ChangeNotTaken",
                 $"{value.Field}: no server has taken this value within {TakenWithin.TotalMinutes} minutes. "
@@ -48,51 +48,51 @@ public static class TryNewValues
             : null;
 
     /// <summary>Returns the wait for a running test. It blocks handovers, which could promote the canary.</summary>
-    internal static Wait WaitFor(ClusterView view, NewValue value, TrialRun run)
+    internal static Wait WaitFor(ClusterView view, NewValue value, CanaryTestRun run)
     {
         var age = (view.Observation.At - run.Since).Duration();
         var lookAgain = view.IntervalAfter(age + value.Watch);
-        return Trying(value, $"{run.Pod} tries {value.Field} before other servers get it", lookAgain);
+        return CanaryWait(value, $"{run.Pod} tries {value.Field} before other servers get it", lookAgain);
     }
 
-    static Wait Trying(NewValue value, string message, TimeSpan lookAgain) =>
+    static Wait CanaryWait(NewValue value, string message, TimeSpan lookAgain) =>
         new Wait("TryingChange", message, lookAgain) { HoldsReady = value.HoldsReady };
 
     static RuleResult BeginNext(ClusterView view, List<NewValue> values)
     {
         // A field's test record is dropped once its value is in the startup files or has left the spec.
-        var records = TrialNotes.Of(view);
-        var kept = new TrialNotes(
+        var records = CanaryAnnotation.Of(view);
+        var kept = new CanaryAnnotation(
         [
-            .. from trial in records.Trials
-               where values.Exists(value => value.Field == trial.Field)
-               select trial with { Run = null },
+            .. from canary in records.Tests
+               where values.Exists(value => value.Field == canary.Field)
+               select canary with { Run = null },
         ]);
         var due = values.FindAll(value => value.IsDue && value.Refuse(view) is null && !value.IsProven(view));
         foreach (var value in due)
         {
-            if (FirstServer.For(view, value) is { } first)
+            if (CanarySelector.For(view, value) is { } first)
             {
                 return Begin(view, kept, value, first);
             }
         }
 
         return new RuleResult(
-            kept.Text == records.Text ? [] : [NoteTrials.Of(view, kept, "forget the canary tests that are over")],
+            kept.Text == records.Text ? [] : [RecordCanaries.Of(view, kept, "forget the canary tests that are over")],
             [.. due.Take(1).Select(WaitForServer)],
             []);
     }
 
-    static RuleResult Begin(ClusterView view, TrialNotes records, NewValue value, Member first)
+    static RuleResult Begin(ClusterView view, CanaryAnnotation records, NewValue value, Member first)
     {
         var (pod, info) = (first.Pod, first.Server.Info);
-        var run = new TrialRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, first.Server.IsInSync, view.Observation.At)
+        var run = new CanaryTestRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, first.Server.IsInSync, view.Observation.At)
         {
             NodeReadySince = view.Observation.FindNode(pod.NodeName)?.ReadySince,
         };
-        var earlier = value.FindTrial(view) ?? new Trial(value.Field, value.Fingerprint, PassedOn: []);
-        var trial = earlier with { Run = run, Failure = null };
-        var step = GiveValue.Of(view, records.With(trial), value, first);
+        var earlier = value.FindCanary(view) ?? new CanaryTest(value.Field, value.Fingerprint, PassedOn: []);
+        var canary = earlier with { Run = run, Failure = null };
+        var step = StartCanary.Of(view, records.With(canary), value, first);
         return new RuleResult([step], [WaitFor(view, value, run)], []);
     }
 
@@ -100,6 +100,6 @@ public static class TryNewValues
     {
         var message = $"{value.Field} is tried on a replica first, as soon as one answers and its master works; "
             + "with spec.replicasPerShard 0 a master tries it";
-        return Trying(value, message, TimeSpan.FromSeconds(1)) with { IsLocal = true };
+        return CanaryWait(value, message, TimeSpan.FromSeconds(1)) with { IsLocal = true };
     }
 }

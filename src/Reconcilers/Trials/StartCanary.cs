@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Trials;
 /// <param name="Record">The step that records this test as the running one.</param>
 /// <param name="Give">The step that sets the value on the canary alone.</param>
 /// <param name="Generation">The generation of the RedisCluster for which a rejection remains valid.</param>
-public sealed record GiveValue(NoteTrials Record, MemberReference Server, IStep Give, long? Generation) : IStep
+public sealed record StartCanary(RecordCanaries Record, MemberReference Server, IStep Give, long? Generation) : IStep
 {
     /// <summary>The maximum length of a recorded rejection. It quotes the value, and annotations are limited.</summary>
     const int MaxRefusal = 1000;
@@ -22,12 +22,12 @@ public sealed record GiveValue(NoteTrials Record, MemberReference Server, IStep 
 
     public StepLabel Label => new("start-canary", Server.Server.Pod);
 
-    public string Description => $"try {Trial.Field} on {Server}";
+    public string Description => $"try {Canary.Field} on {Server}";
 
-    Trial Trial => Record.After.Running!;
+    CanaryTest Canary => Record.After.Running!;
 
-    public static GiveValue Of(ClusterView view, TrialNotes records, NewValue value, Member first) => new(
-        NoteTrials.Of(view, records, $"record that {first} tries {value.Field}"),
+    public static StartCanary Of(ClusterView view, CanaryAnnotation records, NewValue value, Member first) => new(
+        RecordCanaries.Of(view, records, $"record that {first} tries {value.Field}"),
         first.MemberRef,
         value.GiveTo(first),
         view.Observation.Cluster.Metadata.Generation);
@@ -40,7 +40,7 @@ public sealed record GiveValue(NoteTrials Record, MemberReference Server, IStep 
         }
 
         var (replies, doubt) = await context.ExecuteAsync(Server.Server, CheckRole, [WhoAreYou], cancellationToken);
-        if (replies is null || WhoAreYou.Read(replies[0]).RunId != Trial.Run!.Process)
+        if (replies is null || WhoAreYou.Read(replies[0]).RunId != Canary.Run!.Process)
         {
             var why = replies is null ? doubt : $"{Server} has restarted";
             await EndAsync(failure: null, context, cancellationToken);
@@ -70,7 +70,7 @@ public sealed record GiveValue(NoteTrials Record, MemberReference Server, IStep 
         !Server.IsMaster && nodes.Myself is { IsMaster: true } ? $"{Server} has become a master" : null;
 
     /// <summary>Aborts the test. The server did not get the value, so a later crash must not be blamed on it.</summary>
-    Task<StepOutcome> EndAsync(TrialFailure? failure, StepContext context, CancellationToken cancellationToken) =>
-        (Record with { Before = Record.After, After = Record.After.With(Trial with { Run = null, Failure = failure }) })
+    Task<StepOutcome> EndAsync(CanaryTestFailure? failure, StepContext context, CancellationToken cancellationToken) =>
+        (Record with { Before = Record.After, After = Record.After.With(Canary with { Run = null, Failure = failure }) })
         .ExecuteAsync(context.Kubernetes, cancellationToken);
 }

@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Trials;
 /// interruption for <see cref="NewValue.Watch"/>. It fails if that process exits or stays unresponsive. If the pod or
 /// its node goes away, the test is inconclusive and is repeated.
 /// </summary>
-sealed class TrialJudge(ClusterView view, NewValue value)
+sealed class CanaryEvaluator(ClusterView view, NewValue value)
 {
     /// <summary>The interruptions after which a test fails. A busy machine causes some, but not in every try.</summary>
     const int MaxLapses = 5;
@@ -26,9 +26,9 @@ sealed class TrialJudge(ClusterView view, NewValue value)
     /// <summary>How long to keep trying to set a value on the canary before other values get their turn.</summary>
     static readonly TimeSpan LongestGiving = TimeSpan.FromSeconds(30);
 
-    readonly Trial _trial = value.FindTrial(view)!;
+    readonly CanaryTest _canary = value.FindCanary(view)!;
 
-    TrialRun Run => _trial.Run!;
+    CanaryTestRun Run => _canary.Run!;
 
     /// <summary>How long this operator process has been observing the test.</summary>
     TimeSpan Age =>
@@ -100,7 +100,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
             return Fail("lost or refused connections again and again", $"See {Logs}");
         }
 
-        if (Run.WasInSync && !member.Server.IsInSync && FirstServer.IsSpare(view, member))
+        if (Run.WasInSync && !member.Server.IsInSync && CanarySelector.IsSpare(view, member))
         {
             return Age <= Patience ? GoOn(AfterLapse)
                 : member.Server.Info.IsMasterSyncInProgress ? Interrupt($"{Run.Pod} is copying its master")
@@ -120,7 +120,7 @@ sealed class TrialJudge(ClusterView view, NewValue value)
     }
 
     /// <summary>The run with its observation period reset. A continuing interruption is counted only once.</summary>
-    TrialRun AfterLapse => Run.WatchedFrom is null ? Run : Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 };
+    CanaryTestRun AfterLapse => Run.WatchedFrom is null ? Run : Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 };
 
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
 
@@ -136,47 +136,47 @@ sealed class TrialJudge(ClusterView view, NewValue value)
 
         if (Age.Duration() > LongestGiving)
         {
-            var untaken = _trial with { Run = null, UntakenSince = _trial.UntakenSince ?? Run.Since };
-            return With(NoteTrials.Of(view, RecordsWith(untaken), $"record that {Run.Pod} has not taken {value.Field}"));
+            var untaken = _canary with { Run = null, UntakenSince = _canary.UntakenSince ?? Run.Since };
+            return With(RecordCanaries.Of(view, RecordsWith(untaken), $"record that {Run.Pod} has not taken {value.Field}"));
         }
 
-        return With(GiveValue.Of(view, RecordsWith(_trial with { Run = Run with { IsUnanswered = false } }), value, member));
+        return With(StartCanary.Of(view, RecordsWith(_canary with { Run = Run with { IsUnanswered = false } }), value, member));
     }
 
     /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
-    bool IsAsSafe(Member member) => FirstServer.IsSpare(view, member) || FirstServer.For(view, value) == member;
+    bool IsAsSafe(Member member) => CanarySelector.IsSpare(view, member) || CanarySelector.For(view, value) == member;
 
     RuleResult Pass(Member member)
     {
-        var passed = new Trial(_trial.Field, _trial.Fingerprint, [.. _trial.PassedOn, NewValue.VersionOf(member)]);
-        var lapsed = _trial with { Run = Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 } };
-        return With(new PassTrial(
+        var passed = new CanaryTest(_canary.Field, _canary.Fingerprint, [.. _canary.PassedOn, NewValue.VersionOf(member)]);
+        var lapsed = _canary with { Run = Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 } };
+        return With(new PassCanary(
             member.Reference,
             Run.Process,
-            NoteTrials.Of(view, RecordsWith(passed), $"record that {Run.Pod} works with {value.Field}"),
-            NoteTrials.Of(view, RecordsWith(lapsed), $"record that {Run.Pod} takes no new connection")));
+            RecordCanaries.Of(view, RecordsWith(passed), $"record that {Run.Pod} works with {value.Field}"),
+            RecordCanaries.Of(view, RecordsWith(lapsed), $"record that {Run.Pod} takes no new connection")));
     }
 
     RuleResult Fail(string harm, string evidence)
     {
         var (ns, map) = (view.Observation.Key.Namespace, view.ConfigMap!.Metadata.Name);
-        var failure = new TrialFailure(
+        var failure = new CanaryTestFailure(
             "HarmfulChange",
             $"{value.Field}: {Run.Pod} {harm} after it got this value, so no other server gets it. {evidence}. "
             + "Correct the value or take it back. If the value was not the cause, try it again with "
-            + $"kubectl annotate configmap {map} -n {ns} {TrialNotes.Annotation}-");
-        var records = RecordsWith(_trial with { Run = null, Failure = failure });
-        return With(NoteTrials.Of(view, records, $"record that {value.Field} has harmed {Run.Pod}"));
+            + $"kubectl annotate configmap {map} -n {ns} {CanaryAnnotation.Annotation}-");
+        var records = RecordsWith(_canary with { Run = null, Failure = failure });
+        return With(RecordCanaries.Of(view, records, $"record that {value.Field} has harmed {Run.Pod}"));
     }
 
     RuleResult Interrupt(string why) =>
-        With(NoteTrials.Of(view, RecordsWith(_trial with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
+        With(RecordCanaries.Of(view, RecordsWith(_canary with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
 
-    RuleResult GoOn(TrialRun? run = null) => run is null || run == Run
-        ? RuleResult.Of(TryNewValues.WaitFor(view, value, Run))
-        : With(NoteTrials.Of(view, RecordsWith(_trial with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
+    RuleResult GoOn(CanaryTestRun? run = null) => run is null || run == Run
+        ? RuleResult.Of(RunCanaries.WaitFor(view, value, Run))
+        : With(RecordCanaries.Of(view, RecordsWith(_canary with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
 
-    RuleResult With(IStep step) => new([step], [TryNewValues.WaitFor(view, value, Run)], []);
+    RuleResult With(IStep step) => new([step], [RunCanaries.WaitFor(view, value, Run)], []);
 
-    TrialNotes RecordsWith(Trial trial) => TrialNotes.Of(view).With(trial);
+    CanaryAnnotation RecordsWith(CanaryTest canary) => CanaryAnnotation.Of(view).With(canary);
 }

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Trials;
 /// <param name="Process">The <c>run_id</c> of the process that got the value.</param>
 /// <param name="Passed">The record to write if that process responds on a new connection.</param>
 /// <param name="Lapsed">The record to write if it does not.</param>
-public sealed record PassTrial(ServerReference Server, string Process, NoteTrials Passed, NoteTrials Lapsed) : IStep
+public sealed record PassCanary(ServerReference Server, string Process, RecordCanaries Passed, RecordCanaries Lapsed) : IStep
 {
     static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
 

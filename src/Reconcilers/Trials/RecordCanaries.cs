@@ -10,16 +10,16 @@ namespace Slotwise.Reconcilers.Trials;
 /// </summary>
 /// <param name="Before">The records that the plan saw.</param>
 /// <param name="After">The records to write.</param>
-public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNotes After, string Description)
+public sealed record RecordCanaries(ObjectReference Map, CanaryAnnotation Before, CanaryAnnotation After, string Description)
     : IObjectStep
 {
     /// <summary>The planned RedisCluster. It is rechecked before dropping a record, as its spec may be stale.</summary>
     public required V1ObjectMeta Resource { get; init; }
 
-    bool ForgetsValue => Before.Trials.Any(trial => After.Find(trial.Field, trial.Fingerprint) is null);
+    bool ForgetsValue => Before.Tests.Any(canary => After.Find(canary.Field, canary.Fingerprint) is null);
 
-    public static NoteTrials Of(ClusterView view, TrialNotes after, string description) =>
-        new(ObjectReference.Of(view.ConfigMap!), TrialNotes.Of(view), after, description)
+    public static RecordCanaries Of(ClusterView view, CanaryAnnotation after, string description) =>
+        new(ObjectReference.Of(view.ConfigMap!), CanaryAnnotation.Of(view), after, description)
         {
             Resource = view.Observation.Cluster.Metadata,
         };
@@ -29,7 +29,7 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var live = await api.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);
-        if (TrialNotes.Of(live).Text != Before.Text)
+        if (CanaryAnnotation.Of(live).Text != Before.Text)
         {
             return StepOutcome.Skipped($"the canary tests on ConfigMap {Map} have changed meanwhile");
         }
@@ -43,7 +43,7 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
 
         if (After.Text != Before.Text)
         {
-            var metadata = AnnotationChanges.Patch([TrialNotes.Annotation.To(After)], live.Metadata.ResourceVersion);
+            var metadata = AnnotationChanges.Patch([CanaryAnnotation.Annotation.To(After)], live.Metadata.ResourceVersion);
             await Map.PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         }
 
@@ -51,7 +51,7 @@ public sealed record NoteTrials(ObjectReference Map, TrialNotes Before, TrialNot
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Annotate<V1ConfigMap>(Map.Name, TrialNotes.Annotation.To(After));
+        cluster.Objects.Annotate<V1ConfigMap>(Map.Name, CanaryAnnotation.Annotation.To(After));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

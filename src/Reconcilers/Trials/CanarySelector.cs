@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>Chooses the canary for a new value: the server whose crash would cost least.</summary>
-public static class FirstServer
+public static class CanarySelector
 {
     /// <summary>The time within which a replica that got CLUSTER FAILOVER becomes master or aborts.</summary>
     static readonly TimeSpan Election = TimeSpan.FromSeconds(10);
@@ -12,7 +12,7 @@ public static class FirstServer
     /// <summary>Returns the server on which to test the value; null while none can be risked.</summary>
     public static Member? For(ClusterView view, NewValue value)
     {
-        var passed = value.FindTrial(view)?.PassedOn ?? [];
+        var passed = value.FindCanary(view)?.PassedOn ?? [];
         var untried = value.Servers
             .Where(member => !member.Pod.IsTerminating && !passed.Contains(NewValue.VersionOf(member)))
             .ToList();

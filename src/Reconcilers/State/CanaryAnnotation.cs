@@ -7,52 +7,52 @@ namespace Slotwise.Reconcilers.State;
 /// The ConfigMap annotation that tracks canary tests: one for each field whose new value is not yet in the files from
 /// which servers start. At most one test runs at a time, so a server's crash has only one possible cause.
 /// </summary>
-public sealed record TrialNotes(IReadOnlyList<Trial> Trials)
+public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
 {
     const string DirectivePrefix = "spec.config.";
 
-    public static readonly Annotation<TrialNotes> Annotation =
+    public static readonly Annotation<CanaryAnnotation> Annotation =
         new("slotwise.dev/trials", Carrier.ConfigMap, Lasts.WhileNeeded, new(Parse, annotation => annotation.Text));
 
     /// <summary>The canary test that is running; null if none is.</summary>
-    public Trial? Running => Trials.FirstOrDefault(trial => trial.Run is not null);
+    public CanaryTest? Running => Tests.FirstOrDefault(test => test.Run is not null);
 
     /// <summary>The directives under test. A server may have them set although no spec or file does.</summary>
     public IEnumerable<string> Directives =>
-        from trial in Trials
-        where trial.Field.StartsWith(DirectivePrefix, StringComparison.Ordinal)
-        select trial.Field[DirectivePrefix.Length..];
+        from test in Tests
+        where test.Field.StartsWith(DirectivePrefix, StringComparison.Ordinal)
+        select test.Field[DirectivePrefix.Length..];
 
     /// <summary>The text of the annotation; null if there are no canary tests.</summary>
     public string? Text =>
-        Trials.Count == 0 ? null : JsonSerializer.Serialize(Trials, TrialJson.Default.List);
+        Tests.Count == 0 ? null : JsonSerializer.Serialize(Tests, CanaryJson.Default.List);
 
     public static string FieldOf(string directive) => DirectivePrefix + directive;
 
-    public static TrialNotes Of(ClusterView view) => view.GetOrDerive(nameof(TrialNotes), view => Of(view.ConfigMap));
+    public static CanaryAnnotation Of(ClusterView view) => view.GetOrDerive(nameof(CanaryAnnotation), view => Of(view.ConfigMap));
 
     /// <summary>Reads the annotation of a ConfigMap; empty if it is missing or invalid.</summary>
-    public static TrialNotes Of(V1ConfigMap? map) => Annotation.Read(map) ?? new([]);
+    public static CanaryAnnotation Of(V1ConfigMap? map) => Annotation.Read(map) ?? new([]);
 
-    static TrialNotes Parse(string text)
+    static CanaryAnnotation Parse(string text)
     {
         try
         {
-            var trials = JsonSerializer.Deserialize(text, TrialJson.Default.List) ?? [];
-            return new TrialNotes([.. trials.OfType<Trial>()]);
+            var tests = JsonSerializer.Deserialize(text, CanaryJson.Default.List) ?? [];
+            return new CanaryAnnotation([.. tests.OfType<CanaryTest>()]);
         }
         catch (JsonException)
         {
-            return new TrialNotes([]);
+            return new CanaryAnnotation([]);
         }
     }
 
     /// <summary>Returns the canary test of exactly this value; null if the value was never tested.</summary>
-    public Trial? Find(string field, string fingerprint) =>
-        Trials.FirstOrDefault(trial => trial.Field == field && trial.Fingerprint == fingerprint);
+    public CanaryTest? Find(string field, string fingerprint) =>
+        Tests.FirstOrDefault(test => test.Field == field && test.Fingerprint == fingerprint);
 
     /// <summary>Returns a copy in which this test replaces any other test of the same field.</summary>
-    public TrialNotes With(Trial trial) => new([.. Trials.Where(other => other.Field != trial.Field), trial]);
+    public CanaryAnnotation With(CanaryTest test) => new([.. Tests.Where(other => other.Field != test.Field), test]);
 }
 
 /// <summary>The state of the canary test of one new value.</summary>
@@ -62,12 +62,12 @@ public sealed record TrialNotes(IReadOnlyList<Trial> Trials)
 /// <param name="Run">The canary server that is testing the value now; null if there is none.</param>
 /// <param name="Failure">Why no other server gets the value; null if the test has not failed.</param>
 /// <param name="UntakenSince">Since when attempts to apply the value to a canary have had no effect.</param>
-public sealed record Trial(
+public sealed record CanaryTest(
     string Field,
     string Fingerprint,
     IReadOnlyList<string> PassedOn,
-    TrialRun? Run = null,
-    TrialFailure? Failure = null,
+    CanaryTestRun? Run = null,
+    CanaryTestFailure? Failure = null,
     [property: JsonPropertyName("untakenSince")] DateTimeOffset? UntakenSince = null);
 
 /// <summary>The canary server that tests a value, with its state from before it got the value.</summary>
@@ -82,7 +82,7 @@ public sealed record Trial(
 /// </param>
 /// <param name="IsUnanswered">Whether the server became unresponsive before it was seen with the value.</param>
 /// <param name="Lapses">How often the server has become unhealthy since it was seen with the value.</param>
-public sealed record TrialRun(
+public sealed record CanaryTestRun(
     string Pod,
     string PodUid,
     [property: JsonPropertyName("process")] string Process,
@@ -99,7 +99,7 @@ public sealed record TrialRun(
 /// <param name="Message">What happened, and what to do about it.</param>
 /// <param name="RefusedBy">The uid of the pod whose server rejected the value; null if the value did harm.</param>
 /// <param name="Generation">The generation of the RedisCluster at the rejection.</param>
-public sealed record TrialFailure(string Reason, string Message, string? RefusedBy = null, long? Generation = null)
+public sealed record CanaryTestFailure(string Reason, string Message, string? RefusedBy = null, long? Generation = null)
 {
     /// <summary>
     /// Whether the failure still applies. A harmful value is never retried. A rejection costs nothing, so the value is
@@ -114,5 +114,5 @@ public sealed record TrialFailure(string Reason, string Message, string? Refused
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(IReadOnlyList<Trial>), TypeInfoPropertyName = "List")]
-sealed partial class TrialJson : JsonSerializerContext;
+[JsonSerializable(typeof(IReadOnlyList<CanaryTest>), TypeInfoPropertyName = "List")]
+sealed partial class CanaryJson : JsonSerializerContext;
