@@ -42,7 +42,7 @@ public sealed class Comparison : IDisposable
     readonly SlotRouter _router;
     readonly Side _source;
     readonly Side _target;
-    readonly HashSet<string> _doubted = [];
+    readonly HashSet<string> _suspects = [];
 
     /// <summary>The difference for each reported key; null for a key that could not be verified.</summary>
     readonly Dictionary<string, string?> _listed = [];
@@ -100,16 +100,16 @@ public sealed class Comparison : IDisposable
         {
             var there = _source.Read(keys, soon: 0);
             var here = _target.Read(keys, soon: 0);
-            _doubted.UnionWith(keys.Where(key => !_listed.ContainsKey(key) && Judge(key, there, here) != ""));
+            _suspects.UnionWith(keys.Where(key => !_listed.ContainsKey(key) && Judge(key, there, here) != ""));
             Progress.AddBytes(there.Values.Sum(state => state.Length));
             count += counted;
-            if (_doubted.Count > MostListed && Settle() > MostListed)
+            if (_suspects.Count > MostListed && RecheckSuspects() > MostListed)
             {
                 break;
             }
         }
 
-        var isCutShort = Settle() > MostListed;
+        var isCutShort = RecheckSuspects() > MostListed;
         var listed = _listed.OrderBy(one => one.Key, StringComparer.Ordinal).Take(MostListed).ToList();
         return new ComparisonResult(
             count,
@@ -138,17 +138,17 @@ public sealed class Comparison : IDisposable
 
     /// <summary>Compares the suspect keys up to three more times, and reports those that never match.</summary>
     /// <returns>How many keys have been reported so far.</returns>
-    int Settle()
+    int RecheckSuspects()
     {
         var found = new Dictionary<string, string?>();
-        for (var round = 0; round < 3 && _doubted.Count > 0; round++)
+        for (var round = 0; round < 3 && _suspects.Count > 0; round++)
         {
             var soon = round == 0 ? 0 : Ports.Now.AddSeconds(5).ToUnixTimeMilliseconds();
-            var before = _source.Read(_doubted, soon);
+            var before = _source.Read(_suspects, soon);
             var isStreaming = AwaitFollower();
-            var here = _target.Read(_doubted, soon);
-            var after = _source.Read(_doubted, soon);
-            foreach (var key in _doubted)
+            var here = _target.Read(_suspects, soon);
+            var after = _source.Read(_suspects, soon);
+            foreach (var key in _suspects)
             {
                 found[key] =
                     Judge(key, before, here) is var verdict && (verdict == "" || Judge(key, before, after) == "")
@@ -157,7 +157,7 @@ public sealed class Comparison : IDisposable
             }
 
             var bytes = 0L;
-            var small = after.Where(one => isStreaming && _doubted.Contains(one.Key) && found[one.Key] != "")
+            var small = after.Where(one => isStreaming && _suspects.Contains(one.Key) && found[one.Key] != "")
                 .OrderBy(one => one.Value.Length)
                 .TakeWhile(one => (bytes += one.Value.Length) < MostProbedBytes);
             foreach (var (key, verdict) in JudgeAtOneOffset([.. small.Select(one => one.Key)], soon))
@@ -165,11 +165,11 @@ public sealed class Comparison : IDisposable
                 found[key] = verdict ?? found[key];
             }
 
-            _doubted.RemoveWhere(key => found[key] == "");
+            _suspects.RemoveWhere(key => found[key] == "");
         }
 
-        _doubted.ToList().ForEach(key => _listed[key] = found[key]);
-        _doubted.Clear();
+        _suspects.ToList().ForEach(key => _listed[key] = found[key]);
+        _suspects.Clear();
         return _listed.Count;
     }
 

@@ -18,7 +18,7 @@ sealed class ReplayFile
         _commands = new CommandFilter(to)
         {
             OnEmptiedSlots = () => NeedsClusterMode = true,
-            OnUntimed = Doubts.AddUntimed,
+            OnUntimed = Uncertain.AddUntimed,
         };
     }
 
@@ -27,7 +27,7 @@ sealed class ReplayFile
     /// <inheritdoc cref="CommandFilter.ModuleData"/>
     public SortedSet<string> ModuleData => _commands.ModuleData;
 
-    public DoubtfulKeys Doubts { get; } = new(KeyChoice.None);
+    public UncertainKeys Uncertain { get; } = new(KeyChoice.None);
 
     /// <summary>The combined checksum of all parts that were added.</summary>
     public ulong Checksum { get; private set; }

@@ -61,7 +61,7 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
             var log = new ReplayLog();
             log.Read(host.Take(IReplayHost.Log, token));
             List<string> warnings =
-                [.. log.Judge(isOfModule: _ => false), .. file.Doubts.All.Select(DoubtfulKeys.Describe)];
+                [.. log.Judge(isOfModule: _ => false), .. file.Uncertain.All.Select(UncertainKeys.Describe)];
             return exitCode == 0 && log.HasSaved
                 ? new ReplayResult(host.Take("dump.rdb", token), file.Checksum, [.. file.ModuleData], warnings)
                 : throw log.Explain(exitCode);

@@ -183,10 +183,10 @@ public sealed record ConfigureServers(
                 return $"{server} does not take {Words(changes)}, which another server took: {refusal}";
             }
 
-            var (replies, doubt) = await context.ExecuteAsync(server, _ => null, [Get(changes)], cancellationToken);
+            var (replies, objection) = await context.ExecuteAsync(server, _ => null, [Get(changes)], cancellationToken);
             if (replies is null)
             {
-                return doubt;
+                return objection;
             }
 
             var readings = Get(changes).Read(replies[0]);
@@ -219,8 +219,8 @@ public sealed record ConfigureServers(
     {
         var values = changes.Select(change => KeyValuePair.Create(change.Name, change.Value));
         var set = ServerCommands.ConfigSet(values);
-        var (replies, doubt) = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
-        return replies is null ? doubt : replies[0].IsError ? replies[0].ErrorText : null;
+        var (replies, objection) = await context.ExecuteAsync(server, _ => null, [set], cancellationToken);
+        return replies is null ? objection : replies[0].IsError ? replies[0].ErrorText : null;
     }
 
     async Task<IReadOnlyDictionary<string, string>?> ReadAsync(

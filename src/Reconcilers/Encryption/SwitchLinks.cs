@@ -24,10 +24,10 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, ServerL
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         // This also opens the connections, so the commands below reach all servers within milliseconds.
-        var doubts = await Task.WhenAll(Servers.Select(server => PrepareAsync(context, server, cancellationToken)));
-        if (doubts.FirstOrDefault(doubt => doubt is not null) is { } doubt)
+        var objections = await Task.WhenAll(Servers.Select(server => PrepareAsync(context, server, cancellationToken)));
+        if (objections.FirstOrDefault(objection => objection is not null) is { } objection)
         {
-            return StepOutcome.Failed($"the links between servers are left as they are: {doubt}");
+            return StepOutcome.Failed($"the links between servers are left as they are: {objection}");
         }
 
         // An urgent switch proceeds despite a fence, because mismatched links may be why the fence cannot be lifted.

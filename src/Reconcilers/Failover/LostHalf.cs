@@ -47,7 +47,7 @@ public sealed record LostHalf(
     /// operator runs on each side of a partition, at least one then sees the other's record.
     /// </summary>
     /// <returns>Why the proof no longer holds; null if it holds.</returns>
-    public async Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken)
+    public async Task<string?> RecheckAsync(StepContext context, CancellationToken cancellationToken)
     {
         try
         {
@@ -63,14 +63,14 @@ public sealed record LostHalf(
             return $"could not check with the API server whether another replica was promoted: {e.Message}";
         }
 
-        var doubts = await Task.WhenAll(Survivors.Select(survivor => context.CheckAsync(
+        var objections = await Task.WhenAll(Survivors.Select(survivor => context.CheckAsync(
             survivor,
             [Clock],
             (nodes, replies) => Masters.All(id => SilenceOf(nodes.Find(id), Clock.Read(replies[0])) >= Silence)
                 ? null
                 : $"{survivor} is in contact with a lost master again",
             cancellationToken)));
-        return doubts.FirstOrDefault(doubt => doubt is not null);
+        return objections.FirstOrDefault(objection => objection is not null);
     }
 
     /// <summary>

@@ -102,9 +102,9 @@ public sealed record PromoteReplica(
             return recorded;
         }
 
-        if (Half is not null && await Half.DoubtAsync(context, cancellationToken) is { } doubt)
+        if (Half is not null && await Half.RecheckAsync(context, cancellationToken) is { } objection)
         {
-            return StepOutcome.Skipped(doubt);
+            return StepOutcome.Skipped(objection);
         }
 
         // The master may have come back while the annotation was being written.
@@ -135,7 +135,7 @@ public sealed record PromoteReplica(
         var needsProofOfExit = (Mode == FailoverMode.Takeover || IsConnected) && Half is null;
         if (needsProofOfExit
             && Trace is not null
-            && await DoubtProofAsync(context.Kubernetes, Trace, cancellationToken) is { } unproven)
+            && await RecheckExitAsync(context.Kubernetes, Trace, cancellationToken) is { } unproven)
         {
             return unproven;
         }
@@ -151,7 +151,7 @@ public sealed record PromoteReplica(
     /// <summary>
     /// Rechecks the master's exit against the API server, as the caches may be stale. Returns an objection, or null.
     /// </summary>
-    async Task<string?> DoubtProofAsync(IKubernetesApi kubernetes, ServerTrace trace, CancellationToken cancellationToken)
+    async Task<string?> RecheckExitAsync(IKubernetesApi kubernetes, ServerTrace trace, CancellationToken cancellationToken)
     {
         try
         {

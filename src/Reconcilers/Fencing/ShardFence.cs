@@ -72,7 +72,7 @@ sealed class ShardFence(int shard, FencePorts ports)
             IsWanted = cluster.IsWanted,
             IsBarOfUser = cluster.IsBarOfUser,
             IsHeld = IsRecent(_heldAt, HoldLasts),
-            IsInDoubt = IsRecent(_lostLiftAt, RequestsLast) || (!_knowsFence && IsRecent(_watchedAt, RequestsLast)),
+            MayBeLifted = IsRecent(_lostLiftAt, RequestsLast) || (!_knowsFence && IsRecent(_watchedAt, RequestsLast)),
             Replaced = _replaced,
         };
 

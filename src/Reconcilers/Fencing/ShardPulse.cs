@@ -37,7 +37,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
     public bool IsHeld { get; init; }
 
     /// <summary>Whether an earlier request to lift the fence may still arrive.</summary>
-    public bool IsInDoubt { get; init; }
+    public bool MayBeLifted { get; init; }
 
     /// <summary>A fenced master that this operator has replaced, and that has not answered since.</summary>
     public ServerReference? Replaced { get; init; }
@@ -103,7 +103,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
         }
 
         // Any other pod or replication client could keep the fence open from the master's side of a partition.
-        var isProven = master.Bar == Fence.Raised && !IsInDoubt
+        var isProven = master.Bar == Fence.Raised && !MayBeLifted
             && linked.Count == Servers.Count - 1
             && !Fence.HasStrangers(master.Info, linked.Count)
             && linked.TrueForAll(replica => replica.IsPrepared);

@@ -216,8 +216,8 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
         }
 
         // Without the epoch, Redis resolves collisions itself, only a little later.
-        var doubt = replies.Count > 1 && replies[1].IsError ? $" (without epoch: {replies[1].AsText()})" : "";
-        return StepOutcome.Done("SlotsAssigned", $"{Master} was given slots {Slots}{doubt}");
+        var remark = replies.Count > 1 && replies[1].IsError ? $" (without epoch: {replies[1].AsText()})" : "";
+        return StepOutcome.Done("SlotsAssigned", $"{Master} was given slots {Slots}{remark}");
     }
 
     string? CheckPrecondition(ClusterNodesTable nodes)

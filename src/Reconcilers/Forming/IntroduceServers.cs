@@ -134,10 +134,10 @@ public sealed record MeetServers(ServerReference Sender, IReadOnlyList<Peer> Pee
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (commands, doubt) = await Greetings.BuildAsync(Peers, context, cancellationToken);
+        var (commands, objection) = await Greetings.BuildAsync(Peers, context, cancellationToken);
         if (commands.Count == 0)
         {
-            return StepOutcome.Skipped($"{Sender} met no other server: {doubt}");
+            return StepOutcome.Skipped($"{Sender} met no other server: {objection}");
         }
 
         return StepOutcome.Of(
@@ -153,22 +153,22 @@ static class Greetings
     /// Builds CLUSTER MEET for each peer whose identity can be verified now. Redis accepts any server that it meets,
     /// even one of another cluster that has a former pod's address (redis #6174).
     /// </summary>
-    public static async Task<(IReadOnlyList<RedisCommand> Commands, string? Doubt)> BuildAsync(
+    public static async Task<(IReadOnlyList<RedisCommand> Commands, string? Objection)> BuildAsync(
         IReadOnlyList<Peer> peers,
         StepContext context,
         CancellationToken cancellationToken)
     {
-        var doubts = await Task.WhenAll(peers.Select(peer => context.VerifyAsync(peer.Server, cancellationToken)));
+        var objections = await Task.WhenAll(peers.Select(peer => context.VerifyAsync(peer.Server, cancellationToken)));
         var commands = new List<RedisCommand>(peers.Count);
-        foreach (var (peer, doubt) in peers.Zip(doubts))
+        foreach (var (peer, objection) in peers.Zip(objections))
         {
-            if (doubt is null)
+            if (objection is null)
             {
                 var endpoint = peer.Server.Endpoint;
                 commands.Add(ClusterCommands.Meet(endpoint.Host, endpoint.Port, peer.BusPort));
             }
         }
 
-        return (commands, doubts.FirstOrDefault(doubt => doubt is not null));
+        return (commands, objections.FirstOrDefault(objection => objection is not null));
     }
 }

@@ -74,11 +74,11 @@ public sealed record SearchForUse(
         }
 
         var (server, process) = Masters[position.Master];
-        var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
+        var (opened, objection) = await context.OpenAsync(server, cancellationToken);
         await using var session = opened;
         if (session is null)
         {
-            return (position, StepOutcome.Skipped(doubt));
+            return (position, StepOutcome.Skipped(objection));
         }
 
         var master = new Master(server, session, cancellationToken);

@@ -43,7 +43,7 @@ public sealed record RestoreRun(
 
     /// <summary>Why a run in the mode Missing may be a repetition, so that it needs an approval.</summary>
     [JsonPropertyName("doubt")]
-    public string? Doubt { get; init; }
+    public string? ApprovalReason { get; init; }
 
     /// <summary>
     /// Whether the run awaits approval without a Job. It blocks nothing, so its checks are repeated after approval.

@@ -27,7 +27,7 @@ public sealed record OtherCopy(MemberReference Master, string? Process)
     }
 
     /// <summary>Rechecks the master. Returns an objection if it has restarted or was demoted, else null.</summary>
-    public Task<string?> DoubtAsync(StepContext context, CancellationToken cancellationToken) =>
+    public Task<string?> RecheckAsync(StepContext context, CancellationToken cancellationToken) =>
         context.CheckAsync(
             Master.Server,
             [Info],

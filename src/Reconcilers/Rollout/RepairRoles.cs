@@ -86,16 +86,16 @@ public sealed record RepairRole(ReplacePod Replacement, long? DetachedAt = null)
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var change = await context.CheckAsync(
+        var objection = await context.CheckAsync(
             Servers[0],
             [Replication],
             (nodes, answers) => nodes.Myself is { IsMaster: true } && IsUnchanged(Replication.Read(answers[0]))
                 ? null
                 : $"{Replacement.Name} has changed meanwhile",
             cancellationToken);
-        if (change is not null)
+        if (objection is not null)
         {
-            return StepOutcome.Skipped(change);
+            return StepOutcome.Skipped(objection);
         }
 
         var outcome = await Replacement.ExecuteAsync(context, cancellationToken);

@@ -71,14 +71,14 @@ public sealed record ReplacePod(
         }
 
         if (Server is not null
-            && await context.CheckAsync(Server.Server, [], (nodes, _) => WhyNot(nodes), cancellationToken) is { } doubt)
+            && await context.CheckAsync(Server.Server, [], (nodes, _) => FindObjection(nodes), cancellationToken) is { } objection)
         {
-            return StepOutcome.Skipped(doubt);
+            return StepOutcome.Skipped(objection);
         }
 
         try
         {
-            if (await DoubtVolumeAsync(context, cancellationToken) is { } change)
+            if (await RecheckVolumeAsync(context, cancellationToken) is { } change)
             {
                 return StepOutcome.Skipped(change);
             }
@@ -123,10 +123,10 @@ public sealed record ReplacePod(
     ];
 
     /// <summary>Rechecks the pod and the master. With a stale pod cache, the PVC may belong to the new pod.</summary>
-    async Task<string?> DoubtVolumeAsync(StepContext context, CancellationToken token) =>
+    async Task<string?> RecheckVolumeAsync(StepContext context, CancellationToken token) =>
         Claim is not null && (await context.Kubernetes.GetAsync<V1Pod>(Namespace, Name, token)).Metadata.Uid != Uid
             ? $"{Name} is replaced already"
-            : await (Copy?.DoubtAsync(context, token) ?? Task.FromResult<string?>(null));
+            : await (Copy?.RecheckAsync(context, token) ?? Task.FromResult<string?>(null));
 
     /// <summary>
     /// Evicts or deletes the pod, and deletes its PVC. An eviction comes first, as the budget may refuse and a PVC
@@ -158,7 +158,7 @@ public sealed record ReplacePod(
     }
 
     /// <summary>Returns why the server's current CLUSTER NODES forbids deleting the pod; null if it does not.</summary>
-    string? WhyNot(ClusterNodesTable nodes)
+    string? FindObjection(ClusterNodesTable nodes)
     {
         if (nodes.Myself is not { } myself)
         {

@@ -51,10 +51,10 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
 
     async Task<StepOutcome> RestoreAsync(byte[] dump, StepContext context, CancellationToken cancellationToken)
     {
-        var (session, doubt) = await context.OpenAsync(To.Server, cancellationToken);
+        var (session, objection) = await context.OpenAsync(To.Server, cancellationToken);
         if (session is null)
         {
-            return StepOutcome.Skipped(doubt);
+            return StepOutcome.Skipped(objection);
         }
 
         await using var open = session;

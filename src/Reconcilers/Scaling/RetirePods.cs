@@ -31,8 +31,8 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<MemberRe
             return StepOutcome.FenceStands(this);
         }
 
-        var doubts = await Task.WhenAll(Leaving.Select(server => VerifyAsync(server, context, cancellationToken)));
-        return doubts.FirstOrDefault(doubt => doubt is not null) is { } reason
+        var objections = await Task.WhenAll(Leaving.Select(server => RecheckAsync(server, context, cancellationToken)));
+        return objections.FirstOrDefault(objection => objection is not null) is { } reason
             ? StepOutcome.Skipped(reason)
             : await Change.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
@@ -41,7 +41,7 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<MemberRe
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Change.Explain(view);
 
-    async Task<string?> VerifyAsync(MemberReference server, StepContext context, CancellationToken cancellationToken)
+    async Task<string?> RecheckAsync(MemberReference server, StepContext context, CancellationToken cancellationToken)
     {
         var (replies, reason) = await context.ExecuteAsync(
             server.Server, nodes => Precondition(nodes, server), [CountKeys], cancellationToken);

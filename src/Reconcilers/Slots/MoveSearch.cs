@@ -36,11 +36,11 @@ public sealed record MoveSearch(SlotSet Owned, SlotSet Leaving, FragileKeys? Ser
     public async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowAsync(
         MoveSlots move, StepContext context, CancellationToken token)
     {
-        var (opened, doubt) = await context.OpenAsync(move.Source.Server, token);
+        var (opened, objection) = await context.OpenAsync(move.Source.Server, token);
         await using var source = opened;
         if (source is null)
         {
-            return (null, StepOutcome.Skipped(doubt));
+            return (null, StepOutcome.Skipped(objection));
         }
 
         var counts = await source.ExecuteAsync([PlainKeys.AreAll], StepContext.AnswerTimeout, token);

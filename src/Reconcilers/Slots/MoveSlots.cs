@@ -87,17 +87,17 @@ public sealed record MoveSlots(
             return refusal;
         }
 
-        var (source, doubt) = await OpenAsync(Source.Server, context, cancellationToken);
+        var (source, objection) = await OpenAsync(Source.Server, context, cancellationToken);
         if (source is null)
         {
-            return StepOutcome.Skipped(doubt);
+            return StepOutcome.Skipped(objection);
         }
 
         await using var disposedSource = source;
-        (var target, doubt) = await OpenAsync(Target.Server, context, cancellationToken);
+        (var target, objection) = await OpenAsync(Target.Server, context, cancellationToken);
         if (target is null)
         {
-            return StepOutcome.Skipped(doubt);
+            return StepOutcome.Skipped(objection);
         }
 
         await using var disposedTarget = target;
@@ -137,11 +137,11 @@ public sealed record MoveSlots(
         StepContext context,
         CancellationToken cancellationToken)
     {
-        var (session, doubt) = await context.OpenAsync(server, cancellationToken);
+        var (session, objection) = await context.OpenAsync(server, cancellationToken);
         var isQuick = Slots.Count < SideBySideSession.LeastSlots && !IsThrottled;
         if (session is null || Method != SlotMoveMethod.SetSlot || isQuick)
         {
-            return (session, doubt);
+            return (session, objection);
         }
 
         List<IRedisSession> sessions = [session];

@@ -61,8 +61,8 @@ public sealed record RestoreNodeTimeout(
             return StepOutcome.Skipped("the large key may still be moving");
         }
 
-        var doubt = await timeouts.SetAsync(Responsive, value, cancellationToken);
+        var error = await timeouts.SetAsync(Responsive, value, cancellationToken);
         return StepOutcome.Skipped(
-            doubt ?? "cluster-node-timeout is restored on the servers that answer, and on the others when they do");
+            error ?? "cluster-node-timeout is restored on the servers that answer, and on the others when they do");
     }
 }

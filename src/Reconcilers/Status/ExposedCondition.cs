@@ -37,7 +37,7 @@ static class ExposedCondition
                select (tried.Outcome.Event!, tried.Outcome.Message),
             .. found.Refusals.Select(refusal => (refusal.Reason, refusal.Message)),
             .. found.Waits.Where(wait => wait.Reason != "Publishing").Select(wait => (wait.Reason, wait.Message)),
-            .. AddressDoubts.Find(view),
+            .. AddressWarnings.Find(view),
         ];
         return problems.GroupBy(problem => problem.Reason, problem => problem.Message).FirstOrDefault() is { } first
             ? new Condition(Exposed, false, first.Key, Join(first))

@@ -23,7 +23,7 @@ public static class RestoreStatus
             { Stage: RestoreStage.Ended } => JudgeEnd(restore, run),
             _ when asks => new Outlook(
                 "AwaitingApproval",
-                run.Preview!.Describe() + (run.Doubt is null ? "" : $". It may be a repetition, as {run.Doubt}")
+                run.Preview!.Describe() + (run.ApprovalReason is null ? "" : $". It may be a repetition, as {run.ApprovalReason}")
                 + $". To go on, run {RestoreCommands.Approve(NamespacedName.Of(restore), run.Approval)}"),
             _ => JudgeWork(run, cluster!),
         };

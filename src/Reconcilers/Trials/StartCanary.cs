@@ -39,10 +39,10 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
             return notRecorded;
         }
 
-        var (replies, doubt) = await context.ExecuteAsync(Server.Server, CheckRole, [WhoAreYou], cancellationToken);
+        var (replies, objection) = await context.ExecuteAsync(Server.Server, CheckRole, [WhoAreYou], cancellationToken);
         if (replies is null || WhoAreYou.Read(replies[0]).RunId != Canary.Run!.Process)
         {
-            var why = replies is null ? doubt : $"{Server} has restarted";
+            var why = replies is null ? objection : $"{Server} has restarted";
             await EndAsync(failure: null, context, cancellationToken);
             return StepOutcome.Skipped(why);
         }

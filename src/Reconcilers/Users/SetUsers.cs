@@ -140,7 +140,7 @@ public sealed record SetUsers(
 
             try
             {
-                var (opened, doubt) = await context.OpenAsync(server, cancellationToken);
+                var (opened, objection) = await context.OpenAsync(server, cancellationToken);
                 await using var session = opened;
                 if (session is not null && await IsLoadingAsync(session))
                 {
@@ -159,7 +159,7 @@ public sealed record SetUsers(
                     return ClosedModules.Close(ClosedWrites.Apply(user, secret, ofModules), files, commands);
                 }
 
-                Failures.Add(doubt);
+                Failures.Add(objection);
             }
             catch (RedisException e)
             {
@@ -199,10 +199,10 @@ public sealed record SetUsers(
         {
             try
             {
-                var (replies, doubt) = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
+                var (replies, objection) = await context.ExecuteAsync(server, _ => null, commands, cancellationToken);
                 if (replies is null)
                 {
-                    Failures.Add(doubt);
+                    Failures.Add(objection);
                 }
 
                 return replies;

@@ -19,7 +19,7 @@ public static class RepeatedRestore
 
     /// <summary>Returns why the restore may be a repetition and needs an approval; null if it needs none.</summary>
     /// <param name="identity">See <see cref="JobSecret.IdentityOf"/>.</param>
-    public static string? FindDoubt(
+    public static string? FindApprovalReason(
         RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, DoneRestores? done) =>
         restore.Spec.From switch
         {

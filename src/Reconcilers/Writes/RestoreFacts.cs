@@ -38,8 +38,8 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
 
     public RestoreSignal? Signal { get; init; }
 
-    /// <summary>Why the run may be a repetition: see <see cref="RestoreRun.Doubt"/>.</summary>
-    public string? Doubt { get; init; }
+    /// <summary>Why the run may be a repetition: see <see cref="RestoreRun.ApprovalReason"/>.</summary>
+    public string? ApprovalReason { get; init; }
 
     public JobReport? JobReport { get; init; }
 

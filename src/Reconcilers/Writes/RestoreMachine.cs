@@ -139,7 +139,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             _ when facts is not { Order: not null, Obstacle: null } => null,
             (Checking, { Preview: not null }) when facts.Order.DryRun == true => Trigger.DryRunCounted,
             (Checking, { Preview: not null }) =>
-                run.IsExact || facts.Doubt is not null ? Trigger.NeedsApproval : Trigger.NeedsNoApproval,
+                run.IsExact || facts.ApprovalReason is not null ? Trigger.NeedsApproval : Trigger.NeedsNoApproval,
             (AwaitingApproval, not null) when facts.IsApproved =>
                 run.IsExact ? Trigger.ApprovedExact : Trigger.ApprovedMissing,
             (ClosingWrites, _) => half?.UndoBackup is null ? Trigger.Done : Trigger.HasEarlierBackup,
@@ -188,7 +188,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             (Trigger.DryRunCounted, _) =>
                 With(run with { Preview = preview, Result = new(JobReport.Completed, $"dry run: {counts}") }),
             (Trigger.NeedsApproval or Trigger.NeedsNoApproval, _) =>
-                With(run with { Preview = preview, Doubt = facts.Doubt }),
+                With(run with { Preview = preview, ApprovalReason = facts.ApprovalReason }),
             (Trigger.Unanswered, _) => With(run with { Attempt = run.Attempt + 1 }),
             (Trigger.HasEarlierBackup, _) => HideKeys(record.Half!.UndoBackup!),
             (Trigger.Done, BackingUp) => HideKeys(facts.Signal!.UndoBackup!),

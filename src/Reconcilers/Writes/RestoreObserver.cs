@@ -53,7 +53,7 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
                 : null),
         Obstacle = observed.Obstacle,
         Signal = _seen.RestoreSignal,
-        Doubt = run is { IsExact: false, Stage: RestoreStage.Checking } ? FindDoubt(observed.Order) : null,
+        ApprovalReason = run is { IsExact: false, Stage: RestoreStage.Checking } ? FindApprovalReason(observed.Order) : null,
         JobReport = observed.Job?.Report,
         HasJobEnded = observed.Job?.EndedAt is not null,
         JobTrouble = observed.Job?.Trouble,
@@ -64,11 +64,11 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         order is { IsOpen: true, AwaitsBackup: false } && record.Restore?.IsOf(order.Resource) != true
         && order.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs) is null);
 
-    string? FindDoubt(RestoreOrder? order)
+    string? FindApprovalReason(RestoreOrder? order)
     {
         var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
         return order is not null && _seen.RestoreSignal?.Preview is { } preview
-            ? RepeatedRestore.FindDoubt(order.Resource, preview, _seen.Cluster, identity, record.Done)
+            ? RepeatedRestore.FindApprovalReason(order.Resource, preview, _seen.Cluster, identity, record.Done)
             : null;
     }
 

@@ -87,7 +87,7 @@ public sealed record FollowReport(string Run)
 
     /// <summary>The reasons for <see cref="Question"/>, and the reasons that were approved earlier.</summary>
     [JsonPropertyName("doubts")]
-    public IReadOnlyList<Doubt>? Doubts { get; init; }
+    public IReadOnlyList<FollowObjection>? Objections { get; init; }
 
     /// <summary>The generation of the current orders. Attempts under earlier orders can no longer succeed.</summary>
     public long Generation { get; init; }
@@ -196,7 +196,7 @@ public sealed record FollowReport(string Run)
 /// <summary>A reason to ask for approval before the cluster's keys are replaced.</summary>
 /// <param name="Subject">Identifies the reason, for example by the process that restarted empty.</param>
 /// <param name="LostSlots">The slots whose keys the source may have lost.</param>
-public sealed record Doubt(string Subject, string Situation, string? LostSlots = null, bool IsApproved = false);
+public sealed record FollowObjection(string Subject, string Situation, string? LostSlots = null, bool IsApproved = false);
 
 public enum SourceWrites
 {

@@ -61,7 +61,7 @@ sealed class SlotSituation
     public static bool TryRead(SlotMove move, SlotMoveView source, SlotMoveView target, out SlotSituation situation, out string reason)
     {
         situation = null!;
-        reason = Doubt(source, move.Source.Id, move.Target.Id) ?? Doubt(target, move.Target.Id, move.Source.Id) ?? DoubtEpochs(source, target) ?? "";
+        reason = FindObjection(source, move.Source.Id, move.Target.Id) ?? FindObjection(target, move.Target.Id, move.Source.Id) ?? FindEpochObjection(source, target) ?? "";
         if (reason.Length > 0)
         {
             return false;
@@ -77,7 +77,7 @@ sealed class SlotSituation
 
     public bool IsMigrating(int slot) => _migrating.Contains(slot);
 
-    static string? Doubt(SlotMoveView view, NodeId id, NodeId other)
+    static string? FindObjection(SlotMoveView view, NodeId id, NodeId other)
     {
         if (view.Nodes.Myself is not { } myself || myself.Id != id)
         {
@@ -101,7 +101,7 @@ sealed class SlotSituation
     // The target raises its epoch above all that it knows. If that does not exceed the source's, an older message from
     // the source takes the slot back, and the target deletes the keys that it just received. This was seen when slots
     // moved back and forth within a second.
-    static string? DoubtEpochs(SlotMoveView source, SlotMoveView target)
+    static string? FindEpochObjection(SlotMoveView source, SlotMoveView target)
     {
         var epoch = source.Nodes.Myself!.ConfigEpoch;
         if (target.Nodes.Find(source.Nodes.Myself.Id)!.ConfigEpoch < epoch)

@@ -29,7 +29,7 @@ sealed record BackupUses(
     public IEnumerable<RedisBackup> Claimants => Backups.Where(one => IsHere(StoreOf(one), one));
 
     /// <summary>The RedisBackups that may refer to these files or to a copy: a store can have many addresses.</summary>
-    public IEnumerable<RedisBackup> Doubtful =>
+    public IEnumerable<RedisBackup> PossibleReferrers =>
         from one in Backups
         let store = StoreOf(one)
         where IsDirectory ? store?.Volume is not null : MayBeHere(store, one) && !IsHere(store, one)
@@ -55,7 +55,7 @@ sealed record BackupUses(
         var spare = BackupJob.SpareOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
 
         // A pinned RedisBackup is reported as a separate objection, with a different remedy.
-        string[] named = [.. Claimants.Concat(Doubtful).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
+        string[] named = [.. Claimants.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
         return new()
         {
             Pinned = [.. spare.Pinned.Except(named)],
@@ -127,7 +127,7 @@ sealed record BackupUses(
         var ns = cluster.Metadata.NamespaceProperty!;
         if (source.Store is not { } store)
         {
-            return Claimants.Concat(Doubtful)
+            return Claimants.Concat(PossibleReferrers)
                 .Any(one => one.Metadata.NamespaceProperty == ns && one.Metadata.Name == source.Backup);
         }
 

@@ -27,7 +27,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         var uses = await ReadUsesAsync(home);
         if (files is [] && (source.Named is null || !uses.Claimants.Any()))
         {
-            var advice = uses.Doubtful.Select(AdviseName).FirstOrDefault() ?? "see slotwise backup list";
+            var advice = uses.PossibleReferrers.Select(AdviseName).FirstOrDefault() ?? "see slotwise backup list";
             throw new UserErrorException($"{source.Store.Place} has no backup {id}: {advice}");
         }
 
@@ -118,12 +118,12 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             yield return $"{id} may be needed to undo the restore of {NamespacedName.Of(cluster)}: finish that";
         }
 
-        foreach (var twin in uses.Doubtful)
+        foreach (var twin in uses.PossibleReferrers)
         {
             yield return AdviseName(twin);
         }
 
-        foreach (var pin in uses.Claimants.Concat(uses.Doubtful).Where(one => one.Spec.Pinned == true))
+        foreach (var pin in uses.Claimants.Concat(uses.PossibleReferrers).Where(one => one.Spec.Pinned == true))
         {
             yield return $"{id} is pinned: set spec.pinned of RedisBackup {NamespacedName.Of(pin)} to false";
         }

@@ -49,8 +49,8 @@ sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
             $"{HistoryTime.Format(verified.At)} can be restored, with {Plural.Grouped(verified.Keys, "key")}",
             $"Its id is {verified.Id}",
             .. verified.Warnings.Select(warning => $"Warning: {warning}."),
-            .. verified.Doubts.SelectMany(doubt => doubt.Keys.Select(key => $"  {key}")
-                .Prepend($"Warning: these keys may get other values than they had, as {doubt.Cause}:")),
+            .. verified.Doubts.SelectMany(uncertain => uncertain.Keys.Select(key => $"  {key}")
+                .Prepend($"Warning: these keys may get other values than they had, as {uncertain.Cause}:")),
         ]);
 
     async Task VerifyBackupAsync(ParseResult result, BackupSource source, CancellationToken token)

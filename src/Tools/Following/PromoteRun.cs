@@ -163,7 +163,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         await SayAsync($"Withdrawing the request, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
         using var limit = new CancellationTokenSource(FindsOutWithin, time);
         var earlier = before.Spec.Follow!.Promote;
-        var doubt = "spec.follow.promote may still be set";
+        var uncertainty = "spec.follow.promote may still be set";
         V1Condition? end = null;
         try
         {
@@ -181,7 +181,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
                         : $"{_key.Name} is not promoted yet, but spec.follow.promote was set before, and stays");
                 }
 
-                doubt = preflight?.Message ?? "the operator has not confirmed the last change of the spec";
+                uncertainty = preflight?.Message ?? "the operator has not confirmed the last change of the spec";
                 await Task.Delay(Interval, time, limit.Token);
                 cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, limit.Token);
             }
@@ -195,7 +195,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
             await SayAsync(error is OperationCanceledException ? null : error.Message);
         }
 
-        return (end, $"it is unknown whether {_key.Name} will be promoted, as {doubt}: {SeeStatus}");
+        return (end, $"it is unknown whether {_key.Name} will be promoted, as {uncertainty}: {SeeStatus}");
     }
 
     Task<RedisCluster> ApplyAsync(JsonObject patch, CancellationToken token) =>

@@ -138,7 +138,7 @@ sealed class Ledger
         {
             if (error is RedisConnectionException { MayHaveBeenCarriedOut: true })
             {
-                cell.Doubt();
+                cell.MarkUncertain();
             }
 
             _tally.Failed(error, isWrite: true);

@@ -17,7 +17,7 @@ abstract class LedgerCell(string key)
     public abstract void Acknowledge(DateTimeOffset at, RedisEndpoint? server);
 
     /// <summary>Records that the last write got no reply, so it may or may not have taken effect.</summary>
-    public abstract void Doubt();
+    public abstract void MarkUncertain();
 
     /// <summary>
     /// Reads back what was written, and classifies the result. If <paramref name="settles"/> is set, the result will be

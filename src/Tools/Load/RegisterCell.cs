@@ -43,7 +43,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         Keep(_remembered, new Acknowledgement(_issued, at, server), MostRemembered);
     }
 
-    public override void Doubt() => Keep(_uncertain, _issued, MostUncertain);
+    public override void MarkUncertain() => Keep(_uncertain, _issued, MostUncertain);
 
     public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeProvider time, bool settles)
     {

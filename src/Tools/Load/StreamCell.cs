@@ -26,7 +26,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
         Keep(_acknowledged, new Acknowledgement(_issued, at, server), Length);
     }
 
-    public override void Doubt() => Keep(_uncertain, _issued, Length);
+    public override void MarkUncertain() => Keep(_uncertain, _issued, Length);
 
     public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeProvider time, bool settles)
     {

@@ -54,8 +54,8 @@ public sealed class HistoryDecisionTests
         var late = early with { Offset = 60 };
         var chain = new StreamChain("a", 0, 100) { Bases = [early, late] };
 
-        Assert.Equal([early], chain.Branch("b", 50).WithBase(late, doubt: null).Bases);
-        Assert.Empty(chain.SkipTo(200).WithBase(late, doubt: null).Bases);
+        Assert.Equal([early], chain.Branch("b", 50).WithBase(late, divergence: null).Bases);
+        Assert.Empty(chain.SkipTo(200).WithBase(late, divergence: null).Bases);
     }
 
     [Fact]

@@ -144,7 +144,7 @@ public sealed class ReplayedValueTests
     {
         var made = new ShardBase("file", 1, "", "a", Offset: 20, Since: 0, At: 0, "");
         var chain = new StreamChain("a", 0, 100).WithSettings("one", 0).WithSettings("two", 10).WithSettings("two", 15)
-            .WithSettings(null, 30).WithSettings("three", 90).WithBase(made, doubt: null).Branch("b", 80);
+            .WithSettings(null, 30).WithSettings("three", 90).WithBase(made, divergence: null).Branch("b", 80);
 
         var recipe = chain.FindRecipe(new("b", 120, SlotSet.Full, SlotSet.Empty, 0, ""), second: 1);
 

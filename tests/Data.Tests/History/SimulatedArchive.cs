@@ -150,7 +150,7 @@ sealed class SimulatedArchive : IPorts, IStore
         {
             var name = HistoryNames.OfBase(TestStore.Owner, since, run, 1, isEncrypted: false);
             Files[name] = [];
-            _chains.Change(chain => chain.WithBase(new(name, 0, "", "a", 0, since, since, ""), doubt: null));
+            _chains.Change(chain => chain.WithBase(new(name, 0, "", "a", 0, since, since, ""), divergence: null));
         }
 
         var recipe = new ShardRecipe(new("a", 0, SlotSet.Of(0), SlotSet.Empty, 1, ""), _chains.All[0].Bases[^1], []);

@@ -72,7 +72,7 @@ public sealed class RepeatedRestoreTests
 
         var id = source.Replace("OWNER", $"{SourceOwner.LineageOf(_identity)}00000000");
         var preview = new RestorePreview(id, 1, 0, 0, 0) { HasPredecessor = _hasPredecessor };
-        return RepeatedRestore.FindDoubt(restore, preview, cluster, _identity, done: null) ?? "";
+        return RepeatedRestore.FindApprovalReason(restore, preview, cluster, _identity, done: null) ?? "";
 
         string? Field(string name) => from.Split(' ') is [var field, var value] && field == name ? value : null;
     }

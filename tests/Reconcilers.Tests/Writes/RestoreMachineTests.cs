@@ -25,7 +25,7 @@ public sealed class RestoreMachineTests
     {
         ["Missing writes unasked"] = (At(RestoreStage.Checking), Counted, "Writing"),
         ["Missing asks where it may be a repetition"] =
-            (At(RestoreStage.Checking), Counted with { Doubt = "why" }, "AwaitingApproval"),
+            (At(RestoreStage.Checking), Counted with { ApprovalReason = "why" }, "AwaitingApproval"),
         ["Missing closes nothing"] = (At(RestoreStage.AwaitingApproval), Counted with { IsApproved = true }, "Writing"),
         ["a dry run ends with its count"] =
             (At(RestoreStage.Checking),

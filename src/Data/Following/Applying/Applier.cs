@@ -29,7 +29,7 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
         marks.Move(
             from slot in keys
             let owed = slot.Value.Select(key => new Change.Owed(offset, key))
-            select new SlotUpdate(slot.Key, marks.At(history, offset, database), owed, SlotReset.DoubtKeys));
+            select new SlotUpdate(slot.Key, marks.At(history, offset, database), owed, SlotReset.RereadAllKeys));
         Slots = Slots.Union(SlotSet.Of([.. keys.Keys]));
     }
 

@@ -34,7 +34,7 @@ static class ApplyScript
             arguments.AddRange("forget", 0, 0, 0);
         }
 
-        if (update.Reset == SlotReset.DoubtKeys)
+        if (update.Reset == SlotReset.RereadAllKeys)
         {
             arguments.AddRange("doubt", 0, 0, 1, update.Slot);
         }

@@ -20,7 +20,7 @@ sealed class FollowTarget : IDisposable
     public MovedSlots Moves { get; }
 
     /// <summary>A value that changes whenever the cluster's marks may differ from those the feeds cached.</summary>
-    public string Lineup => $"{Moves.Doubts} {Router.Lineup}";
+    public string Lineup => $"{Moves.Invalidations} {Router.Lineup}";
 
     /// <summary>Sends a query to any master. An <c>ERR</c> reply is returned, and other errors are thrown.</summary>
     public RespValue AskAnyMaster(RedisCommand question)

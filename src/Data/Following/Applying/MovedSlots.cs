@@ -14,11 +14,11 @@ sealed class MovedSlots(IPorts ports)
     readonly Lock _gate = new();
     readonly Dictionary<int, DateTimeOffset> _movedAt = [];
     IReadOnlyList<ClusterNode> _masters = [];
-    SlotSet _doubted = SlotSet.Empty;
+    SlotSet _atRisk = SlotSet.Empty;
     bool _hasInherited;
 
     /// <summary>The number of times that marks were invalidated.</summary>
-    public int Doubts { get; private set; }
+    public int Invalidations { get; private set; }
 
     /// <summary>
     /// Invalidates the marks of slots at risk. If a master was lost while no follower ran, that includes all shards
@@ -36,7 +36,7 @@ sealed class MovedSlots(IPorts ports)
             var changed = layout.Where(slots => !report.Layout!.Contains($"{slots}"));
             lock (_gate)
             {
-                _doubted = changed.Aggregate(_doubted, (all, slots) => all.Union(slots));
+                _atRisk = changed.Aggregate(_atRisk, (all, slots) => all.Union(slots));
             }
         }
 
@@ -59,19 +59,19 @@ sealed class MovedSlots(IPorts ports)
         {
             var recent = _movedAt.Where(slot => hasLostOne && now - slot.Value < ReplicatedWithin);
             _masters = masters;
-            _doubted = _doubted.Union(SlotSet.Of([.. recent.Select(slot => slot.Key)]));
+            _atRisk = _atRisk.Union(SlotSet.Of([.. recent.Select(slot => slot.Key)]));
         }
     }
 
     void TakeProofsBack(SlotRouter target, CancellationToken token)
     {
-        if (_doubted is { IsEmpty: false } slots)
+        if (_atRisk is { IsEmpty: false } slots)
         {
             target.Run(slots.Select(slot => (slot, new RedisCommand("APPEND", FollowKeys.Mark(slot), "?"))), token);
             lock (_gate)
             {
-                _doubted = _doubted.Except(slots);
-                Doubts++;
+                _atRisk = _atRisk.Except(slots);
+                Invalidations++;
             }
         }
     }

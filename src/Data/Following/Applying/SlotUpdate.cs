@@ -14,5 +14,5 @@ enum SlotReset
     ClearBookkeeping,
 
     /// <summary>Like <see cref="ClearBookkeeping"/>, then queues all the target's keys in the slot for re-reading.</summary>
-    DoubtKeys,
+    RereadAllKeys,
 }

@@ -175,7 +175,7 @@ sealed class Replay : IDisposable
         if (sweep is Sweep.Unknown unknown && !_applier.SlotsHitBy(sweep).IsEmpty)
         {
             var situation = $"{_master.Server} ran {unknown.Command}, which cannot be replayed";
-            Board.Require(Failure.UnsupportedData, new Doubt($"{_master.Info.RunId} {sweep.Offset}", situation));
+            Board.Require(Failure.UnsupportedData, new FollowObjection($"{_master.Info.RunId} {sweep.Offset}", situation));
         }
     }
 

@@ -88,7 +88,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
                 LeftBehind = leftBehind,
                 IsShared = false,
                 Question = null,
-                Doubts = null,
+                Objections = null,
             };
         }
     }
@@ -196,15 +196,15 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
     });
 
     /// <summary>Asks the user to approve replacing the cluster's keys, and throws until that is approved.</summary>
-    public void Require(Failure reason, Doubt doubt)
+    public void Require(Failure reason, FollowObjection objection)
     {
         lock (_gate)
         {
             _askedAt = ports.Now;
-            _report = Questions.Raise(_report, doubt, Orders.Approval);
-            if (!Questions.IsApproved(_report, doubt))
+            _report = Questions.Raise(_report, objection, Orders.Approval);
+            if (!Questions.IsApproved(_report, objection))
             {
-                throw new TransferException(reason, doubt.Situation) { IsQuestion = true };
+                throw new TransferException(reason, objection.Situation) { IsQuestion = true };
             }
         }
     }
@@ -230,7 +230,7 @@ sealed class FollowBoard(string sourceName, FollowReport inherited, IPorts ports
             LeftBehind = Choice.IsMade ? _report.LeftBehind : null,
             IsShared = Choice.HasPatterns || (Choice.IsMade && _report.IsShared),
             Question = isAnswered ? null : _report.Question,
-            Doubts = isAnswered ? null : _report.Doubts,
+            Objections = isAnswered ? null : _report.Objections,
             Reason = problem?.Reason.ToString(),
             Problem = (problem is { IsQuestion: true } ? Questions.Describe(_report) : null) ?? problem?.Message,
             SyncedAt = syncedAt == default ? null : syncedAt,

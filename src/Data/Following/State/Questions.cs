@@ -8,31 +8,31 @@ static class Questions
 {
     const int MostNamed = 3;
 
-    public static FollowReport Raise(FollowReport report, Doubt doubt, string? approval)
+    public static FollowReport Raise(FollowReport report, FollowObjection objection, string? approval)
     {
         var isAnswered = report.Question is not null && approval == report.Question;
-        var doubts = DoubtsOf(report).Select(one => one with { IsApproved = one.IsApproved || isAnswered }).ToList();
-        if (doubts.Exists(one => one.Subject == doubt.Subject))
+        var objections = ObjectionsOf(report).Select(one => one with { IsApproved = one.IsApproved || isAnswered }).ToList();
+        if (objections.Exists(one => one.Subject == objection.Subject))
         {
-            return report with { Doubts = doubts };
+            return report with { Objections = objections };
         }
 
         // The newest objection is listed first, and a server that keeps restarting is listed only once.
-        doubts.RemoveAll(one => one.LostSlots is not null && one.LostSlots == doubt.LostSlots);
-        return report with { Doubts = [doubt, .. doubts], Question = $"yes-{Random.Shared.GetHexString(6, true)}" };
+        objections.RemoveAll(one => one.LostSlots is not null && one.LostSlots == objection.LostSlots);
+        return report with { Objections = [objection, .. objections], Question = $"yes-{Random.Shared.GetHexString(6, true)}" };
     }
 
-    public static bool IsApproved(FollowReport report, Doubt doubt) =>
-        DoubtsOf(report).Any(one => one.Subject == doubt.Subject && one.IsApproved);
+    public static bool IsApproved(FollowReport report, FollowObjection objection) =>
+        ObjectionsOf(report).Any(one => one.Subject == objection.Subject && one.IsApproved);
 
     /// <summary>Whether the source may have lost keys in these slots. A refill or restart does not undo that.</summary>
     public static bool MayHaveLost(FollowReport report, SlotSet slots) =>
-        DoubtsOf(report).Any(one => one.LostSlots is { } lost && SlotSet.Parse(lost).Overlaps(slots));
+        ObjectionsOf(report).Any(one => one.LostSlots is { } lost && SlotSet.Parse(lost).Overlaps(slots));
 
     /// <summary>Returns the message that asks the user for approval, or null if none is pending.</summary>
     public static string? Describe(FollowReport report)
     {
-        var open = DoubtsOf(report).Where(one => !one.IsApproved).Select(one => one.Situation).Distinct().ToList();
+        var open = ObjectionsOf(report).Where(one => !one.IsApproved).Select(one => one.Situation).Distinct().ToList();
         var more = open.Count > MostNamed ? $"; and {open.Count - MostNamed} more" : "";
         return open.Count == 0
             ? null
@@ -42,6 +42,6 @@ static class Questions
     }
 
     /// <summary>Returns the objections. Reports from commit f3a98a99 have a question but no objections.</summary>
-    static IReadOnlyList<Doubt> DoubtsOf(FollowReport report) =>
-        report.Doubts ?? (report.Question is null ? [] : [new Doubt("", "", $"{SlotSet.Full}", IsApproved: true)]);
+    static IReadOnlyList<FollowObjection> ObjectionsOf(FollowReport report) =>
+        report.Objections ?? (report.Question is null ? [] : [new FollowObjection("", "", $"{SlotSet.Full}", IsApproved: true)]);
 }

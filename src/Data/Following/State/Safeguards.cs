@@ -48,7 +48,7 @@ static class Safeguards
                 ? ", which the source may lack"
                 : " from before spec.follow.database or spec.follow.keys changed";
             var situation = $"the cluster has {Plural.Grouped(keys, "key")}{why}";
-            board.Require(Failure.TargetHasKeys, new Doubt(board.SourceName + board.Choice.Id, situation));
+            board.Require(Failure.TargetHasKeys, new FollowObjection(board.SourceName + board.Choice.Id, situation));
         }
     }
 
@@ -114,7 +114,7 @@ static class Safeguards
             var situation = $"{master.Server} may lack keys, as it has restarted or is another server "
                 + $"(it had {Plural.Grouped(there, "key")} where the cluster has {here:N0})";
             var subject = $"{master.Server} {master.Info.RunId}";
-            board.Require(Failure.SourceLostKeys, new Doubt(subject, situation, $"{unrelated}"));
+            board.Require(Failure.SourceLostKeys, new FollowObjection(subject, situation, $"{unrelated}"));
         }
 
         bool WasSuspectedBefore() => Questions.MayHaveLost(report, unrelated);

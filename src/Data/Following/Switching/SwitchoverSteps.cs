@@ -232,10 +232,10 @@ sealed class SwitchoverSteps(
         if (_board.Report is { ClosedServers: { } closed } report)
         {
             using var gate = new SourceGate(source.Find(), Name, context.Ports, context.Token);
-            var isInDoubt = _mayOpenLate;
+            var isUncertain = _mayOpenLate;
             _mayOpenLate = true;
             gate.Open(report, reporter.Number, source.IsSentinel);
-            EndLateRequests(gate, closed, isInDoubt);
+            EndLateRequests(gate, closed, isUncertain);
             string[] left = [.. closed.Except(gate.RunIds.Except(gate.FindClosedBy(reporter.Number)))];
             reporter.Save(old => old with { Phase = FollowPhase.Streaming, ClosedServers = left });
         }
@@ -245,11 +245,11 @@ sealed class SwitchoverSteps(
     /// Kills earlier connections, whose delayed requests could unblock the source. Call this after changing
     /// <c>min-replicas-to-write</c>, because later connections read the new value.
     /// </summary>
-    void EndLateRequests(SourceGate gate, IEnumerable<string> processes, bool isInDoubt)
+    void EndLateRequests(SourceGate gate, IEnumerable<string> processes, bool isUncertain)
     {
         var servers = gate.Servers.IntersectBy(processes, server => server.Info.RunId);
         var ended = Task.WhenAll(servers.Select(server => Name.TryEndEarlierAsync(server, context.Token))).Await();
-        if (isInDoubt && ended.Contains(false))
+        if (isUncertain && ended.Contains(false))
         {
             _board.RecordHazard(Hazard.LateOpening);
         }

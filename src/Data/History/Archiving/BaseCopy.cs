@@ -35,13 +35,13 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
                 TransferException.Catch(() => replicas.Add(context.Ports.Connect(other.Address, token)));
             }
 
-            ReplicaDoubt? doubt = null;
+            ReplicaDivergence? divergence = null;
             var shard = new Shard(master, sample.Node, replicas);
 
             // A replica's dump can carry keys that Redis 7.0 dropped on the master into a later version.
             if (sample.DropsSilently || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
             {
-                (var faithful, doubt) = new FaithfulReplicas(shard, token).Find(sample, chain);
+                (var faithful, divergence) = new FaithfulReplicas(shard, token).Find(sample, chain);
                 shard = shard with { Replicas = faithful };
             }
 
@@ -51,7 +51,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             CopySources.AwaitAsync(shard, source, token).Await();
             onFork();
             var made = Store(source, sample, since, token);
-            chains.Change(one => one.WithBase(made, doubt));
+            chains.Change(one => one.WithBase(made, divergence));
             context.Troubles.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}");
         }
         finally

@@ -53,7 +53,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
             }
 
             // A forced slot move can look like an ordinary migration on one of the two masters.
-            if (activities.Exists(CastsDoubt))
+            if (activities.Exists(IsSuspicious))
             {
                 foreach (var (stream, at, _) in activities.Where(one => one.Activity != SlotActivity.None))
                 {
@@ -117,7 +117,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    bool CastsDoubt((string Stream, long At, SlotActivity Activity) seen) => seen.Activity == SlotActivity.Reset
+    bool IsSuspicious((string Stream, long At, SlotActivity Activity) seen) => seen.Activity == SlotActivity.Reset
         ? seen.At - _chains[seen.Stream].UnexplainedAt is null or >= ResetCountsAfter
         : seen.Activity == SlotActivity.Unexplained;
 

@@ -12,9 +12,9 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
     const int Comparisons = 30;
 
     /// <returns>The safe replicas, and what the chain must record about the others.</returns>
-    public (List<Server> Faithful, ReplicaDoubt? Doubt) Find(ServerSample master, StreamChain? chain)
+    public (List<Server> Faithful, ReplicaDivergence? Divergence) Find(ServerSample master, StreamChain? chain)
     {
-        var doubt = (chain?.Doubt ?? ReplicaDoubt.None).WithServer(master.Node.Id, isAlike: true);
+        var divergence = (chain?.Doubt ?? ReplicaDivergence.None).WithServer(master.Node.Id, isAlike: true);
         var droppedAt = chain is { Stale.IsEmpty: false } ? chain.StaleAt : 0;
 
         // If a slot has returned, clients may have rewritten the dropped keys, so only the master is safe.
@@ -33,16 +33,16 @@ sealed class FaithfulReplicas(Shard shard, CancellationToken token)
         }
 
         string[] trusted = [master.Info.RunId, .. faithful.Select(replica => replica.Info.RunId)];
-        doubt = droppedAt > 0 ? doubt with { Trusted = trusted, At = Math.Max(doubt.At, droppedAt) } : doubt;
-        return (faithful, doubt.At == 0 ? null : doubt);
+        divergence = droppedAt > 0 ? divergence with { Trusted = trusted, At = Math.Max(divergence.At, droppedAt) } : divergence;
+        return (faithful, divergence.At == 0 ? null : divergence);
 
         void Judge(Server replica)
         {
             var node = replica.Ask(ClusterCommands.Nodes, token).Myself!.Id;
             var isAlike = HasSameCounts(replica);
-            doubt = doubt.WithServer(node, isAlike);
+            divergence = divergence.WithServer(node, isAlike);
             droppedAt = isAlike ? droppedAt : master.Second;
-            if (!hasReturned && !doubt.Concerns(node, replica.Info))
+            if (!hasReturned && !divergence.Concerns(node, replica.Info))
             {
                 faithful.Add(replica);
             }

@@ -130,7 +130,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
 
         var cuts = round.ListCuts();
-        return new WaitingRound(round, cuts) { Doubted = cuts.FindAll(cut => IsStale(cut, chains.Find(cut.Stream))) };
+        return new WaitingRound(round, cuts) { StaleCuts = cuts.FindAll(cut => IsStale(cut, chains.Find(cut.Stream))) };
     }
 
     static bool IsStale(ShardCut cut, StreamChain? chain) => chain?.Stale.Overlaps(cut.AllSlots()) == true;
@@ -150,7 +150,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         {
             var master = one.Round.MasterOf(cut);
             var chain = chains.Find(cut.Stream);
-            var isStale = one.Doubted.Contains(cut) && IsStale(cut, chain);
+            var isStale = one.StaleCuts.Contains(cut) && IsStale(cut, chain);
             var found = isStale ? null : chain?.FindRecipe(cut, one.Round.Second);
             if (found is null || chain!.End < cut.Offset)
             {
@@ -200,7 +200,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         public List<ShardCut>? Cuts => cuts;
 
         /// <summary>The cuts that had a stale slot when sampled. A slot that is lost afterwards does no harm.</summary>
-        public List<ShardCut> Doubted { get; init; } = [];
+        public List<ShardCut> StaleCuts { get; init; } = [];
 
         public ArchiveTrouble? Why { get; set; }
     }

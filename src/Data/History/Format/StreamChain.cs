@@ -36,7 +36,7 @@ sealed record StreamChain(string Stream, long Start, long End)
     public SlotAccount? SlotAccount { get; init; }
 
     /// <summary>The servers whose keys may differ, as of the last base. Null if there never were any.</summary>
-    public ReplicaDoubt? Doubt { get; init; }
+    public ReplicaDivergence? Doubt { get; init; }
 
     /// <summary>The settings, each valid from its offset on, and the first also before it. Null if unknown.</summary>
     public IReadOnlyList<DatedSettings>? Settings { get; init; }
@@ -79,13 +79,13 @@ sealed record StreamChain(string Stream, long Start, long End)
         : this with { Settings = [.. (Settings ?? []).TakeLast(MostSettings - 1), new(offset, text)] };
 
     /// <summary>Adds a base, unless its stream and offset are not part of this chain.</summary>
-    public StreamChain WithBase(ShardBase made, ReplicaDoubt? doubt)
+    public StreamChain WithBase(ShardBase made, ReplicaDivergence? divergence)
     {
         var isOnStream = made.Stream == Stream
             || Legs.Any(leg => leg.Stream == made.Stream && made.Offset <= leg.Until);
 
         // A replica that was promoted during the copy may be one of those whose keys differ.
-        if (!isOnStream || made.Offset < Start || (made.Stream != Stream && doubt is not null))
+        if (!isOnStream || made.Offset < Start || (made.Stream != Stream && divergence is not null))
         {
             return this;
         }
@@ -98,7 +98,7 @@ sealed record StreamChain(string Stream, long Start, long End)
             Legs = [.. Legs.Where(leg => leg.Until > bases.Min(one => one.Offset))],
             Settings = SettingsFrom(bases.Min(one => one.Offset)),
             Stale = NewlyStale,
-            Doubt = doubt,
+            Doubt = divergence,
         };
     }
 

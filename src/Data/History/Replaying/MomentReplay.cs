@@ -68,8 +68,8 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
 
         var keys = all.All(one => one.Keys is not null) ? all.Sum(one => one.Keys!.Value) : Moment.Keys;
         var warnings = Moment.Warnings.Concat(all.SelectMany(one => one.Findings.Warnings)).Distinct();
-        var doubts = DoubtfulKeys.Join(all.SelectMany(one => one.Findings.Doubts));
-        return new VerifiedSecond(Moment.Id, Moment.At, keys, [.. warnings], doubts);
+        var uncertain = UncertainKeys.Join(all.SelectMany(one => one.Findings.Doubts));
+        return new VerifiedSecond(Moment.Id, Moment.At, keys, [.. warnings], uncertain);
     }
 
     /// <returns>The number of keys, or null if Slotwise cannot parse the server's RDB format.</returns>
@@ -144,4 +144,4 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
 
 /// <param name="Keys">The number of keys, including those that have expired since.</param>
 public sealed record VerifiedSecond(
-    string Id, DateTimeOffset At, long Keys, IReadOnlyList<string> Warnings, IReadOnlyList<KeyDoubt> Doubts);
+    string Id, DateTimeOffset At, long Keys, IReadOnlyList<string> Warnings, IReadOnlyList<UncertainKeyGroup> Doubts);

@@ -78,12 +78,12 @@ public sealed class ReplayedMoment : IDisposable
         }
 
         var findings = shards.ConvertAll(one => one.Replayed.Findings);
-        var doubts = DoubtfulKeys.Join(findings.SelectMany(one => one.Doubts));
+        var uncertain = UncertainKeys.Join(findings.SelectMany(one => one.Doubts));
         IEnumerable<string?> warnings =
         [
             .. _moment.Warnings,
-            .. doubts.Select(DoubtfulKeys.Describe),
-            doubts is [] ? null
+            .. uncertain.Select(UncertainKeys.Describe),
+            uncertain is [] ? null
                 : $"slotwise backup verify with --time {HistoryTime.Format(_moment.At)} lists those keys",
             .. findings.SelectMany(one => one.Warnings),
             .. shards.Where(one => one.Recipe.Cut.DropsSilently())

@@ -33,7 +33,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
 
     (T, ShardFindings) Run<T>(FolderHost host, Func<Func<Snapshot>, CancellationToken, T> take, CancellationToken token)
     {
-        var doubts = new DoubtfulKeys(choice);
+        var uncertain = new UncertainKeys(choice);
         var log = new ReplayLog();
         var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MostMemory = MostMemory };
         List<string> failed = [];
@@ -42,10 +42,10 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
             var (taken, findings) = process.Run(Replay, token);
             if (failed is not [])
             {
-                NameKeysOf(failed, host, doubts, token);
+                NameKeysOf(failed, host, uncertain, token);
             }
 
-            return (taken, findings with { Doubts = doubts.All });
+            return (taken, findings with { Doubts = uncertain.All });
         }
         catch (ClusterModeException)
         {
@@ -55,7 +55,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
 
         (T, ShardFindings) Replay(ReplayReplica replica, CancellationToken stop)
         {
-            var warnings = Feed(replica, traced: [], doubts, stop);
+            var warnings = Feed(replica, traced: [], uncertain, stop);
             process.ReadLog();
             warnings.AddRange(log.Judge(replica.IsOfModule).Select(warning => $"{name}: {warning}"));
             failed = [.. log.Failures.Keys.Where(replica.IsOfModule)];
@@ -68,9 +68,9 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     /// Finds the keys of failed commands. A server does not log the key with an error, so the stream is replayed again
     /// with those commands wrapped in a script.
     /// </summary>
-    void NameKeysOf(List<string> failed, FolderHost host, DoubtfulKeys doubts, CancellationToken token)
+    void NameKeysOf(List<string> failed, FolderHost host, UncertainKeys uncertain, CancellationToken token)
     {
-        var log = new ReplayLog { OnTraced = (command, key) => doubts.Add($"{command} has failed in the replay", key) };
+        var log = new ReplayLog { OnTraced = (command, key) => uncertain.Add($"{command} has failed in the replay", key) };
         var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MostMemory = MostMemory };
         try
         {
@@ -83,21 +83,21 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
 
         bool Trace(ReplayReplica replica, CancellationToken stop)
         {
-            Feed(replica, failed, doubts, stop);
+            Feed(replica, failed, uncertain, stop);
             process.ReadLog();
             return true;
         }
     }
 
     /// <returns>Warnings.</returns>
-    List<string> Feed(ReplayReplica replica, List<string> traced, DoubtfulKeys doubts, CancellationToken token)
+    List<string> Feed(ReplayReplica replica, List<string> traced, UncertainKeys uncertain, CancellationToken token)
     {
         using var stream = replica.OpenStream();
         var commands = new CommandFilter(stream)
         {
             IsStream = true,
             Traced = traced,
-            OnUntimed = doubts.AddUntimed,
+            OnUntimed = uncertain.AddUntimed,
             OnEmptiedSlots = _hasClusterMode ? () => { } : () => throw new ClusterModeException(),
         };
         var settings = shard.Settings ?? [new(0, Settings)];
@@ -146,4 +146,4 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
 
 /// <summary>The warnings and statistics from the replay of one shard.</summary>
 /// <param name="LeftOut">The number of keys that were not selected, and were deleted from the shard's copy.</param>
-sealed record ShardFindings(IReadOnlyList<string> Warnings, IReadOnlyList<KeyDoubt> Doubts, long LeftOut);
+sealed record ShardFindings(IReadOnlyList<string> Warnings, IReadOnlyList<UncertainKeyGroup> Doubts, long LeftOut);

@@ -1,7 +1,7 @@
 namespace Slotwise.Data.Replays;
 
 /// <summary>Collects the selected keys whose replayed value may differ from the original.</summary>
-sealed class DoubtfulKeys(KeyChoice choice)
+sealed class UncertainKeys(KeyChoice choice)
 {
     /// <summary>The maximum number of keys that are recorded per cause.</summary>
     const int Most = 10_000;
@@ -10,28 +10,28 @@ sealed class DoubtfulKeys(KeyChoice choice)
 
     readonly SortedDictionary<string, SortedSet<string>> _byCause = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<KeyDoubt> All => [.. _byCause.Select(one => new KeyDoubt(one.Key, [.. one.Value]))];
+    public IReadOnlyList<UncertainKeyGroup> All => [.. _byCause.Select(one => new UncertainKeyGroup(one.Key, [.. one.Value]))];
 
     public static string DescribeUntimed(string command) => $"{command} is replicated without its time";
 
     /// <summary>Merges the lists of several shards by cause.</summary>
-    public static IReadOnlyList<KeyDoubt> Join(IEnumerable<KeyDoubt> doubts) =>
+    public static IReadOnlyList<UncertainKeyGroup> Join(IEnumerable<UncertainKeyGroup> groups) =>
     [
-        .. from doubt in doubts
-           group doubt.Keys by doubt.Cause into same
-           select new KeyDoubt(same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(Most)]),
+        .. from uncertain in groups
+           group uncertain.Keys by uncertain.Cause into same
+           select new UncertainKeyGroup(same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(Most)]),
     ];
 
-    public static string Describe(KeyDoubt doubt)
+    public static string Describe(UncertainKeyGroup uncertain)
     {
         const int MostShown = 10;
         const int Room = 300;
         var length = 0;
-        var shown = doubt.Keys.Take(MostShown)
+        var shown = uncertain.Keys.Take(MostShown)
             .TakeWhile((key, at) => (length += key.Length) < Room || at == 0).ToList();
-        var count = $"{(doubt.Keys.Count == Most ? "at least " : "")}{Plural.Grouped(doubt.Keys.Count, "key")}";
-        var names = KeyText.Aside(shown, isAll: shown.Count == doubt.Keys.Count);
-        return $"{count} {names} may differ from their original values, as {doubt.Cause}";
+        var count = $"{(uncertain.Keys.Count == Most ? "at least " : "")}{Plural.Grouped(uncertain.Keys.Count, "key")}";
+        var names = KeyText.Aside(shown, isAll: shown.Count == uncertain.Keys.Count);
+        return $"{count} {names} may differ from their original values, as {uncertain.Cause}";
     }
 
     public void AddUntimed(string command, byte[] key) => Add(DescribeUntimed(command), key);
@@ -50,4 +50,4 @@ sealed class DoubtfulKeys(KeyChoice choice)
 }
 
 /// <param name="Keys">The quoted key names, at most 10,000.</param>
-public sealed record KeyDoubt(string Cause, IReadOnlyList<string> Keys);
+public sealed record UncertainKeyGroup(string Cause, IReadOnlyList<string> Keys);

@@ -7,11 +7,11 @@ namespace Slotwise.Data.History.Format;
 /// <param name="Trusted">The run IDs of the servers that had the same keys as the base.</param>
 /// <param name="At">Servers started after this time are trusted, because they sync from the master.</param>
 /// <param name="Unlike">The node IDs whose key counts differed. A dump may keep that across a restart.</param>
-sealed record ReplicaDoubt(IReadOnlyList<string> Trusted, long At, IReadOnlyList<string> Unlike)
+sealed record ReplicaDivergence(IReadOnlyList<string> Trusted, long At, IReadOnlyList<string> Unlike)
 {
-    public static readonly ReplicaDoubt None = new([], 0, []);
+    public static readonly ReplicaDivergence None = new([], 0, []);
 
-    public ReplicaDoubt WithServer(NodeId nodeId, bool isAlike) =>
+    public ReplicaDivergence WithServer(NodeId nodeId, bool isAlike) =>
         this with { Unlike = [.. isAlike ? Unlike.Except([$"{nodeId}"]) : Unlike.Union([$"{nodeId}"])] };
 
     public bool Concerns(NodeId nodeId, RedisInfo info) => Unlike.Contains($"{nodeId}")

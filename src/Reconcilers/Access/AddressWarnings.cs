@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Access;
 /// Finds published addresses that look wrong from the operator's network. External clients may use other DNS servers
 /// and may verify another name, so these are only warnings: no address is withdrawn, and nothing is blocked.
 /// </summary>
-public static class AddressDoubts
+public static class AddressWarnings
 {
     public static IReadOnlyList<(string Reason, string Message)> Find(ClusterView view) =>
         view.Observation.Published is { } published
@@ -58,7 +58,7 @@ public static class AddressDoubts
         var remedy = spec.CertManager is null
             ? $"put one with that name into Secret {spec.SecretName}, or set spec.access.hostname to a name that it has"
             : "cert-manager is asked for one with that name";
-        return view.Lasting.GetOrDerive<List<(string, string)>>(nameof(AddressDoubts), published.Stamp, () =>
+        return view.Lasting.GetOrDerive<List<(string, string)>>(nameof(AddressWarnings), published.Stamp, () =>
         {
             using var certificate = X509Certificate2.CreateFromPem(tls.Certificate);
             return
