@@ -16,8 +16,8 @@ public sealed class FenceTests
     public async Task An_ending_replica_lifts_only_the_fence(string shell, string inFile, int before, int after)
     {
         await using var cluster = await ScriptedCluster.FormAsync(
-            shell, "redis", "7.0", shards: 1, replicas: 1, [.. Fast, (WriteBar.Directive, inFile)]);
-        await cluster[0, 0].AskAsync("CONFIG", "SET", WriteBar.Directive, before);
+            shell, "redis", "7.0", shards: 1, replicas: 1, [.. Fast, (ReadOnlyMarker.Directive, inFile)]);
+        await cluster[0, 0].AskAsync("CONFIG", "SET", ReadOnlyMarker.Directive, before);
 
         await cluster[0, 1].HandOverAsync();
 
@@ -48,7 +48,7 @@ public sealed class FenceTests
         var (master, replica) = (cluster[0, 0], cluster[0, 1]);
         await Eventually.HoldsAsync("the replica has confirmed a ping", async () =>
             (await InfoAsync()).Replicas is [{ Offset: > 0 }] ? null : "it has not");
-        await master.AskAsync("CONFIG", "SET", WriteBar.Directive, 1);
+        await master.AskAsync("CONFIG", "SET", ReadOnlyMarker.Directive, 1);
 
         await replica.SignalAsync("STOP");
         await Eventually.HoldsAsync("the link has ended", async () =>
@@ -66,5 +66,5 @@ public sealed class FenceTests
     }
 
     static async Task<int> BarOfAsync(ScriptedPod pod) =>
-        WriteBar.Read(await pod.AskAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
+        ReadOnlyMarker.Read(await pod.AskAsync(ServerCommands.ConfigGet(ReadOnlyMarker.Directive)));
 }

@@ -59,9 +59,9 @@ public sealed class Follower(
 
         var failure = TransferException.Catch(() => guard.KeepClosed(finder, over.KeepsClosed, sourceUid: null));
         Clean(key);
-        if (over is { Former: { } former, KeepsClosed: { } bar })
+        if (over is { Former: { } former, KeepsClosed: { } markerToken })
         {
-            recreated.Watch(former, bar, target.Router);
+            recreated.Watch(former, markerToken, target.Router);
         }
 
         if (over.WatchesSource)

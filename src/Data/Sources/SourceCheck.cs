@@ -66,7 +66,7 @@ public static class SourceCheck
                 warnings.Add(Hazard.VectorChanges.Text);
             }
 
-            if (!AllowsBar(server, token))
+            if (!AllowsReadOnlyMarker(server, token))
             {
                 staysOpen = true;
                 warnings.Add("it forbids CONFIG SET, so you have to stop its writers for the switchover yourself");
@@ -141,9 +141,9 @@ public static class SourceCheck
     }
 
     /// <summary>Whether min-replicas-to-write can be set. A managed service may allow only a few settings.</summary>
-    static bool AllowsBar(Server server, CancellationToken token) =>
-        !server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items.IsEmpty
-        && Allows(server, ServerCommands.ConfigSet(WriteBar.Directive, "0"), token);
+    static bool AllowsReadOnlyMarker(Server server, CancellationToken token) =>
+        !server.Send([ServerCommands.ConfigGet(ReadOnlyMarker.Directive)], token)[0].Items.IsEmpty
+        && Allows(server, ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "0"), token);
 
     /// <summary>Probes PSYNC without starting a sync. Redis 7+ cannot queue it, so it gets an invalid offset.</summary>
     internal static bool AllowsStream(Server server, CancellationToken token) =>

@@ -3,7 +3,7 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Sources;
 
 /// <summary>
-/// Closes a source for writes by raising min-replicas-to-write, the <see cref="WriteBar"/>. It also closes replicas,
+/// Closes a source for writes by raising min-replicas-to-write, the <see cref="ReadOnlyMarker"/>. It also closes replicas,
 /// which may be promoted later. This is the only code that modifies a source.
 /// </summary>
 sealed class SourceGate : IDisposable
@@ -11,7 +11,7 @@ sealed class SourceGate : IDisposable
     /// <summary>If this setting is 0, a server ignores min-replicas-to-write.</summary>
     const string MaxLag = "min-replicas-max-lag";
 
-    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar = ServerCommands.ConfigGet("min-replicas-*");
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetMarker = ServerCommands.ConfigGet("min-replicas-*");
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> BusPort =
         ServerCommands.ConfigGet("cluster-port");
 
@@ -48,7 +48,7 @@ sealed class SourceGate : IDisposable
 
     public IEnumerable<Server> Servers => _servers.Select(one => one.Server);
 
-    public bool HasBar => _servers.Exists(one => one.Value >= WriteBar.Tentative);
+    public bool HasMarker => _servers.Exists(one => one.Value >= ReadOnlyMarker.Tentative);
 
     bool IsSlotwise => Uid is not null;
 
@@ -91,7 +91,7 @@ sealed class SourceGate : IDisposable
     {
         // Do not set min-replicas-to-write itself: a delayed request would reopen a server that was closed meanwhile.
         Change((server, _, lag) => [ServerCommands.ConfigSet(MaxLag, lag), .. SetRights(server, rights, _ => "")]);
-        if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={WriteBar.OperatorName} "))
+        if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={ReadOnlyMarker.OperatorClientName} "))
         {
             throw new TransferException(
                 Failure.SourceRefused, "no operator would keep the source read-only: upgrade or start the one there");
@@ -121,12 +121,12 @@ sealed class SourceGate : IDisposable
     {
         var found = Change((server, value, lag) =>
         {
-            var bar = (Rank(follower) * WriteBar.Tentative) + (lag != "0" ? value % WriteBar.Tentative : 0);
-            return Closing(server, Math.Max(value, bar), lag, rights);
+            var marker = (Rank(follower) * ReadOnlyMarker.Tentative) + (lag != "0" ? value % ReadOnlyMarker.Tentative : 0);
+            return Closing(server, Math.Max(value, marker), lag, rights);
         });
 
         // A lower value is a fence, which the source's operator may set and remove at any time.
-        var changed = _servers.Where((one, index) => found[index] >= WriteBar.Tentative && found[index] != one.Value);
+        var changed = _servers.Where((one, index) => found[index] >= ReadOnlyMarker.Tentative && found[index] != one.Value);
         return [.. changed.Select(one => one.Server.Info.RunId)];
     }
 
@@ -138,7 +138,7 @@ sealed class SourceGate : IDisposable
     {
         var found = Change((server, value, _) =>
             MayLift(value, follower) && report.ClosedServers!.Contains(server.Info.RunId)
-                ? [.. SetRights(server, report.SourceRights!, commands => commands), SetBar(value % WriteBar.Tentative)]
+                ? [.. SetRights(server, report.SourceRights!, commands => commands), SetMarker(value % ReadOnlyMarker.Tentative)]
                 : []);
         var opened = _servers.Where((one, index) => found[index] is not null && !IsInCluster(one.Server));
         foreach (var (server, _, _) in opened.Where(one => hasSentinel || MayRewrite(one.Server)))
@@ -151,7 +151,7 @@ sealed class SourceGate : IDisposable
     public List<string> FindClosedBy(long follower) =>
     [
         .. from server in Servers
-           where MayLift(WriteBar.Read(Bar.Read(server.Run(Bar, _token))), follower)
+           where MayLift(ReadOnlyMarker.Read(GetMarker.Read(server.Run(GetMarker, _token))), follower)
            select server.Info.RunId,
     ];
 
@@ -167,8 +167,8 @@ sealed class SourceGate : IDisposable
         var failures = Task.WhenAll(sealing.Select(async server =>
         {
             RedisCommand[] rewriting = MayRewrite(server) ? [ConfigRewrite.Command] : [];
-            var replies = await server.SendAsync([Bar, SetBar(token), .. rewriting], Blocking.AnswerWithin, _token);
-            AssertBarred(server, replies[0]);
+            var replies = await server.SendAsync([GetMarker, SetMarker(token), .. rewriting], Blocking.AnswerWithin, _token);
+            AssertReadOnly(server, replies[0]);
             server.Check("CONFIG SET", replies[1]);
             return ConfigRewrite.DescribeFailure(server, replies[^1].ErrorText);
         }));
@@ -184,7 +184,7 @@ sealed class SourceGate : IDisposable
     public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one =>
     {
         var isClosedByUs = own.ClosedServers?.Contains(one.Server.Info.RunId) == true;
-        return one.Value >= (isClosedByUs ? WriteBar.FirstToken : WriteBar.Tentative);
+        return one.Value >= (isClosedByUs ? ReadOnlyMarker.FirstToken : ReadOnlyMarker.Tentative);
     });
 
     /// <summary>Closes permanently: sets the token on closed servers, and closes restarted or new ones.</summary>
@@ -194,17 +194,17 @@ sealed class SourceGate : IDisposable
     public bool CloseForGood(int token, Func<string, bool> wasClosed, string? uid)
     {
         // If no server is closed, the source's address may already lead to the promoted cluster.
-        var mayBeAnotherCluster = Uid != uid && !HasBar;
+        var mayBeAnotherCluster = Uid != uid && !HasMarker;
         if (IsSlotwise && (IsKeptClosed() || mayBeAnotherCluster))
         {
             return false;
         }
 
         var rights = ReadRights();
-        var due = _servers.Where(one => one.Value < WriteBar.FirstToken && !wasClosed(one.Server.Info.RunId))
+        var due = _servers.Where(one => one.Value < ReadOnlyMarker.FirstToken && !wasClosed(one.Server.Info.RunId))
             .Select(one => one.Server)
             .ToList();
-        var open = _servers.Where(one => one is { Value: < WriteBar.Tentative, Server.Info.IsMaster: true })
+        var open = _servers.Where(one => one is { Value: < ReadOnlyMarker.Tentative, Server.Info.IsMaster: true })
             .Select(one => one.Server)
             .Intersect(due)
             .ToList();
@@ -213,7 +213,7 @@ sealed class SourceGate : IDisposable
         // A server that was open may have accepted writes, so it must not get the switchover's own token.
         Change((server, value, lag) =>
             due.Contains(server)
-                ? Closing(server, value < WriteBar.Tentative ? token + 1 : token, lag, rights) : []);
+                ? Closing(server, value < ReadOnlyMarker.Tentative ? token + 1 : token, lag, rights) : []);
 
         // Killing its connection makes an operator reconcile at once. Rewrites may fail, so errors are ignored.
         foreach (var server in IsSlotwise ? due.Take(1) : due.Where(MayRewrite))
@@ -229,14 +229,14 @@ sealed class SourceGate : IDisposable
     /// <remarks>During a Sentinel failover, two masters accept writes for a few seconds.</remarks>
     public Task AssertClosedAsync(string?[] masters) => Task.WhenAll(_servers.Select(async one =>
     {
-        var replies = await one.Server.SendAsync([Bar, Shard.Replication], Blocking.AnswerWithin, _token);
+        var replies = await one.Server.SendAsync([GetMarker, Shard.Replication], Blocking.AnswerWithin, _token);
         var role = Shard.Replication.Read(one.Server.Check("INFO", replies[1]));
         if (role.IsMaster != masters.Contains(one.Server.Info.RunId) || masters.Except(RunIds).Any())
         {
             throw new TransferException(Failure.SourceNotClosed, "the source is failing over");
         }
 
-        AssertBarred(one.Server, replies[0]);
+        AssertReadOnly(one.Server, replies[0]);
     }));
 
     /// <summary>Lists the masters that would lose keys if closed. See <see cref="ClusterInfo.HasSlotTasks"/>.</summary>
@@ -253,7 +253,7 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>Whether the source's own operator now keeps it read-only, without min-replicas-to-write.</summary>
-    public bool IsKeptClosed() => IsSlotwise && UsersHave(WriteBar.HandedOverMark);
+    public bool IsKeptClosed() => IsSlotwise && UsersHave(ReadOnlyMarker.HandedOverSelector);
 
     public bool UsersHave(string text) => AnyLists(ServerCommands.AclList, text);
 
@@ -263,12 +263,12 @@ sealed class SourceGate : IDisposable
 
     public void Dispose() => _servers.ForEach(one => one.Server.Dispose());
 
-    static void AssertBarred(Server server, RespValue bar)
+    static void AssertReadOnly(Server server, RespValue marker)
     {
-        if (WriteBar.Read(Bar.Read(server.Check(Bar.Name, bar))) < WriteBar.Tentative)
+        if (ReadOnlyMarker.Read(GetMarker.Read(server.Check(GetMarker.Name, marker))) < ReadOnlyMarker.Tentative)
         {
             throw new TransferException(
-                Failure.SourceNotClosed, $"something has reset {WriteBar.Directive} on {server}: pause that tool");
+                Failure.SourceNotClosed, $"something has reset {ReadOnlyMarker.Directive} on {server}: pause that tool");
         }
     }
 
@@ -279,16 +279,16 @@ sealed class SourceGate : IDisposable
 
     static bool MayRewrite(Server server) => ConfigRewrite.FindObstacle(server) is null;
 
-    static bool MayLift(int bar, long follower) =>
-        bar >= WriteBar.Tentative && bar / WriteBar.Tentative <= Rank(follower);
+    static bool MayLift(int marker, long follower) =>
+        marker >= ReadOnlyMarker.Tentative && marker / ReadOnlyMarker.Tentative <= Rank(follower);
 
-    static int Rank(long follower) => (int)Math.Min(follower, (WriteBar.FirstToken / WriteBar.Tentative) - 1);
+    static int Rank(long follower) => (int)Math.Min(follower, (ReadOnlyMarker.FirstToken / ReadOnlyMarker.Tentative) - 1);
 
-    static RedisCommand<string> SetBar(int value) => ServerCommands.ConfigSet(WriteBar.Directive, $"{value}");
+    static RedisCommand<string> SetMarker(int value) => ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{value}");
 
-    static RedisCommand[] Closing(Server server, int bar, string lag, IReadOnlyDictionary<string, string> rights) =>
+    static RedisCommand[] Closing(Server server, int marker, string lag, IReadOnlyDictionary<string, string> rights) =>
     [
-        SetBar(bar),
+        SetMarker(marker),
         .. lag != "0" ? Array.Empty<RedisCommand>() : [ServerCommands.ConfigSet(MaxLag, "10")],
         .. SetRights(server, rights, _ => "-eval -evalsha"),
     ];
@@ -323,17 +323,17 @@ sealed class SourceGate : IDisposable
             return null;
         }
 
-        var replies = await server.SendAsync([Bar, .. commands], Blocking.AnswerWithin, _token);
+        var replies = await server.SendAsync([GetMarker, .. commands], Blocking.AnswerWithin, _token);
         foreach (var reply in replies)
         {
             server.Check("CONFIG SET or ACL SETUSER", reply);
         }
 
         // This process may have stalled while another closed the server permanently. If so, put that token back.
-        var found = WriteBar.Read(Bar.Read(replies[0]));
-        if (found >= WriteBar.FirstToken)
+        var found = ReadOnlyMarker.Read(GetMarker.Read(replies[0]));
+        if (found >= ReadOnlyMarker.FirstToken)
         {
-            await server.RunAsync(SetBar(found), _token);
+            await server.RunAsync(SetMarker(found), _token);
         }
 
         return found;
@@ -345,12 +345,12 @@ sealed class SourceGate : IDisposable
         try
         {
             server = await Server.ConnectAsync(address, ports, _token);
-            RedisCommand[] commands = name is null ? [Bar] : [name.Command, Bar];
+            RedisCommand[] commands = name is null ? [GetMarker] : [name.Command, GetMarker];
             var replies = await server.SendAsync(commands, Server.AnswerWithin, _token);
-            var directives = Bar.Read(server.Check(Bar.Name, replies[^1]));
+            var directives = GetMarker.Read(server.Check(GetMarker.Name, replies[^1]));
             lock (_servers)
             {
-                _servers.Add((server, WriteBar.Read(directives), directives.GetValueOrDefault(MaxLag, "10")));
+                _servers.Add((server, ReadOnlyMarker.Read(directives), directives.GetValueOrDefault(MaxLag, "10")));
             }
         }
         catch (TransferException error)

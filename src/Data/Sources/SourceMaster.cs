@@ -109,8 +109,8 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     /// <summary>Whether it uses min-replicas-to-write, for which it would count a follower as a replica.</summary>
     public bool CountsReplicas() =>
         Info["min_slaves_good_slaves"] is not null
-        && !(server.Send([ServerCommands.ConfigGet(WriteBar.Directive)], token)[0].Items is [_, var value]
-            && value.TryGetInteger(out var least) && least >= WriteBar.Tentative);
+        && !(server.Send([ServerCommands.ConfigGet(ReadOnlyMarker.Directive)], token)[0].Items is [_, var value]
+            && value.TryGetInteger(out var least) && least >= ReadOnlyMarker.Tentative);
 
     /// <summary>Scans the selected keys in batches. A key may be returned twice.</summary>
     public IEnumerable<byte[][]> ScanChosen() =>

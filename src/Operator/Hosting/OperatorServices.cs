@@ -49,7 +49,7 @@ static class OperatorServices
                 provider.GetRequiredService<KubernetesApi>(), provider.GetRequiredService<TimeProvider>()));
         }
 
-        services.AddSingleton(_ => new RedisConnectionPool(new() { Name = WriteBar.OperatorName, IsSpared = true }));
+        services.AddSingleton(_ => new RedisConnectionPool(new() { Name = ReadOnlyMarker.OperatorClientName, IsSpared = true }));
         services.AddSingleton<RouteChecks>();
         services.AddSingleton(OperatorLoops.AllKinds);
         services.AddSingleton<Func<OperatorPlace, KindServices>>(provider =>

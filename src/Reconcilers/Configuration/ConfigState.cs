@@ -192,7 +192,7 @@ public sealed class ConfigState
             || IsSetByMemoryGuard()
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || DelaysFullSyncs()
-            || (name == WriteBar.Directive && KeepsBar(member, value))
+            || (name == ReadOnlyMarker.Directive && KeepsMinReplicas(member, value))
             || FencesFormerMaster();
 
         bool IsSetByMemoryGuard() => MemoryPolicy.Overrides(_view, member, name, value)
@@ -202,7 +202,7 @@ public sealed class ConfigState
             name == CopyHold.Delay && _view.Observation.Memory.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed;
 
         bool FencesFormerMaster() =>
-            (name == WriteBar.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member);
+            (name == ReadOnlyMarker.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member);
     }
 
     /// <summary>Whether the server needs no CONFIG SET for this value.</summary>
@@ -239,9 +239,9 @@ public sealed class ConfigState
     /// Whether to leave <c>min-replicas-to-write</c> as it is, because a switchover or a fence is using it, or because
     /// it could block a running slot import task.
     /// </summary>
-    bool KeepsBar(Member member, string wanted) =>
-        WriteState.Of(_view).NeedsBar(member)
-        || (WriteBar.Read(member.Server.Config) == Fence.Raised && FenceAnnotation.AreKept(_view))
+    bool KeepsMinReplicas(Member member, string wanted) =>
+        WriteState.Of(_view).NeedsMarker(member)
+        || (ReadOnlyMarker.Read(member.Server.Config) == Fence.Raised && FenceAnnotation.AreKept(_view))
         || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
 
     /// <summary>

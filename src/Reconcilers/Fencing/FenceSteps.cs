@@ -19,7 +19,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
 
     public async Task<StepOutcome> RaiseAsync(ServerReference master)
     {
-        var answer = await SendAsync(master, 0, SetBar(Fence.Raised), (_, info, cluster) =>
+        var answer = await SendAsync(master, 0, SetMinReplicas(Fence.Raised), (_, info, cluster) =>
             !info.IsMaster || !info.Replicas.Any(link => link is { Port: > 0, State: "online" })
                 ? $"{master} has no replica by now"
             : cluster.HasSlotTasks ? $"{master} is moving slots"
@@ -29,7 +29,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
 
     public async Task<StepOutcome> ClearAsync(ServerReference replica)
     {
-        var answer = await SendAsync(replica, Fence.Raised, SetBar(0), (_, info, _) =>
+        var answer = await SendAsync(replica, Fence.Raised, SetMinReplicas(0), (_, info, _) =>
             info.IsMaster ? $"{replica} is a master by now" : MarkLift());
         IsLiftUnderWay = false;
         return StepOutcome.Of(answer, $"{replica} is still fenced", new(StepResult.Done, $"{replica} is not fenced"));
@@ -52,7 +52,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             return failure;
         }
 
-        var answer = await SendAsync(master.Server, Fence.Raised, SetBar(0), (_, _, _) => MarkLift());
+        var answer = await SendAsync(master.Server, Fence.Raised, SetMinReplicas(0), (_, _, _) => MarkLift());
         IsLiftUnderWay = false;
         return StepOutcome.Of(
             answer,
@@ -73,7 +73,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     public async Task<StepOutcome> RecordAsync(Pulse master, FenceAnnotation? annotation)
     {
         var live = await ReadSetAsync();
-        var (same, reason) = await SendAsync(master.Server, master.Bar, ServerCommands.Ping, (_, info, _) =>
+        var (same, reason) = await SendAsync(master.Server, master.MinReplicas, ServerCommands.Ping, (_, info, _) =>
             info.IsMaster
             && info.ReplicationId == master.Info.ReplicationId
             && info.ConnectedReplicas == master.Info.ConnectedReplicas
@@ -109,7 +109,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             : await change.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
 
-    static RedisCommand<string> SetBar(int value) => ServerCommands.ConfigSet(WriteBar.Directive, $"{value}");
+    static RedisCommand<string> SetMinReplicas(int value) => ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{value}");
 
     string? MarkLift()
     {
@@ -121,12 +121,12 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     /// Sends the command only if min-replicas-to-write has the expected value, as a switchover sets it too.
     /// </summary>
     Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
-        ServerReference server, int? bar, RedisCommand command, Check check) => context.ExecuteAsync(
+        ServerReference server, int? expected, RedisCommand command, Check check) => context.ExecuteAsync(
             server,
             Questions,
-            (nodes, answers) => WriteBar.Read(ServerProbe.Config.Read(answers[1])) == bar
+            (nodes, answers) => ReadOnlyMarker.Read(ServerProbe.Config.Read(answers[1])) == expected
                 ? check(nodes, ServerProbe.Info.Read(answers[0]), ClusterCommands.Info.Read(answers[2]))
-                : $"{WriteBar.Directive} has changed on {server}",
+                : $"{ReadOnlyMarker.Directive} has changed on {server}",
             [command],
             cancellationToken);
 }

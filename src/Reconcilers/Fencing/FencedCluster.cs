@@ -14,10 +14,10 @@ sealed class FencedCluster(ClusterView view)
     /// Whether masters should be fenced. False while paused, as nobody would lift a fence after a replica's crash.
     /// </summary>
     public bool IsWanted { get; } =
-        view.Spec is { FencesMasters: true, Paused: false } && !view.Spec.Config.ContainsKey(WriteBar.Directive);
+        view.Spec is { FencesMasters: true, Paused: false } && !view.Spec.Config.ContainsKey(ReadOnlyMarker.Directive);
 
-    public bool IsBarOfUser { get; } =
-        view.Spec.Config.TryGetValue(WriteBar.Directive, out var bar) && $"{bar}" == $"{Fence.Raised}";
+    public bool IsSetByUser { get; } =
+        view.Spec.Config.TryGetValue(ReadOnlyMarker.Directive, out var configured) && $"{configured}" == $"{Fence.Raised}";
 
     /// <summary>The pods that have an address, by shard.</summary>
     public ILookup<int, ServerReference> Servers { get; } = view.Observation.Pods

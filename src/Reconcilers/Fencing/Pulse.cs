@@ -20,7 +20,7 @@ public sealed record Pulse(ServerReference Server)
     public RedisInfo Info { get; init; } = RedisInfo.Parse("");
 
     /// <summary>The server's min-replicas-to-write; null before the first reply.</summary>
-    public int? Bar { get; init; }
+    public int? MinReplicas { get; init; }
 
     /// <summary>
     /// Whether the server has the directives, and the operator the ACL permissions, that a fence needs.

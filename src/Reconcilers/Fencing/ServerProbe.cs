@@ -11,7 +11,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     public static readonly RedisCommand Role = new("ROLE");
 
     public static readonly RedisCommand<IReadOnlyDictionary<string, string>> Config =
-        ServerCommands.ConfigGet([WriteBar.Directive, NoFailover, .. Fence.Periods]);
+        ServerCommands.ConfigGet([ReadOnlyMarker.Directive, NoFailover, .. Fence.Periods]);
 
     /// <summary>
     /// Makes a master request an acknowledgement from its replicas, and returns after 1 ms. On their own, replicas
@@ -59,7 +59,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
         {
             _askedAt = time.GetTimestamp();
             _asking = AskAsync(_pulse, login);
-            if (_pulse is { Answers: true, IsPrepared: true, Info.IsMaster: true, Bar: Fence.Raised }
+            if (_pulse is { Answers: true, IsPrepared: true, Info.IsMaster: true, MinReplicas: Fence.Raised }
                 && _prompting.IsCompleted)
             {
                 _prompting = PromptAsync(login);
@@ -151,7 +151,7 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
                 Reach = Reach.Answers,
                 Id = ClusterCommands.MyId.Read(replies[2]),
                 Info = info,
-                Bar = WriteBar.Read(config),
+                MinReplicas = ReadOnlyMarker.Read(config),
                 IsPrepared = Fence.IsPrepared(config) && !replies[3].IsError,
                 StandsAside = config.GetValueOrDefault(NoFailover) == "yes",
             };

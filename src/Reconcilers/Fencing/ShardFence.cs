@@ -34,8 +34,8 @@ sealed class ShardFence(int shard, FencePorts ports)
     /// <summary>
     /// Whether the operator has raised a fence that would block writes if replication were interrupted.
     /// </summary>
-    public bool Stands => _sight?.Shard is { IsBarOfUser: false } pulse
-        && pulse.Servers.Any(server => server is { Answers: true, Bar: Fence.Raised, Info.GoodReplicas: > 0 });
+    public bool Stands => _sight?.Shard is { IsSetByUser: false } pulse
+        && pulse.Servers.Any(server => server is { Answers: true, MinReplicas: Fence.Raised, Info.GoodReplicas: > 0 });
 
     public bool IsLifted => _acting.IsCompleted && !Stands
         && _sight?.Shard.Servers.All(server => server.Reach != Reach.NotAsked) == true;
@@ -66,11 +66,11 @@ sealed class ShardFence(int shard, FencePorts ports)
         }
 
         // If the annotation has no proof, an earlier operator may have been lifting this fence.
-        _knowsFence |= annotation?.Proof is not null || servers.TrueForAll(server => server.Bar == 0);
+        _knowsFence |= annotation?.Proof is not null || servers.TrueForAll(server => server.MinReplicas == 0);
         return new ShardPulse(servers, annotation)
         {
             IsWanted = cluster.IsWanted,
-            IsBarOfUser = cluster.IsBarOfUser,
+            IsSetByUser = cluster.IsSetByUser,
             IsHeld = IsRecent(_heldAt, HoldLasts),
             MayBeLifted = IsRecent(_lostLiftAt, RequestsLast) || (!_knowsFence && IsRecent(_watchedAt, RequestsLast)),
             Replaced = _replaced,

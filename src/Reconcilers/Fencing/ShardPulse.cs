@@ -31,7 +31,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
     /// <summary>
     /// Whether spec.config sets min-replicas-to-write to the fence's value, which is then never lifted.
     /// </summary>
-    public bool IsBarOfUser { get; init; }
+    public bool IsSetByUser { get; init; }
 
     /// <summary>Whether a step is about to interrupt replication.</summary>
     public bool IsHeld { get; init; }
@@ -51,7 +51,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
     /// busy before is excluded: it does not recount its replicas, so its fence may close too late.
     /// </summary>
     public Pulse? DarkMaster =>
-        Servers.Except(Replicas).ToList() is [{ Reach: Reach.Dark, WasBusy: false, Bar: null or Fence.Raised } master]
+        Servers.Except(Replicas).ToList() is [{ Reach: Reach.Dark, WasBusy: false, MinReplicas: null or Fence.Raised } master]
         && !Servers.Any(server => server.StandsAside)
         && Annotation?.Proof == Proof
             ? master
@@ -71,7 +71,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
             return null;
         }
 
-        if (!IsBarOfUser && Replicas.FirstOrDefault(replica => replica.Bar == Fence.Raised) is { } demoted)
+        if (!IsSetByUser && Replicas.FirstOrDefault(replica => replica.MinReplicas == Fence.Raised) is { } demoted)
         {
             return new(FenceChange.ClearReplica, demoted.Server);
         }
@@ -95,7 +95,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
             && master.Info.Replicas.Any(link => link is { Port: > 0, State: "online", LagSeconds: <= 1 });
         var isDue = IsWanted && !IsHeld && isFollowed && master.IsPrepared
             && !Servers.Any(server => server is { Answers: true, StandsAside: true });
-        if (master.Bar == Fence.Raised && !isDue && !IsBarOfUser)
+        if (master.MinReplicas == Fence.Raised && !isDue && !IsSetByUser)
         {
             var isCut = !isFollowed && own.Exists(IsWaitingForLink)
                 && master.Info.Replicas.All(link => link.State == "online");
@@ -103,7 +103,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
         }
 
         // Any other pod or replication client could keep the fence open from the master's side of a partition.
-        var isProven = master.Bar == Fence.Raised && !MayBeLifted
+        var isProven = master.MinReplicas == Fence.Raised && !MayBeLifted
             && linked.Count == Servers.Count - 1
             && !Fence.HasStrangers(master.Info, linked.Count)
             && linked.TrueForAll(replica => replica.IsPrepared);
@@ -113,7 +113,7 @@ public sealed record ShardPulse(IReadOnlyList<Pulse> Servers, FenceAnnotation? A
             return new(FenceChange.Record, master.Server) { Annotation = annotation };
         }
 
-        return master.Bar == 0 && isDue ? new(FenceChange.Raise, master.Server) { After = Steady } : null;
+        return master.MinReplicas == 0 && isDue ? new(FenceChange.Raise, master.Server) { After = Steady } : null;
     }
 
     /// <summary>Whether a disconnected replica was in sync before, and so can be elected.</summary>

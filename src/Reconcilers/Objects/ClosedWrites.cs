@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.Objects;
 public static class ClosedWrites
 {
     /// <summary>An ACL selector that marks a user as read-only. All markers lack their closing bracket.</summary>
-    const string Mark = WriteBar.ReadOnlyMark;
+    const string Mark = ReadOnlyMarker.ReadOnlySelector;
 
     /// <summary>An ACL selector that marks a user for whom modules' write commands are denied by name.</summary>
     const string ModuleMark = "(~slotwise-module-reads";
@@ -20,7 +20,7 @@ public static class ClosedWrites
     public static bool Fit(AclUser reported, WriteRecord record, ModuleStages modules) =>
         Credentials.IsOwn(reported)
         || (Holds(reported) == record.IsReadOnly
-            && Has(reported, WriteBar.HandedOverMark) == record.IsHandedOver
+            && Has(reported, ReadOnlyMarker.HandedOverSelector) == record.IsHandedOver
             && HidesKeys(reported) == record.HidesKeys
             && Has(reported, ModuleMark) == HasModules(record, modules));
 
@@ -96,7 +96,7 @@ public static class ClosedWrites
 
     static string[] MarksOf(WriteRecord record, bool hides)
     {
-        string?[] marks = [Mark, record.IsHandedOver ? WriteBar.HandedOverMark : null, hides ? HiddenMark : null];
+        string?[] marks = [Mark, record.IsHandedOver ? ReadOnlyMarker.HandedOverSelector : null, hides ? HiddenMark : null];
         return [.. marks.OfType<string>().Select(mark => $"{mark})")];
     }
 

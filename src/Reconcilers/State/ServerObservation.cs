@@ -23,7 +23,7 @@ public sealed record ServerObservation(
     /// <see cref="ClusterInfo.HasSlotTasks"/>), whereas MIGRATE fails and leaves them on the source.
     /// </summary>
     public SlotMoveMethod SafeMoveMethod =>
-        MoveMethod == SlotMoveMethod.RedisTask && (WriteBar.Read(Config) > 0 || Fence.IsPrepared(Config))
+        MoveMethod == SlotMoveMethod.RedisTask && (ReadOnlyMarker.Read(Config) > 0 || Fence.IsPrepared(Config))
             ? SlotMoveMethod.SetSlot
             : MoveMethod;
 

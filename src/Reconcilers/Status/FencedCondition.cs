@@ -76,5 +76,5 @@ static class FencedCondition
             : "waits for its fence";
     }
 
-    static bool IsRaised(Member master) => WriteBar.Read(master.Server.Config) == Fence.Raised;
+    static bool IsRaised(Member master) => ReadOnlyMarker.Read(master.Server.Config) == Fence.Raised;
 }

@@ -21,13 +21,13 @@ static class WriteConditions
             yield return JudgePreflight(view.Observation.Cluster, state);
         }
 
-        if (view.Members.FirstOrDefault(state.NeedsBar) is { } barred && !state.Now.IsReadOnly)
+        if (view.Members.FirstOrDefault(state.NeedsMarker) is { } blocked && !state.Now.IsReadOnly)
         {
             yield return new(
                 ReadOnly, true, "SwitchingOver",
-                $"a follower has blocked writes on {barred} for its switchover; if that follower is gone for good, "
+                $"a follower has blocked writes on {blocked} for its switchover; if that follower is gone for good, "
                 + "run CONFIG "
-                + $"SET {WriteBar.Directive} 0 on every server");
+                + $"SET {ReadOnlyMarker.Directive} 0 on every server");
         }
         else if ((state.Now.IsClosedByRestore ? state.Now : state.Next) is { IsReadOnly: true } record)
         {
@@ -75,7 +75,7 @@ static class WriteConditions
             open ?? "no finding stops a switchover so far",
             state.Report!.ClosedServers is [_, ..]
                 ? "a failed switchover could not make every server of the source writable: "
-                    + $"check {WriteBar.Directive} there"
+                    + $"check {ReadOnlyMarker.Directive} there"
                 : null,
             Preflight.DescribeLeftBehind(state.Report),
             Preflight.RemarkOnSharing(state.Report.IsShared, cluster),

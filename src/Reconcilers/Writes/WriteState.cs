@@ -57,8 +57,8 @@ public sealed class WriteState
         view.GetOrDerive(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
 
     /// <summary>Whether the server must keep a follower's read-only marker, as ACLs do not replace it yet.</summary>
-    public bool NeedsBar(Member member) =>
-        BarOf(member) is >= WriteBar.Tentative and var bar && (Now.IsHandedOver ? Writers.Any() : bar != Now.OwnToken);
+    public bool NeedsMarker(Member member) =>
+        MarkerOf(member) is >= ReadOnlyMarker.Tentative and var marker && (Now.IsHandedOver ? Writers.Any() : marker != Now.OwnToken);
 
     /// <summary>Returns the next record while the spec is invalid, when only a restore may change it.</summary>
     public WriteRecord AdvanceRestoreAlone()
@@ -68,7 +68,7 @@ public sealed class WriteState
         return next == Now ? Now : CloseOrOpen(next, Now, staysReadOnly);
     }
 
-    static int BarOf(Member member) => WriteBar.Read(member.Server.Config);
+    static int MarkerOf(Member member) => ReadOnlyMarker.Read(member.Server.Config);
 
     static IEnumerable<string> WritersOn(Member member) =>
         from user in member.Server.Users ?? ClientUsers.Open.Users
@@ -101,14 +101,14 @@ public sealed class WriteState
 
     WriteRecord RecordHandover(WriteRecord record)
     {
-        if (_view.Members.Select(BarOf).DefaultIfEmpty().Max() is >= WriteBar.FirstToken and var bar
-            && bar != record.OwnToken)
+        if (_view.Members.Select(MarkerOf).DefaultIfEmpty().Max() is >= ReadOnlyMarker.FirstToken and var marker
+            && marker != record.OwnToken)
         {
             // The token arrives just after the promotion, when a script may already have ordered the failback.
             var hasOwnKeys = record.Stage != FollowStage.Following
                 || _view.Observation.Follower is { IsReportRead: true, Report: null or { Source: null } };
             var isProof = !record.IsHandedOver && hasOwnKeys && _view.ServedSlots.IsFull;
-            record = record with { OwnToken = bar, IsHandedOver = true, IsUnchanged = isProof };
+            record = record with { OwnToken = marker, IsHandedOver = true, IsUnchanged = isProof };
         }
 
         // A follower adds 1 to the token on a server that it finds writable, as in a recreated cluster.
@@ -120,7 +120,7 @@ public sealed class WriteState
         {
             IsHandedOver = record.IsHandedOver && !isReopened,
             IsUnchanged = record.IsUnchanged
-                && _view.Masters.All(master => BarOf(master) >= WriteBar.Tentative || !WritersOn(master).Any()),
+                && _view.Masters.All(master => MarkerOf(master) >= ReadOnlyMarker.Tentative || !WritersOn(master).Any()),
         };
     }
 

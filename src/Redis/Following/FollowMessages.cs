@@ -149,7 +149,7 @@ public sealed record FollowReport(string Run)
     /// <summary>The runs of the followers further up the replication chain, for detecting cycles.</summary>
     public IReadOnlyList<string>? Upstream { get; init; }
 
-    /// <summary>See <see cref="WriteBar.FirstToken"/>; null if the follower leaves the source writable.</summary>
+    /// <summary>See <see cref="ReadOnlyMarker.FirstToken"/>; null if the follower leaves the source writable.</summary>
     public int? Token { get; init; }
 
     /// <summary>The source's UID if it is a RedisCluster, whose own operator keeps it read-only.</summary>

@@ -9,8 +9,8 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
     static readonly RedisCommand<RedisInfo> Stats = ServerCommands.Info("stats");
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
 
-    static readonly RedisCommand<IReadOnlyDictionary<string, string>> Bar =
-        ServerCommands.ConfigGet(WriteBar.Directive);
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetMinReplicas =
+        ServerCommands.ConfigGet(ReadOnlyMarker.Directive);
 
     /// <summary>For Valkey only. Redis deletes in the background, so its pause does not grow with the job.</summary>
     public JobSize Size { get; init; } = new();
@@ -58,11 +58,11 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
     /// </summary>
     static async Task<RespValue> StartTaskAsync(IRedisSession target, SlotSet slots, CancellationToken token)
     {
-        if (WriteBar.Read(Bar.Read(await AskAsync(target, Bar, token))) == 0)
+        if (ReadOnlyMarker.Read(GetMinReplicas.Read(await AskAsync(target, GetMinReplicas, token))) == 0)
         {
             var start = SlotJobCommands.StartRedisTask(slots);
-            var replies = await target.ExecuteAsync([start, Bar], AnswerWithin, token);
-            if (replies[0].IsError || WriteBar.Read(Bar.Read(replies[1])) == 0)
+            var replies = await target.ExecuteAsync([start, GetMinReplicas], AnswerWithin, token);
+            if (replies[0].IsError || ReadOnlyMarker.Read(GetMinReplicas.Read(replies[1])) == 0)
             {
                 return replies[0];
             }
@@ -70,7 +70,7 @@ public sealed class JobMover(SlotMoveMethod method, TimeProvider time) : ISlotMo
             await AskAsync(target, SlotJobCommands.CancelRedisTask(start.Read(replies[0])), token);
         }
 
-        return RespValue.Error($"it has {WriteBar.Directive} set, and could drop the migrated keys");
+        return RespValue.Error($"it has {ReadOnlyMarker.Directive} set, and could drop the migrated keys");
     }
 
     static async Task<RespValue> AskAsync(IRedisSession server, RedisCommand command, CancellationToken token) =>

@@ -257,7 +257,7 @@ public sealed class ChosenKeysTests
         File.Delete(file);
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
         await using var keeper = await RedisConnection.ConnectAsync(
-            source.Endpoint, new("default", "any"), new() { Name = WriteBar.OperatorName });
+            source.Endpoint, new("default", "any"), new() { Name = ReadOnlyMarker.OperatorClientName });
         await keeper.ExecuteAsync(new RedisCommand("MSET", "in:a", 1, "out", 1));
         var run = (await standby.Choose(null, "in:*").Start().CatchUpAsync()).Run;
 

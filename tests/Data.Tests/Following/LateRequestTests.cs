@@ -41,11 +41,11 @@ public sealed class LateRequestTests
     {
         var standby = await Standby.MakeAsync(link.Endpoint, shards: 1);
         await standby.Start().CatchUpAsync();
-        link.CutsAfter = $"{WriteBar.Directive}\r\n$7\r\n";
-        link.Holds = $"SET\r\n$21\r\n{WriteBar.Directive}\r\n$1\r\n0";
+        link.CutsAfter = $"{ReadOnlyMarker.Directive}\r\n$7\r\n";
+        link.Holds = $"SET\r\n$21\r\n{ReadOnlyMarker.Directive}\r\n$1\r\n0";
         standby.Orders = new() { Promotes = true, ClosesSource = true };
         await LocalCluster.UntilAsync(async () =>
-            (await source.RunOnAsync(0, "CONFIG", "GET", WriteBar.Directive)).Items[1].AsText() != "0");
+            (await source.RunOnAsync(0, "CONFIG", "GET", ReadOnlyMarker.Directive)).Items[1].AsText() != "0");
         standby.Orders = new();
         link.CutsAfter = null;
         await standby.AwaitAsync(report => link.Holds is null && report.ClosedServers is []);

@@ -14,7 +14,7 @@ public sealed class RecoveryTests
             ? LocalCluster.StartSingleAsync("redis 7.0")
             : LocalCluster.StartAsync("redis 7.0", shards));
         await using var standby = await DecideAsync(source);
-        await source.RunOnAsync(source.ShardOf(SlotHash.Of("a")), "CONFIG", "SET", WriteBar.Directive, 0);
+        await source.RunOnAsync(source.ShardOf(SlotHash.Of("a")), "CONFIG", "SET", ReadOnlyMarker.Directive, 0);
         await source.RunAsync("INCR", "a");
 
         await standby.Start().AwaitAsync(report => report.Phase == FollowPhase.Promoted);
@@ -29,7 +29,7 @@ public sealed class RecoveryTests
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0");
         await LocalCluster.UntilAsync(async () => (await source.InfoAsync(0)).Uptime.TotalSeconds > 2);
         await using var standby = await DecideAsync(source);
-        await source.RunAsync("CONFIG", "SET", WriteBar.Directive, 0);
+        await source.RunAsync("CONFIG", "SET", ReadOnlyMarker.Directive, 0);
         await source.RunAsync("DEBUG", "CHANGE-REPL-ID");
         await source.RunAsync("SET", "a", "older");
 

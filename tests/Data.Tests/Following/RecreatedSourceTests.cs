@@ -7,7 +7,7 @@ namespace Slotwise.Data.Tests.Following;
 /// <summary>Which RedisCluster at the address of a former primary is closed.</summary>
 public sealed class RecreatedSourceTests
 {
-    const int Token = WriteBar.FirstToken + 7;
+    const int Token = ReadOnlyMarker.FirstToken + 7;
 
     readonly string _uid = $"{Guid.NewGuid()}";
 
@@ -46,7 +46,7 @@ public sealed class RecreatedSourceTests
     static async Task<int> ReadBarAsync(RedisServer source)
     {
         await using var client = await RedisConnection.ConnectAsync(source.Endpoint, new("default", "any"));
-        return WriteBar.Read(await client.ExecuteAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
+        return ReadOnlyMarker.Read(await client.ExecuteAsync(ServerCommands.ConfigGet(ReadOnlyMarker.Directive)));
     }
 
     async Task<RedisServer> StartAsync(string busPort, string user)

@@ -33,7 +33,7 @@ public sealed class SafeguardTests
         await AssertAsync(distrusted, "right", Failure.SourceRefused, "spec.follow.tls");
         await AssertAsync(secured, "right", Failure.DoesNotFit, "spec.shards");
         await standby.Cluster.RunAsync("CONFIG", "SET", "maxmemory", "0");
-        standby.Orders = new() { Approval = "true", HandedOver = WriteBar.FirstToken };
+        standby.Orders = new() { Approval = "true", HandedOver = ReadOnlyMarker.FirstToken };
         var report = await AssertAsync(secured, "right", Failure.TargetHasKeys, "slotwise.dev/replace-keys=yes-");
 
         standby.Orders = new() { Approval = report.Question };
@@ -228,7 +228,7 @@ public sealed class SafeguardTests
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0", 0, "--min-replicas-to-write", "1");
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
 
-        Assert.Contains(WriteBar.Directive, (await standby.Start().AwaitAsync(Failure.SourceUnreachable)).Problem);
+        Assert.Contains(ReadOnlyMarker.Directive, (await standby.Start().AwaitAsync(Failure.SourceUnreachable)).Problem);
         await source.RunAsync("ACL", "SETUSER", "default", "-psync", "-config");
 
         Assert.Equal(FollowPhase.Scanning, (await standby.CatchUpAsync()).Phase);

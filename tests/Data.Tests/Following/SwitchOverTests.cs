@@ -39,7 +39,7 @@ public sealed class SwitchOverTests
         await Assert.ThrowsAsync<RedisServerException>(() => source.RunOnAsync(1, "SET", "a", 1));
 
         // A server that comes later is closed too, and one that the user opens stays open.
-        await source.RunAsync("CONFIG", "SET", WriteBar.Directive, 0);
+        await source.RunAsync("CONFIG", "SET", ReadOnlyMarker.Directive, 0);
         await using var later = await LocalCluster.StartSingleAsync(server);
         await source.RunAsync("ACL", "SETUSER", "default", "+psync");
         await later.RunAsync("REPLICAOF", "127.0.0.1", source.Endpoint.Port);
@@ -160,7 +160,7 @@ public sealed class SwitchOverTests
 
         Assert.Contains("upgrade", (await standby.AwaitAsync(Failure.SourceNotClosed)).Problem);
         await using var upgraded = await RedisConnection.ConnectAsync(
-            source.Endpoint, new("default", "any"), new() { Name = WriteBar.OperatorName });
+            source.Endpoint, new("default", "any"), new() { Name = ReadOnlyMarker.OperatorClientName });
         Assert.NotNull((await standby.PromoteAsync()).Token);
     }
 
@@ -178,9 +178,9 @@ public sealed class SwitchOverTests
         var ends = await Task.WhenAll(new[] { first, second }.Select(one => one.AwaitAsync(report =>
             report.Phase == FollowPhase.Promoted || $"{report.Problem}".Contains("another switchover"))));
         Assert.Single(ends, report => report.Phase == FollowPhase.Promoted);
-        Assert.InRange(await BarAsync(source), WriteBar.Tentative, int.MaxValue);
+        Assert.InRange(await BarAsync(source), ReadOnlyMarker.Tentative, int.MaxValue);
     }
 
     static async Task<int> BarAsync(LocalCluster source) =>
-        WriteBar.Read(await source.Masters.First().ExecuteAsync(ServerCommands.ConfigGet(WriteBar.Directive)));
+        ReadOnlyMarker.Read(await source.Masters.First().ExecuteAsync(ServerCommands.ConfigGet(ReadOnlyMarker.Directive)));
 }

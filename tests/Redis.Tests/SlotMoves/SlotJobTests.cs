@@ -116,9 +116,9 @@ public sealed class SlotJobTests
         var mover = new JobMover(SlotMoveMethod.RedisTask, TimeProvider.System);
 
         // A target that refuses writes would take the slots, and drop their keys.
-        await target.ExecuteAsync(ServerCommands.ConfigSet(WriteBar.Directive, "1"));
+        await target.ExecuteAsync(ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "1"));
         Assert.True((await mover.MoveAsync(move, CancellationToken.None)).Started.IsEmpty);
-        await target.ExecuteAsync(ServerCommands.ConfigSet(WriteBar.Directive, "0"));
+        await target.ExecuteAsync(ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "0"));
         var result = await mover.MoveAsync(move, CancellationToken.None);
 
         Assert.Equal(slots, result.Started);

@@ -471,13 +471,13 @@ sealed class HandoverHook(
 
     async Task LiftFenceAsync(string address)
     {
-        var get = ServerCommands.ConfigGet(WriteBar.Directive);
+        var get = ServerCommands.ConfigGet(ReadOnlyMarker.Directive);
         if (_mayBeFenced
-            && WriteBar.Read(directives) == 0
+            && ReadOnlyMarker.Read(directives) == 0
             && await AskAsync(address, get) is [{ IsError: false } reply]
-            && WriteBar.Read(get.Read(reply)) == Fence.Raised)
+            && ReadOnlyMarker.Read(get.Read(reply)) == Fence.Raised)
         {
-            await AskAsync(address, ServerCommands.ConfigSet(WriteBar.Directive, "0"));
+            await AskAsync(address, ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "0"));
         }
     }
 

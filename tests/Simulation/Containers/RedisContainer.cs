@@ -316,7 +316,7 @@ public sealed class RedisContainer : IContainer
         AnnounceAddress(directives);
         if (Fence.IsPrepared(directives) && NodesFile.Read(Data) is { IsMaster: true, Slots.IsEmpty: false })
         {
-            directives[WriteBar.Directive] = "1";
+            directives[ReadOnlyMarker.Directive] = "1";
         }
 
         var ids = new NodeIds(_start);

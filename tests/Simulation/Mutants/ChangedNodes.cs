@@ -50,8 +50,8 @@ sealed class ChangedNodes(IRedisServers inner) : IRedisServers
 
     IReadOnlyList<RedisCommand> Loosen(IReadOnlyList<RedisCommand> commands) =>
         LoosensFences && commands is [var set]
-        && (set.ArgumentText(2), set.ArgumentText(3)) == (WriteBar.Directive, "1")
-            ? [new("CONFIG", "SET", WriteBar.Directive, 1, "min-replicas-max-lag", LooseLag)]
+        && (set.ArgumentText(2), set.ArgumentText(3)) == (ReadOnlyMarker.Directive, "1")
+            ? [new("CONFIG", "SET", ReadOnlyMarker.Directive, 1, "min-replicas-max-lag", LooseLag)]
             : commands;
 
     /// <summary>What is heard.</summary>

@@ -13,7 +13,7 @@ public sealed partial class RunWorld
     {
         foreach (var server in FindBroken() is null ? Servers : [])
         {
-            server.Config.Set([(WriteBar.Directive, $"{WriteBar.FirstToken + 2}")]);
+            server.Config.Set([(ReadOnlyMarker.Directive, $"{ReadOnlyMarker.FirstToken + 2}")]);
             server.Replication.CountReplicas();
         }
     }

@@ -96,7 +96,7 @@ sealed class PlayedFollower(RunWorld world, ContainerStart start, FollowTask tas
         }
 
         source.IsDrained = true;
-        int? token = orders.ClosesSource ? WriteBar.FirstToken + 1 : null;
+        int? token = orders.ClosesSource ? ReadOnlyMarker.FirstToken + 1 : null;
         return report with { Phase = FollowPhase.Decided, Token = token, LastWrites = SourceWrites.None };
     }
 

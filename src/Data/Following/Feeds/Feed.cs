@@ -218,7 +218,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         {
             throw new TransferException(
                 Failure.SourceUnreachable,
-                $"{master.Server} has {WriteBar.Directive}, and no replica that can be read: repair its replicas");
+                $"{master.Server} has {ReadOnlyMarker.Directive}, and no replica that can be read: repair its replicas");
         }
 
         try

@@ -30,7 +30,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
     /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
     public string? FoundOpen { get; private set; }
 
-    public void Watch(SourceCluster former, int bar, SlotRouter target)
+    public void Watch(SourceCluster former, int markerToken, SlotRouter target)
     {
         var known = Judged ?? former;
         if (known.IsReopened)
@@ -48,7 +48,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
             else if (finder.Uid is { } uid && !IsOwn(uid, target))
             {
                 using var gate = new SourceGate(shards, name: null, ports, token);
-                Judge(gate, known, bar);
+                Judge(gate, known, markerToken);
             }
         }
         catch (TransferException error) when (error.Reason == Failure.SourceRefused)
@@ -65,7 +65,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
         return target.Masters.Any(master => SourceGate.UidOf(master.Info) == uid);
     }
 
-    static bool IsOpen(SourceGate gate) => !gate.HasBar && !gate.UsersHave(WriteBar.ReadOnlyMark);
+    static bool IsOpen(SourceGate gate) => !gate.HasMarker && !gate.UsersHave(ReadOnlyMarker.ReadOnlySelector);
 
     void DetectReopening(IReadOnlyList<SourceShard> shards, SourceCluster known)
     {
@@ -81,7 +81,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
         _wasOpen = isOpen;
     }
 
-    void Judge(SourceGate gate, SourceCluster known, int bar)
+    void Judge(SourceGate gate, SourceCluster known, int markerToken)
     {
         if (gate.IdentifyCluster() is not { } found || found.Uid != finder.Uid)
         {
@@ -92,7 +92,7 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
         var isRival = found.BusPort == known.BusPort && IsOpen(gate) && !gate.UsersHave(FollowerUser);
         if (isRival && gate.Servers.All(server => server.Info.Uptime < ClosesWithin))
         {
-            gate.CloseForGood(bar, wasClosed: _ => false, found.Uid);
+            gate.CloseForGood(markerToken, wasClosed: _ => false, found.Uid);
             FoundOpen = $"the source was recreated and was writable, until the follower blocked its writes at {at}";
         }
         else if (isRival)

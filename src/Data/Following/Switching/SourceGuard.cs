@@ -32,10 +32,10 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     public string? FoundOpen { get; private set; }
 
     /// <param name="sourceUid">The UID of the RedisCluster that this process made read-only, if known.</param>
-    public void KeepClosed(SourceFinder finder, int? bar, string? sourceUid)
+    public void KeepClosed(SourceFinder finder, int? markerToken, string? sourceUid)
     {
         _sourceUid ??= sourceUid;
-        if (bar is null || _watching is { IsFaulted: false })
+        if (markerToken is null || _watching is { IsFaulted: false })
         {
             return;
         }
@@ -44,12 +44,12 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         using var gate = new SourceGate(shards, name: null, ports, token);
         if (gate.Uid is not null)
         {
-            _watching = Close(gate, bar.Value) ? Task.CompletedTask : null;
+            _watching = Close(gate, markerToken.Value) ? Task.CompletedTask : null;
         }
         else if (gate.RunIds.Any())
         {
             List(finder, shards);
-            _watching = Workers.Start(() => WatchAll(bar.Value));
+            _watching = Workers.Start(() => WatchAll(markerToken.Value));
         }
     }
 
@@ -101,11 +101,11 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     }
 
     /// <returns>Whether the source needs no further action from this follower.</returns>
-    bool Close(SourceGate gate, int bar)
+    bool Close(SourceGate gate, int markerToken)
     {
         try
         {
-            var isDue = gate.CloseForGood(bar, _closed.ContainsKey, _sourceUid);
+            var isDue = gate.CloseForGood(markerToken, _closed.ContainsKey, _sourceUid);
             foreach (var server in gate.Servers)
             {
                 if (_closed.TryAdd(server.Info.RunId, true) && isDue)
@@ -125,7 +125,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         }
     }
 
-    void WatchAll(int bar)
+    void WatchAll(int markerToken)
     {
         // Users repoint the source's Service to the promoted cluster while clients still know the old servers.
         using var finder = new SourceFinder(source, ports, token) { KeepsToKnownCluster = true };
@@ -135,7 +135,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
             watchers = watchers.Where(watcher => !watcher.Value.IsCompleted).ToDictionary();
             foreach (var name in _listed.Keys.Except(watchers.Keys).ToList())
             {
-                watchers[name] = Workers.Start(() => Repeat(() => Watch(name, bar)));
+                watchers[name] = Workers.Start(() => Repeat(() => Watch(name, markerToken)));
             }
 
             try
@@ -154,7 +154,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
 
     /// <summary>Makes a server read-only and pings it. Throws when its process exits.</summary>
     /// <returns>False once the source no longer lists the server.</returns>
-    bool Watch(string name, int bar)
+    bool Watch(string name, int markerToken)
     {
         if (_listed.TryGetValue(name, out var address))
         {
@@ -165,7 +165,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
                 throw new TransferException(Failure.SourceUnreachable, $"{name} no longer belongs to the source");
             }
 
-            Close(gate, bar);
+            Close(gate, markerToken);
             DateTimeOffset? nextSave = ports.Now;
             for (; _listed.ContainsKey(name); ports.Sleep(Interval, token))
             {

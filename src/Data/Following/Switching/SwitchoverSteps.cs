@@ -204,7 +204,7 @@ sealed class SwitchoverSteps(
 
     SourceWrites? Verify(SwitchoverState state)
     {
-        AssertSameSource(isBarred: state.Closes);
+        AssertSameSource(isReadOnly: state.Closes);
         return state.Closes || state.Writes == SourceWrites.Seen ? null : _writers!.Conclude();
     }
 
@@ -212,11 +212,11 @@ sealed class SwitchoverSteps(
     /// Checks that the source is still read-only and has not failed over. Both checks run in parallel, because neither
     /// side accepts writes meanwhile.
     /// </summary>
-    void AssertSameSource(bool isBarred)
+    void AssertSameSource(bool isReadOnly)
     {
         var feeds = _board.Feeds.Where(feed => !feed.IsRetired).ToList();
         var closed =
-            isBarred ? Current.Gate.AssertClosedAsync([.. feeds.Select(feed => feed.RunId)]) : Task.CompletedTask;
+            isReadOnly ? Current.Gate.AssertClosedAsync([.. feeds.Select(feed => feed.RunId)]) : Task.CompletedTask;
         var masters = source.Find().Select(shard => shard.Id).ToHashSet();
         closed.Await();
         var hasSameMasters = masters.SetEquals(Current.Shards.Select(shard => shard.Id));
@@ -262,7 +262,7 @@ sealed class SwitchoverSteps(
             feed.Retire(TimeSpan.Zero);
         }
 
-        int? token = state.Closes ? _board.Report.Token ?? Random.Shared.Next(WriteBar.FirstToken, int.MaxValue) : null;
+        int? token = state.Closes ? _board.Report.Token ?? Random.Shared.Next(ReadOnlyMarker.FirstToken, int.MaxValue) : null;
         reporter.Save(report => report with { Phase = FollowPhase.Decided, Token = token, LastWrites = state.Writes });
 
         // A receipt lets the source follow this cluster without approval, which would delete its unselected keys.
@@ -319,7 +319,7 @@ sealed class SwitchoverSteps(
 
         SourceWrites? writes = state.Closes ? null : Watch(state.HasSeenWriters, check: () => { });
         _arrival.AwaitWrites(Current.Cluster, check: () => { });
-        AssertSameSource(isBarred: state.Closes && !Current.Gate.IsKeptClosed());
+        AssertSameSource(isReadOnly: state.Closes && !Current.Gate.IsKeptClosed());
         return writes is null or SourceWrites.Seen ? writes : _writers!.Conclude();
     }
 

@@ -320,7 +320,7 @@ public sealed class InPlaceJobTests
     {
         foreach (var server in _world.Servers)
         {
-            _world.Tell(server, "CONFIG", "SET", WriteBar.Directive, WriteBar.FirstToken);
+            _world.Tell(server, "CONFIG", "SET", ReadOnlyMarker.Directive, ReadOnlyMarker.FirstToken);
         }
 
         _world.RunUntil(() => WriteRecord.Read(Secret) is { IsHandedOver: true, IsUnchanged: true });

@@ -14,7 +14,7 @@ namespace Slotwise.Simulation.Passes.Following;
 /// <summary>When clients may write, under an operator that dies at every write. The tests play the follower.</summary>
 public sealed class FollowingTests
 {
-    const int Token = WriteBar.FirstToken + 7;
+    const int Token = ReadOnlyMarker.FirstToken + 7;
 
     static readonly RedisClusterFollow Source = new() { Address = "old:6379" };
 
@@ -142,7 +142,7 @@ public sealed class FollowingTests
     {
         Create(follow: null);
         _world.Fill(20);
-        SetBar(WriteBar.Tentative);
+        SetBar(ReadOnlyMarker.Tentative);
         _world.Writing = () => Assert.DoesNotContain(_world.Redis.Running, TakesWrites);
         AssertRests(takesWrites: false);
         SetBar(Token);
@@ -166,7 +166,7 @@ public sealed class FollowingTests
     public void A_failback_that_is_ordered_before_the_token_arrives_keeps_its_proof()
     {
         Create(follow: null);
-        SetBar(WriteBar.Tentative);
+        SetBar(ReadOnlyMarker.Tentative);
         _world.Change(spec => spec with { ReadOnly = true, Follow = Source });
         _world.RunUntil(() => Orders is not null);
 
@@ -366,7 +366,7 @@ public sealed class FollowingTests
     void Await(string type, string reason) => _world.RunUntil(() => _world.Condition(type).Reason == reason, 200);
 
     void SetBar(int value) =>
-        _world.Servers.ToList().ForEach(server => _world.Tell(server, "CONFIG", "SET", WriteBar.Directive, value));
+        _world.Servers.ToList().ForEach(server => _world.Tell(server, "CONFIG", "SET", ReadOnlyMarker.Directive, value));
 
     void Report(FollowPhase phase, string? foundOpen = null, Func<FollowReport, FollowReport>? change = null)
     {

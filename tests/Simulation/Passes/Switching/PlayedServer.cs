@@ -57,9 +57,9 @@ sealed class PlayedServer(string name, bool allowsConfig, PlayedServer? replica 
             case var _ when !allowsConfig:
                 return RespValue.Error("NOPERM this user has no permissions to run that command");
             case "CONFIG GET":
-                return RespValue.Array(RespValue.Text(WriteBar.Directive), RespValue.Text($"{_bar}"));
+                return RespValue.Array(RespValue.Text(ReadOnlyMarker.Directive), RespValue.Text($"{_bar}"));
             case "CONFIG SET":
-                _bar = command.ArgumentText(2) == WriteBar.Directive ? int.Parse(command.ArgumentText(3), null) : _bar;
+                _bar = command.ArgumentText(2) == ReadOnlyMarker.Directive ? int.Parse(command.ArgumentText(3), null) : _bar;
                 return RespValue.Ok;
             case "CONFIG REWRITE":
                 _barInFile = _bar;

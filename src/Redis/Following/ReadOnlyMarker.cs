@@ -4,7 +4,7 @@ namespace Slotwise.Redis;
 /// Makes a server read-only by setting min-replicas-to-write higher than any replica count. The value also encodes the
 /// switchover's stage, so the source's own operator can read it without a connection to the other side.
 /// </summary>
-public static class WriteBar
+public static class ReadOnlyMarker
 {
     public const string Directive = "min-replicas-to-write";
 
@@ -15,13 +15,13 @@ public static class WriteBar
     public const int FirstToken = 1_000_000_000;
 
     /// <summary>An ACL selector without commands that marks a RedisCluster's user as read-only.</summary>
-    public const string ReadOnlyMark = "(~slotwise-read-only";
+    public const string ReadOnlySelector = "(~slotwise-read-only";
 
     /// <summary>An ACL selector that shows that the operator now blocks writes without min-replicas-to-write.</summary>
-    public const string HandedOverMark = "(~slotwise-handed-over";
+    public const string HandedOverSelector = "(~slotwise-handed-over";
 
     /// <summary>The client name of operators that preserve this setting. Earlier releases would reset it.</summary>
-    public const string OperatorName = "slotwise-keeps-closed";
+    public const string OperatorClientName = "slotwise-keeps-closed";
 
     public static int Read(IReadOnlyDictionary<string, string> directives) =>
         int.TryParse(directives.GetValueOrDefault(Directive), CultureInfo.InvariantCulture, out var value) ? value : 0;
