@@ -136,7 +136,7 @@ public static class Rules
         RollBackUpdate.Plan,
 
         // Pods that are not running are replaced at once, as that disrupts nobody. Others wait for a healthy cluster.
-        RenewBrokenPods.Plan,
+        ReplaceVolumesOfBrokenPods.Plan,
         ReplaceStuckPods.Plan,
         ReplaceCorrectedPods.Plan,
         ReplaceHungStarts.Plan,

@@ -38,7 +38,7 @@ public static class ClaimDeletion
     }
 
     /// <summary>Returns the refusal that asks the user to allow the deletion; null if consent would not help.</summary>
-    public static Refusal? AskConsent(DeletionVerdict verdict, Renewal renewal)
+    public static Refusal? AskConsent(DeletionVerdict verdict, VolumeReplacement replacement)
     {
         var why = verdict switch
         {
@@ -48,8 +48,8 @@ public static class ClaimDeletion
         };
         return why is null ? null : new(
             "VolumeKept",
-            $"{renewal.Reason}. The volume of {renewal.Pod.Name} is kept, as {why}. To allow its deletion, run: "
-            + $"kubectl annotate pvc {renewal.Claim!.Metadata.Name} -n {renewal.Claim.Metadata.NamespaceProperty} "
+            $"{replacement.Reason}. The volume of {replacement.Pod.Name} is kept, as {why}. To allow its deletion, run: "
+            + $"kubectl annotate pvc {replacement.Claim!.Metadata.Name} -n {replacement.Claim.Metadata.NamespaceProperty} "
             + $"{Consent}=true");
     }
 

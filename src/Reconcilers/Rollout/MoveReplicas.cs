@@ -53,7 +53,7 @@ public static class MoveReplicas
 
     /// <summary>Whether the operator may move replicas without a request from the user.</summary>
     public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false }
-        && Renewal.MayActUnasked(view);
+        && VolumeReplacement.MayActUnasked(view);
 
     /// <summary>Returns the replica moves that would lower the placement risk, the best first.</summary>
     public static List<ReplicaMove> Find(ClusterView view)
@@ -141,7 +141,7 @@ public static class MoveReplicas
         }
 
         return place is not null && IsMadeAgain(shard, claim!)
-            && RollSteps.Renew(view, shard, new(pod, claim, DeletionCause.Move), Reason).Steps is [ReplacePod step]
+            && RollSteps.ReplaceWithVolume(view, shard, new(pod, claim, DeletionCause.Move), Reason).Steps is [ReplacePod step]
                 ? step
                 : null;
     }

@@ -24,15 +24,15 @@ public static class RefuseVolumes
 
     /// <summary>Refuses a storage change up front if it would get stuck at a PVC that the user supplied.</summary>
     static Refusal? RefuseSupplied(ClusterView view, List<ShardRoll> due) => (
-        from renewal in due.SelectMany(shard => shard.Renewals)
-        where renewal.Cause == DeletionCause.Storage && renewal.Decide(view) == DeletionVerdict.Supplied
-        select ClaimDeletion.AskConsent(DeletionVerdict.Supplied, renewal)).FirstOrDefault();
+        from replacement in due.SelectMany(shard => shard.VolumeReplacements)
+        where replacement.Cause == DeletionCause.Storage && replacement.Decide(view) == DeletionVerdict.Supplied
+        select ClaimDeletion.AskConsent(DeletionVerdict.Supplied, replacement)).FirstOrDefault();
 
     static Refusal? RefuseWithoutReplica(ClusterView view, List<ShardRoll> due) => (
         from shard in due
         where view.Spec.ReplicasPerShard == 0
         let master = view.MasterOf(shard.Shard)
-        where master is not null && (shard.RenewalOf(master.Pod) is not null || AwaitsVolume(view, master.Pod))
+        where master is not null && (shard.VolumeReplacementOf(master.Pod) is not null || AwaitsVolume(view, master.Pod))
         select new Refusal(
             "WouldLoseKeys",
             $"replacing {master} ({shard.Reason}) would lose its keys, as it has no replica that could keep them. "
@@ -46,7 +46,7 @@ public static class RefuseVolumes
     {
         var size = view.Spec.Storage?.MaxSize ?? view.Spec.Storage?.Size;
         var shrinks = due.Exists(shard => shard.Pods.Any(pod => AwaitsVolume(view, pod))
-            || shard.Renewals.Any(one =>
+            || shard.VolumeReplacements.Any(one =>
                 one.Cause == DeletionCause.Storage && VolumeClaims.RequestOf(one.Claim) > size));
         var isInUse = view.Masters.Any(master => view.HasVolume(master.Pod)
             && VolumeClaims.RequestOf(view.Observation.ClaimOf(master.Pod.Name)) <= size);

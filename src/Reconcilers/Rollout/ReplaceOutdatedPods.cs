@@ -75,7 +75,7 @@ public static class ReplaceOutdatedPods
     static int MaxShards(ClusterView view) =>
         RollState.Of(view).Shards is var shards
         && shards.Any(shard => HasLasted(view, shard.Stamp))
-        && shards.All(shard => shard is { Renewals: [], SetChange: null })
+        && shards.All(shard => shard is { VolumeReplacements: [], SetChange: null })
             ? Math.Max(1, Math.Min(view.Spec.Update.MaxParallelShards, (view.Spec.Shards - 1) / 2))
             : 1;
 
@@ -153,7 +153,7 @@ public static class ReplaceOutdatedPods
         var replica = outdated
             .Where(member => member.Id != master.Id && !AddVolumes.MustWait(view, shard, member.Ordinal))
             .OrderBy(member => ServerHealth.IsWhole(view, member))
-            .ThenByDescending(member => shard.Renewals is [] ? default : member.Server.Volume)
+            .ThenByDescending(member => shard.VolumeReplacements is [] ? default : member.Server.Volume)
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
 
@@ -269,13 +269,13 @@ public static class ReplaceOutdatedPods
     /// Whether the full volume is due for replacement, and so need not block the update. False for a master if a
     /// replica with free space would be replaced first, as that replica may have the shard's only intact AOF.
     /// </summary>
-    static bool LeavesItsVolume(ShardRoll shard, Member full) => shard.RenewalOf(full.Pod) is not null
+    static bool LeavesItsVolume(ShardRoll shard, Member full) => shard.VolumeReplacementOf(full.Pod) is not null
         && !(full.Server.IsMaster
-            && shard.Renewals.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Roomy }));
+            && shard.VolumeReplacements.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Roomy }));
 
     static RuleResult Replace(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        shard.RenewalOf(pod) is { } renewal
-            ? RollSteps.Renew(view, shard, renewal, shard.Reason)
+        shard.VolumeReplacementOf(pod) is { } replacement
+            ? RollSteps.ReplaceWithVolume(view, shard, replacement, shard.Reason)
             : RuleResult.Of([RollSteps.Replace(view, shard, pod)]);
 
     static RuleResult WaitForRoom(ClusterView view, Member full)

@@ -69,7 +69,7 @@ public static class ReplaceStuckPods
         if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false }
             || shard.IsCurrent(pod)
             || (view.Spec.Storage is not null && AddVolumes.MustWait(view, shard, pod.Ordinal))
-            || shard.RenewalOf(pod) is { Cause: DeletionCause.Request })
+            || shard.VolumeReplacementOf(pod) is { Cause: DeletionCause.Request })
         {
             return false;
         }
@@ -151,7 +151,7 @@ public static class ReplaceStuckPods
         .. from shard in RollState.Of(view).Shards
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
-           where shard.RenewalOf(pod) is null or { Cause: DeletionCause.Storage }
+           where shard.VolumeReplacementOf(pod) is null or { Cause: DeletionCause.Storage }
            where pod.NodeName.Length > 0 || HasWaitedForPlace(view, shard, pod)
            let isRecorded = MemberAnnotation.ReadAll(shard.Set).Any(annotation => annotation.PodUid == pod.Uid)
            where !isRecorded || LastWords.FindDamagedFile(pod.LastEnd) is null

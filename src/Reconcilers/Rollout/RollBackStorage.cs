@@ -38,7 +38,7 @@ public static class RollBackStorage
     internal static bool IsCanary(ClusterView view, ShardRoll shard, PodObservation pod) =>
         view.Spec.Storage is not null
         && pod is { Server: null, LacksVolume: false }
-        && shard.RenewalOf(pod) is null
+        && shard.VolumeReplacementOf(pod) is null
         && IsTestingNewStorage(view, shard)
         && view.MasterOf(shard.Shard) is { Pod: var master }
         && IsStorageToBlame(view, shard, pod, master);
@@ -60,13 +60,13 @@ public static class RollBackStorage
     /// </summary>
     static bool HasNewVolume(ClusterView view) => RollState.Of(view).Shards.Any(shard => shard.SetChange is null
         && (!VolumeChange.HasBegun(view, shard.Shard)
-            || shard.Pods.Any(pod => !pod.LacksVolume && shard.RenewalOf(pod) is null && shard.HasServed(pod))));
+            || shard.Pods.Any(pod => !pod.LacksVolume && shard.VolumeReplacementOf(pod) is null && shard.HasServed(pod))));
 
     /// <summary>
     /// Raises the rollback size to that of volumes grown since, so that they do not count as too large.
     /// </summary>
     static StorageChoice AtPresentSize(StorageChoice former, ShardRoll shard) =>
-        shard.Renewals.Max(renewal => VolumeClaims.RequestOf(renewal.Claim)) is var largest && largest > former.Size
+        shard.VolumeReplacements.Max(replacement => VolumeClaims.RequestOf(replacement.Claim)) is var largest && largest > former.Size
             ? former with { Size = largest }
             : former;
 

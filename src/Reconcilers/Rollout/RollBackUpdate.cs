@@ -101,7 +101,7 @@ public static class RollBackUpdate
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRoll shard) => (
         from pod in shard.Pods
-        where shard.IsCurrent(pod) && shard.RenewalOf(pod) is null && !RollBackStorage.IsCanary(view, shard, pod)
+        where shard.IsCurrent(pod) && shard.VolumeReplacementOf(pod) is null && !RollBackStorage.IsCanary(view, shard, pod)
         let mayHaveWritten = pod.IsRunning || shard.HasServed(pod)
         where !mayHaveWritten || (view.MasterOf(shard.Shard) is { } master && !shard.IsCurrent(master.Pod))
         where CanaryPodFailure.HasFailed(view, shard, pod)

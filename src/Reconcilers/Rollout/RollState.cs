@@ -88,12 +88,12 @@ public sealed class RollState
         var wanted = view.Spec.NodesPerShard;
         var pods = view.Observation.PodsOf(shard).Where(pod => pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
-        List<Renewal> renewals = [.. pods.Select(pod => Renewal.Of(view, pod)).OfType<Renewal>()];
+        List<VolumeReplacement> replacements = [.. pods.Select(pod => VolumeReplacement.Of(view, pod)).OfType<VolumeReplacement>()];
         var needsNewSet = VolumeChange.NeedsNewSet(view, set)
-            || (renewals.Count > 0 && VolumeClaims.SizeOf(set) < view.Spec.Storage?.Size);
+            || (replacements.Count > 0 && VolumeClaims.SizeOf(set) < view.Spec.Storage?.Size);
         return new ShardRoll(shard, set, stamps, pattern, template, isCurrent, pods, lacksPods)
         {
-            Renewals = renewals,
+            VolumeReplacements = replacements,
             SetChange = needsNewSet ? VolumeChange.Describe(set, view.Spec.Storage) : null,
 
             // Without a replica, the new pod would load the same volume and need the removed module again.

@@ -70,14 +70,14 @@ public static class RollSteps
     }
 
     /// <summary>Replaces a pod with its volume, or reports why that volume must stay.</summary>
-    public static RuleResult Renew(ClusterView view, ShardRoll shard, Renewal renewal, string reason)
+    public static RuleResult ReplaceWithVolume(ClusterView view, ShardRoll shard, VolumeReplacement pending, string reason)
     {
-        var (pod, claim, verdict) = (renewal.Pod, renewal.Claim, renewal.Decide(view));
+        var (pod, claim, verdict) = (pending.Pod, pending.Claim, pending.Decide(view));
         if (verdict != DeletionVerdict.Allowed)
         {
-            return ClaimDeletion.AskConsent(verdict, renewal) is { } refusal
+            return ClaimDeletion.AskConsent(verdict, pending) is { } refusal
                 ? RuleResult.Of([refusal])
-                : RuleResult.Of(WaitForCopy(view, renewal));
+                : RuleResult.Of(WaitForCopy(view, pending));
         }
 
         var replacement = Replace(view, shard, pod);
@@ -115,10 +115,10 @@ public static class RollSteps
         };
     }
 
-    static Wait WaitForCopy(ClusterView view, Renewal renewal) => new(
+    static Wait WaitForCopy(ClusterView view, VolumeReplacement pending) => new(
         "AwaitingWholeCopy",
-        $"{renewal.Pod.Name} may have the last copy of some keys. It is replaced ({renewal.Reason}) when another pod "
-        + $"leads shard {renewal.Pod.Shard}, all slots are served, and none of its slots is being moved. "
+        $"{pending.Pod.Name} may have the last copy of some keys. It is replaced ({pending.Reason}) when another pod "
+        + $"leads shard {pending.Pod.Shard}, all slots are served, and none of its slots is being moved. "
         + "If every disk of a shard is gone for good, see AwaitingWholeCopy in docs/conditions.md",
         view.GossipInterval)
     {

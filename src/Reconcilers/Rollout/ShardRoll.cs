@@ -26,7 +26,7 @@ public sealed record ShardRoll(
     public IReadOnlyList<PodObservation> WithLeftoverModules { get; init; } = [];
 
     /// <summary>Pods that are to be replaced together with their volumes. They count as outdated.</summary>
-    public IReadOnlyList<Renewal> Renewals { get; init; } = [];
+    public IReadOnlyList<VolumeReplacement> VolumeReplacements { get; init; } = [];
 
     /// <summary>Why the StatefulSet has to be recreated before a pod gets a new volume; null if it need not.</summary>
     public string? SetChange { get; init; }
@@ -42,7 +42,7 @@ public sealed record ShardRoll(
 
     /// <summary>The pods that are to be replaced, by ordinal.</summary>
     public IReadOnlyList<PodObservation> Outdated =>
-        field ??= [.. Pods.Where(pod => !IsCurrent(pod) || RenewalOf(pod) is not null)];
+        field ??= [.. Pods.Where(pod => !IsCurrent(pod) || VolumeReplacementOf(pod) is not null)];
 
     /// <summary>Whether the shard's StatefulSet, its template or any of its pods needs to be replaced.</summary>
     public bool IsDue => !IsTemplateCurrent || SetChange is not null || Outdated.Count > 0;
@@ -63,7 +63,7 @@ public sealed record ShardRoll(
 
     /// <summary>The human-readable reason why the shard's pods are replaced.</summary>
     public string Reason => SetChange ?? (IsTemplateCurrent
-        ? Renewals.FirstOrDefault(renewal => renewal.Cause != DeletionCause.Storage)?.Reason
+        ? VolumeReplacements.FirstOrDefault(replacement => replacement.Cause != DeletionCause.Storage)?.Reason
             ?? ShardAnnotations.Update.Read(Set)
             ?? RollReason.Unknown
         : RollReason.Describe(DiskRequest.Without(Set.Spec!.Template, Pattern), Pattern));
@@ -72,7 +72,7 @@ public sealed record ShardRoll(
     public bool HasServed(PodObservation pod) =>
         pod.Server is not null || MemberAnnotation.ReadAll(Set).Any(annotation => annotation.PodUid == pod.Uid);
 
-    public Renewal? RenewalOf(PodObservation pod) => Renewals.FirstOrDefault(renewal => renewal.Pod.Uid == pod.Uid);
+    public VolumeReplacement? VolumeReplacementOf(PodObservation pod) => VolumeReplacements.FirstOrDefault(replacement => replacement.Pod.Uid == pod.Uid);
 }
 
 /// <summary>Describes in a few words why pods are replaced, for events and the status.</summary>

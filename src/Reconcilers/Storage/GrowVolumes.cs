@@ -83,7 +83,7 @@ public static class GrowVolumes
     /// <summary>Whether to skip a volume that is about to be replaced. One that is filling up grows anyway.</summary>
     static bool IsGivenUp(ClusterView view, PodObservation pod) =>
         pod is { Server.Volume: VolumeLevel.Roomy } or { IsTerminating: true } or { NeverStarted: true }
-        && RollState.Of(view).Find(pod.Shard)?.RenewalOf(pod) is not null;
+        && RollState.Of(view).Find(pod.Shard)?.VolumeReplacementOf(pod) is not null;
 
     /// <summary>
     /// Returns the size for all PVCs. With <c>maxSize</c>, it is that of the largest, plus 50% once that one is full.

@@ -12,7 +12,7 @@ static class StoreSecrets
         var address = JobStores.AddressOf(store, name => logins.Exists(login => login.Name == name)
             ? ReadVariable(name)
             : Environment.GetEnvironmentVariable(name));
-        return new RenewedStore(address.Open, () => ReadLogin(store, logins));
+        return new ReopeningStore(address.Open, () => ReadLogin(store, logins));
     }
 
     /// <summary>Reads the encryption key, to detect changes. Returns null if there is none.</summary>

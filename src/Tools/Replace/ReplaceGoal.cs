@@ -16,7 +16,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
             ?? throw new UserErrorException(
                 $"{key.Name} has no pod \"{podName}\": name one that slotwise status {cluster} lists");
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
-        var renewal = new Renewal(pod, claim, DeletionCause.Request);
+        var replacement = new VolumeReplacement(pod, claim, DeletionCause.Request);
         var isScaledAway = pod.Ordinal >= view.Spec.NodesPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady);
         var objection = view.Spec switch
         {
@@ -29,7 +29,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
                 $"{pod.Name} has the only copy of its keys: set spec.replicasPerShard to 1 first",
             _ when view.HasVolume(pod) && claim is null =>
                 $"{pod.Name} has no PVC with the label {RedisClusterLabels.Cluster}={key.Name}: label its PVC first",
-            _ => ClaimDeletion.AskConsent(renewal.Decide(view), renewal)?.Message,
+            _ => ClaimDeletion.AskConsent(replacement.Decide(view), replacement)?.Message,
         };
         return objection is null ? new ReplaceGoal(key, pod, claim) : throw new UserErrorException(objection);
     }

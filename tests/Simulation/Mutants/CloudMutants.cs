@@ -48,7 +48,7 @@ static class CloudMutants
 
     static IEnumerable<IStep> RenewAll(ClusterView view) =>
         from shard in RollState.Of(view).Shards
-        from renewal in shard.Renewals
+        from renewal in shard.VolumeReplacements
         select RollSteps.Replace(view, shard, renewal.Pod) with { Claim = renewal.Claim?.Metadata };
 
     static Scenario World(string cluster, string features, string incidents) => ScenarioText.Read(

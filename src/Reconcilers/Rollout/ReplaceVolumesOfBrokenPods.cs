@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// Replaces broken pods together with their volumes, even in an unhealthy cluster: after a disk is lost, on request, or
 /// when a bad class or size is corrected. <see cref="ReplaceOutdatedPods"/> does the same for working pods.
 /// </summary>
-public static class RenewBrokenPods
+public static class ReplaceVolumesOfBrokenPods
 {
     public static RuleResult Plan(ClusterView view) =>
         RuleResult.Join(RollState.Of(view).Shards.Concat(RollState.Of(view).Leaving)
@@ -17,13 +17,13 @@ public static class RenewBrokenPods
 
     static RuleResult Plan(ClusterView view, ShardRoll shard)
     {
-        var broken = shard.Renewals.Where(renewal => IsBroken(view, renewal)).ToList();
-        if (broken.Find(renewal => renewal.Cause != DeletionCause.Storage) is { } urgent)
+        var broken = shard.VolumeReplacements.Where(replacement => IsBroken(view, replacement)).ToList();
+        if (broken.Find(replacement => replacement.Cause != DeletionCause.Storage) is { } urgent)
         {
-            return RollSteps.Renew(view, shard, urgent, urgent.Reason);
+            return RollSteps.ReplaceWithVolume(view, shard, urgent, urgent.Reason);
         }
 
-        var failed = broken.Find(renewal => MayBeFailedCanary(view, shard, renewal));
+        var failed = broken.Find(replacement => MayBeFailedCanary(view, shard, replacement));
         var isClaimRefused = shard is { LacksPods: true, SetChange: not null } && ShardAnnotations.PodRefused.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
             || (view.Spec.Update.Paused && view.Observation.WasFormed)
@@ -35,14 +35,14 @@ public static class RenewBrokenPods
         }
 
         return shard.SetChange is not null ? ReplaceStatefulSet.Plan(view, shard)
-            : shard.IsTemplateObserved ? RollSteps.Renew(view, shard, failed!, failed!.Reason)
+            : shard.IsTemplateObserved ? RollSteps.ReplaceWithVolume(view, shard, failed!, failed!.Reason)
             : RuleResult.Nothing;
     }
 
     /// <summary>Whether the pod is no usable copy of its shard, and is not already going away with its PVC.</summary>
-    static bool IsBroken(ClusterView view, Renewal renewal)
+    static bool IsBroken(ClusterView view, VolumeReplacement replacement)
     {
-        var pod = renewal.Pod;
+        var pod = replacement.Pod;
         var isMasterWithData = pod.Server is { IsMaster: true } and not { Slots.IsEmpty: true, HoldsKeys: false };
         if (pod.IsBeingRestored || isMasterWithData)
         {
@@ -51,7 +51,7 @@ public static class RenewBrokenPods
 
         if (pod.IsTerminating)
         {
-            var isClaimLeftBehind = renewal.Claim is { Metadata.DeletionTimestamp: null };
+            var isClaimLeftBehind = replacement.Claim is { Metadata.DeletionTimestamp: null };
             var isDeletedGracefully = pod.Pod.Metadata.DeletionGracePeriodSeconds > 0;
             return isClaimLeftBehind || (isDeletedGracefully && RollSteps.IsOnLostNode(view, pod));
         }
@@ -63,8 +63,8 @@ public static class RenewBrokenPods
     /// Whether the pod may be the failed canary of a storage change. A pod that is only briefly down keeps its volume
     /// until its turn, so that a bad StorageClass does not take down a second replica.
     /// </summary>
-    static bool MayBeFailedCanary(ClusterView view, ShardRoll shard, Renewal renewal) =>
-        ClaimDeletion.IsBlank(view, renewal.Claim!, renewal.Pod)
+    static bool MayBeFailedCanary(ClusterView view, ShardRoll shard, VolumeReplacement replacement) =>
+        ClaimDeletion.IsBlank(view, replacement.Claim!, replacement.Pod)
         || (VolumeChange.HasBegun(view, shard.Shard) && IsOtherwiseHealthy(view, shard));
 
     /// <summary>Whether the master's AOF is intact, and every pod is either ready or due for a new volume.</summary>
@@ -72,7 +72,7 @@ public static class RenewBrokenPods
         view.LeaderOf(shard.Shard) is { } master
         && !LacksSoundFile(master.Server)
         && !shard.LacksPods
-        && shard.Pods.All(pod => pod.IsReady || shard.RenewalOf(pod) is { Cause: DeletionCause.Storage });
+        && shard.Pods.All(pod => pod.IsReady || shard.VolumeReplacementOf(pod) is { Cause: DeletionCause.Storage });
 
     static bool LacksSoundFile(ServerObservation master) => master
         is { Volume: VolumeLevel.Full }

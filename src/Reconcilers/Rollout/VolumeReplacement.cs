@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>A pod that is to be deleted together with its volume. The new pod syncs from the master.</summary>
 /// <param name="Claim">The PVC; null for a pod without a volume.</param>
-public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim, DeletionCause Cause)
+public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeClaim? Claim, DeletionCause Cause)
 {
     /// <summary>
     /// How long to wait for a deleted Node, which may register again under its name after an upgrade.
@@ -25,7 +25,7 @@ public sealed record Renewal(PodObservation Pod, V1PersistentVolumeClaim? Claim,
     public DeletionVerdict Decide(ClusterView view) => ClaimDeletion.Decide(view, Claim, Pod, Cause);
 
     /// <summary>Returns the pending replacement of the pod and its volume; null if the pod keeps its volume.</summary>
-    public static Renewal? Of(ClusterView view, PodObservation pod)
+    public static VolumeReplacement? Of(ClusterView view, PodObservation pod)
     {
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
         return FindCause(view, pod, claim) is { } cause ? new(pod, claim, cause) : null;

@@ -2,7 +2,7 @@ namespace Slotwise.Data.Stores;
 
 /// <summary>A thread-safe store that is reopened when its credentials are rotated.</summary>
 /// <param name="readLogin">Returns the current credentials in any form; null while they are unreadable.</param>
-public sealed class RenewedStore(Func<IStore> open, Func<string?> readLogin) : IStore
+public sealed class ReopeningStore(Func<IStore> open, Func<string?> readLogin) : IStore
 {
     readonly Lock _gate = new();
     string? _login = readLogin();
@@ -21,22 +21,22 @@ public sealed class RenewedStore(Func<IStore> open, Func<string?> readLogin) : I
 
     public bool ListsByName => _store.ListsByName;
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Renew().List(start, token);
+    public IEnumerable<StoredFile> List(string start, CancellationToken token) => GetCurrent().List(start, token);
 
-    public long SizeOf(string name, CancellationToken token) => Renew().SizeOf(name, token);
+    public long SizeOf(string name, CancellationToken token) => GetCurrent().SizeOf(name, token);
 
-    public Stream Read(StoredFile file, CancellationToken token) => Renew().Read(file, token);
+    public Stream Read(StoredFile file, CancellationToken token) => GetCurrent().Read(file, token);
 
     public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
-        Renew().Write(name, largestSize, write, token);
+        GetCurrent().Write(name, largestSize, write, token);
 
     public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
-        Renew().Put(name, content, token);
+        GetCurrent().Put(name, content, token);
 
-    public void Delete(string name, CancellationToken token) => Renew().Delete(name, token);
+    public void Delete(string name, CancellationToken token) => GetCurrent().Delete(name, token);
 
     public void AbortUploads(string start, Func<string, bool> isAbandoned, CancellationToken token) =>
-        Renew().AbortUploads(start, isAbandoned, token);
+        GetCurrent().AbortUploads(start, isAbandoned, token);
 
     public void Dispose()
     {
@@ -44,7 +44,7 @@ public sealed class RenewedStore(Func<IStore> open, Func<string?> readLogin) : I
         _store.Dispose();
     }
 
-    IStore Renew()
+    IStore GetCurrent()
     {
         lock (_gate)
         {
