@@ -53,7 +53,7 @@ public static class ServeJobs
     internal static JobServers ListServers(ClusterView view)
     {
         var seen = view.Observation;
-        var door = view.Members[0].Reference.Endpoint;
+        var endpoint = view.Members[0].Reference.Endpoint;
         var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
                    from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
                    select new JobServer(
@@ -61,8 +61,8 @@ public static class ServeJobs
                        (long?)RedisConfig.MemoryLimit(view.Spec.Resources));
         var present = seen.Pods.Select(pod => new JobServer(pod.Name, (long?)MemoryLimit.LimitOf(pod)));
         return new JobServers(
-            door.Port,
-            door.Tls is { } tls ? tls with { ServerName = null } : null,
+            endpoint.Port,
+            endpoint.Tls is { } tls ? tls with { ServerName = null } : null,
             [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)])
         {
             IsStandby = WriteState.Of(view).Now.Stage == FollowStage.Following,

@@ -87,7 +87,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         return
         [
             .. from address in addresses.Distinct(StringComparer.Ordinal)
-               from endpoint in view.Observation.Doors.Of(address, Trace?.Pod ?? "")
+               from endpoint in view.Observation.Endpoints.Of(address, Trace?.Pod ?? "")
                select endpoint,
         ];
     }

@@ -139,7 +139,7 @@ public sealed record ClusterObservation
     // ---- Redis
 
     /// <summary>The ports and TLS settings with which the operator connects to the servers.</summary>
-    public ServerDoors Doors { get; init; } = ServerDoors.Plain;
+    public ServerEndpoints Endpoints { get; init; } = ServerEndpoints.Plain;
 
     /// <summary>The pods whose servers answered and proved to belong to this cluster.</summary>
     public IEnumerable<PodObservation> Members => Pods.Where(pod => pod.Server is not null);

@@ -57,7 +57,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var labelled = caches.Pods.OwnedBy(key);
         var map = objects.ConfigMaps.FirstOrDefault(map =>
             map.Metadata.Name == ClusterNames.ConfigMap(key.Name) && map.Metadata.IsControlledBy(cluster.Metadata.Uid));
-        var doors = ServerDoors.Of(key, map, secret, time.GetUtcNow());
+        var endpoints = ServerEndpoints.Of(key, map, secret, time.GetUtcNow());
 
         // This stays true after any edit, as a container that restarts in place may bring back a dropped password.
         var arePasswordsEdited = OwnLogin.ReadAll(secret).Any(login => login.Replacements is not null);
@@ -69,7 +69,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, LackingPrograms.Directive,
             SlotStats.Directive,
             .. objects.ConfigMaps.SelectMany(map => CanaryAnnotation.Of(map).Directives),
-            .. doors.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
+            .. endpoints.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);
@@ -80,7 +80,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             || Credentials.OptionalUsers.Any(user => Credentials.InUse(secret, user.Name) is not null);
         var published = PublishedRoutes.Of(cluster, objects);
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
-        var servers = new ServerObserver(redis, uid, doors, credentials, config, listsUsers, cancellationToken)
+        var servers = new ServerObserver(redis, uid, endpoints, credentials, config, listsUsers, cancellationToken)
         {
             WantsCounters = cluster.Spec.Autoscaling is not null,
             NextCredentials = OwnLogin.Read(secret, Credentials.OperatorUser) is { } own && own.Wanted != own.InUse
@@ -103,7 +103,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             EarlierPods = FindEarlierPods(cluster, objects, labelled),
             EndedPods = [.. annotations.Select(entry => entry.PodUid).Where(caches.EndedPods.Contains)],
             Nodes = FindNodes(annotations, pods),
-            Doors = doors,
+            Endpoints = endpoints,
             Published = published,
             Archiver = archiver,
             Gateway = Gateways.Observe(cluster, published),
@@ -117,7 +117,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var isComplete = UnreachablePods.Find(observation).Count == 0 && observation.HadAllSlotsAssigned;
         var details = new DetailObserver(redis, pods, credentials, cancellationToken);
         var keys = details.CountKeysAsync(isComplete);
-        var unknownServers = details.QueryUnknownServersAsync(key, doors);
+        var unknownServers = details.QueryUnknownServersAsync(key, endpoints);
         var missingBytes = details.MeasureMissingBytesAsync();
         var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
         observation = observation.WithAllNodes(new(caches.Nodes.List)) with

@@ -104,7 +104,7 @@ sealed class DetailObserver(
     /// Servers whose hostname or node ID names one of our pods are skipped. They ran in a pod that was replaced, or in
     /// a pod of an earlier cluster of the same name, whose successor has taken the node ID from the volume.
     /// </summary>
-    public async Task<IReadOnlyList<UnknownServer>> QueryUnknownServersAsync(NamespacedName cluster, ServerDoors doors)
+    public async Task<IReadOnlyList<UnknownServer>> QueryUnknownServersAsync(NamespacedName cluster, ServerEndpoints serverEndpoints)
     {
         var addresses = new SortedSet<string>(pods.Select(pod => pod.Address).OfType<string>(), StringComparer.Ordinal);
         var unknown =
@@ -113,7 +113,7 @@ sealed class DetailObserver(
                 && node is { IsInHandshake: false, HasNoAddress: false, Ip.Length: > 0, Port: > 0 }
                 && !addresses.Contains(node.Ip)
                 && new NodeNames(cluster).PodOf(node) is null
-            group doors.OfStranger(node) by node.Id into endpoints
+            group serverEndpoints.OfStranger(node) by node.Id into endpoints
             orderby endpoints.Key
             select AskAsync(endpoints.Key, endpoints.First());
         return await Task.WhenAll(unknown);

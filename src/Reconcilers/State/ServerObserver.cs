@@ -7,14 +7,14 @@ namespace Slotwise.Reconcilers.State;
 /// is a result, not an error.
 /// </summary>
 /// <param name="clusterUid">The cluster to which each server must prove to belong.</param>
-/// <param name="doors">The ports and TLS settings to try.</param>
+/// <param name="serverEndpoints">The ports and TLS settings to try.</param>
 /// <param name="credentials">The operator's login; null while the Secret does not exist.</param>
 /// <param name="config">The CONFIG GET for the directives that a reconcile compares.</param>
 /// <param name="listsUsers">Whether to send ACL LIST too.</param>
 sealed class ServerObserver(
     IRedisServers redis,
     string clusterUid,
-    ServerDoors doors,
+    ServerEndpoints serverEndpoints,
     RedisCredentials? credentials,
     RedisCommand<IReadOnlyDictionary<string, string>> config,
     bool listsUsers,
@@ -53,12 +53,12 @@ sealed class ServerObserver(
 
         try
         {
-            return await doors.AskAsync(pod.Address!, pod.Name, endpoint =>
+            return await serverEndpoints.AskAsync(pod.Address!, pod.Name, endpoint =>
                 AskServerAsync(pod with { Endpoint = endpoint }, redis.Get(endpoint, pod.Uid, credentials)));
         }
         catch (Exception e) when (e is RedisConnectionException or RedisServerException or FormatException)
         {
-            var endpoints = doors.Of(pod.Address!, pod.Name);
+            var endpoints = serverEndpoints.Of(pod.Address!, pod.Name);
             return await AskGateAsync(pod, endpoints) ?? pod with
             {
                 Endpoint = endpoints[0],

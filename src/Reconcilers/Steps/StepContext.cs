@@ -120,7 +120,7 @@ public sealed class StepContext(
     /// </summary>
     public Task<(IRedisSession? Session, string Reason)> OpenAnewAsync(
         ServerReference server,
-        CancellationToken cancellationToken) => observation.Doors.AskAsync(
+        CancellationToken cancellationToken) => observation.Endpoints.AskAsync(
             server.Endpoint.Host,
             server.Pod,
             endpoint => OpenAsync(server with { Endpoint = endpoint }, cancellationToken));

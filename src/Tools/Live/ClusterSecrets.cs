@@ -36,8 +36,8 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
     }
 
     /// <exception cref="UserErrorException">The cluster has TLS, and its CA cannot be read.</exception>
-    public async Task<ServerDoors> GetDoorsAsync(CancellationToken cancellationToken) =>
-        await FindDoorsAsync(await TryReadCredentialsAsync(cancellationToken), cancellationToken)
+    public async Task<ServerEndpoints> GetEndpointsAsync(CancellationToken cancellationToken) =>
+        await FindEndpointsAsync(await TryReadCredentialsAsync(cancellationToken), cancellationToken)
         ?? throw new UserErrorException(
             $"{_name.Name} has TLS, and key ca.crt of Secret {ClusterNames.TlsSecret(resource)} cannot be read: "
             + "give the CA certificates with --ca-file FILE");
@@ -45,24 +45,24 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
     /// <summary>
     /// Returns the connection settings, or null if TLS lacks its CA: no password is sent in the clear.
     /// </summary>
-    public async Task<ServerDoors?> FindDoorsAsync(V1Secret? credentials, CancellationToken cancellationToken)
+    public async Task<ServerEndpoints?> FindEndpointsAsync(V1Secret? credentials, CancellationToken cancellationToken)
     {
         if (tls is not null)
         {
             // Servers keep their certificates for a while after spec.tls is removed.
             return resource.Spec.Tls is not null || TlsFiles.Of(credentials).Ids.Any()
-                ? new ServerDoors(_name, [tls])
+                ? new ServerEndpoints(_name, [tls])
                 : throw new UserErrorException($"--ca-file: {_name.Name} has no TLS (spec.tls is not set): leave the option out");
         }
 
         if (TlsFiles.Of(credentials).Ids.Any())
         {
-            return ServerDoors.Of(_name, await TryReadAsync<V1ConfigMap>(ClusterNames.ConfigMap(_name.Name), cancellationToken), credentials, DateTimeOffset.UtcNow);
+            return ServerEndpoints.Of(_name, await TryReadAsync<V1ConfigMap>(ClusterNames.ConfigMap(_name.Name), cancellationToken), credentials, DateTimeOffset.UtcNow);
         }
 
         if (credentials is not null || ClusterNames.TlsSecret(resource) is not { } name)
         {
-            return ServerDoors.Plain;
+            return ServerEndpoints.Plain;
         }
 
         var moreRoots = resource.Spec.Tls!.CaSecret is { } roots
@@ -70,7 +70,7 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
             : null;
         return await TryReadAsync<V1Secret>(name, cancellationToken) is { } secret
             && ServerCertificate.Read(secret, [], out _, moreRoots) is { } read
-            ? new ServerDoors(_name, [new RedisTls(read.Authorities) { Certificate = new ClientCertificate(read.Certificate, read.Key) }])
+            ? new ServerEndpoints(_name, [new RedisTls(read.Authorities) { Certificate = new ClientCertificate(read.Certificate, read.Key) }])
             : null;
     }
 

@@ -19,7 +19,7 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
         await pods.ListAsync(cancellationToken);
 
         using var tunnels = new Tunnels(api.Client, cluster.Namespace);
-        var dialer = new PodDialer(api, tunnels, cluster, tls, await api.AskAsync((_, token) => secrets.GetDoorsAsync(token), cancellationToken));
+        var dialer = new PodDialer(api, tunnels, cluster, tls, await api.AskAsync((_, token) => secrets.GetEndpointsAsync(token), cancellationToken));
         var members = new LiveMembers(cluster, pods, dialer);
         var trouble = await TryOutAsync(members, cancellationToken);
 

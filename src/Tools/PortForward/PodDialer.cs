@@ -8,19 +8,19 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>Connects to the server of a pod through the API server, with TLS where the cluster has it.</summary>
-sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, RedisTls? tls, ServerDoors doors)
+sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, RedisTls? tls, ServerEndpoints endpoints)
 {
     static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
 
     /// <summary>The minimum interval for rereading the TLS Secrets after a failure.</summary>
-    static readonly TimeSpan DoorsLast = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan EndpointsCacheTime = TimeSpan.FromSeconds(2);
 
     // Cached because loading certificates is expensive, and redis-cli -c reconnects at every redirection.
     readonly ConcurrentDictionary<RedisEndpoint, SslClientAuthenticationOptions> _loaded = [];
     readonly Lock _lock = new();
-    Task<ServerDoors>? _reading;
+    Task<ServerEndpoints>? _reading;
     long _readAt;
-    ServerDoors _doors = doors;
+    ServerEndpoints _endpoints = endpoints;
 
     /// <summary>Returns a connection on which the server has answered.</summary>
     /// <exception cref="PodAwayException">The pod or its server is not there.</exception>
@@ -31,7 +31,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         deadline.CancelAfter(ConnectWithin);
         try
         {
-            return await DialAnyDoorAsync(pod, deadline.Token);
+            return await DialAnyEndpointAsync(pod, deadline.Token);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
@@ -61,14 +61,14 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
     static bool IsAboutTls(RedisConnectionException error) =>
         error.InnerException is AuthenticationException or CryptographicException || error.InnerException?.InnerException is CryptographicException;
 
-    async Task<Stream> GreetAsync(Stream server, RedisEndpoint door, CancellationToken cancellationToken)
+    async Task<Stream> GreetAsync(Stream server, RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
-            if (door.Tls is not null)
+            if (endpoint.Tls is not null)
             {
                 server = new SslStream(server);
-                await ((SslStream)server).AuthenticateAsClientAsync(_loaded.GetOrAdd(door, door.Tls.For), cancellationToken);
+                await ((SslStream)server).AuthenticateAsClientAsync(_loaded.GetOrAdd(endpoint, endpoint.Tls.For), cancellationToken);
             }
 
             await Knock.AskAsync(server, cancellationToken);
@@ -85,30 +85,30 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         new($"pod {pod} cannot be reached ({cause}): if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}", error);
 
     // TLS may have been switched on or off, or its CA changed, since the Secrets were read.
-    async Task<Stream> DialAnyDoorAsync(string pod, CancellationToken cancellationToken)
+    async Task<Stream> DialAnyEndpointAsync(string pod, CancellationToken cancellationToken)
     {
-        var tried = _doors;
+        var tried = _endpoints;
         try
         {
-            return await tried.AskAsync(pod, pod, door => DialAsync(pod, door, cancellationToken));
+            return await tried.AskAsync(pod, pod, endpoint => DialAsync(pod, endpoint, cancellationToken));
         }
         catch (RedisConnectionException) when (tls is null)
         {
-            var current = _doors = await ReadDoorsAsync().WaitAsync(cancellationToken);
+            var current = _endpoints = await ReadEndpointsAsync().WaitAsync(cancellationToken);
             if (current.Of(pod, pod).SequenceEqual(tried.Of(pod, pod)))
             {
                 throw;
             }
 
-            return await current.AskAsync(pod, pod, door => DialAsync(pod, door, cancellationToken));
+            return await current.AskAsync(pod, pod, endpoint => DialAsync(pod, endpoint, cancellationToken));
         }
     }
 
-    Task<ServerDoors> ReadDoorsAsync()
+    Task<ServerEndpoints> ReadEndpointsAsync()
     {
         lock (_lock)
         {
-            if (_reading is null || (_reading.IsCompleted && TimeProvider.System.GetElapsedTime(_readAt) > DoorsLast))
+            if (_reading is null || (_reading.IsCompleted && TimeProvider.System.GetElapsedTime(_readAt) > EndpointsCacheTime))
             {
                 _readAt = TimeProvider.System.GetTimestamp();
                 _reading = ReadAsync();
@@ -117,19 +117,19 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
             return _reading;
         }
 
-        async Task<ServerDoors> ReadAsync() =>
-            await new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, CancellationToken.None), tls).GetDoorsAsync(CancellationToken.None);
+        async Task<ServerEndpoints> ReadAsync() =>
+            await new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, CancellationToken.None), tls).GetEndpointsAsync(CancellationToken.None);
     }
 
-    async Task<Stream> DialAsync(string pod, RedisEndpoint door, CancellationToken cancellationToken)
+    async Task<Stream> DialAsync(string pod, RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
-            return await tunnels.ConnectAsync(pod, door.Port, (server, token) => GreetAsync(server, door, token), cancellationToken);
+            return await tunnels.ConnectAsync(pod, endpoint.Port, (server, token) => GreetAsync(server, endpoint, token), cancellationToken);
         }
         catch (Exception error) when (error is IOException or AuthenticationException or CryptographicException)
         {
-            throw new RedisConnectionException(door, error.Message, error) { IsRefused = error.Message.Contains("refused", StringComparison.OrdinalIgnoreCase) };
+            throw new RedisConnectionException(endpoint, error.Message, error) { IsRefused = error.Message.Contains("refused", StringComparison.OrdinalIgnoreCase) };
         }
     }
 }

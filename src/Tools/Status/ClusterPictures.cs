@@ -34,13 +34,13 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
             cancellationToken);
         var secrets = new ClusterSecrets(live.Api.Client, resource, Tls);
         var secret = await secrets.TryReadCredentialsAsync(cancellationToken);
-        var doors = await secrets.FindDoorsAsync(secret, cancellationToken);
+        var endpoints = await secrets.FindEndpointsAsync(secret, cancellationToken);
         var login = Credentials.ForOperator(secret) ?? Login ?? await secrets.TryReadLoginAsync(cancellationToken);
         var known = live.Forward;
         return await live.AskAsync(pods.Items, async () =>
         {
             var read = await Task.WhenAll(pods.Items.OrderByDescending(IsReady)
-                .Select((pod, place) => ReadPodAsync(pod, doors, login, place < MostAsked, cancellationToken)));
+                .Select((pod, place) => ReadPodAsync(pod, endpoints, login, place < MostAsked, cancellationToken)));
             var picture = new ClusterPicture(resource, [.. read.OrderBy(pod => (pod.Shard, pod.Ordinal))])
             {
                 Age = TimeProvider.System.GetUtcNow() - resource.Metadata.CreationTimestamp,
@@ -66,7 +66,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
     public async Task<RedisCredentials?> FindClientLoginAsync(CancellationToken cancellationToken)
     {
         var secrets = new ClusterSecrets(live.Api.Client, await ReadResourceAsync(cancellationToken), Tls);
-        await secrets.GetDoorsAsync(cancellationToken);
+        await secrets.GetEndpointsAsync(cancellationToken);
         return Login ?? await secrets.TryReadLoginAsync(cancellationToken) ?? (secrets.Password is { } source
             ? throw new UserErrorException($"clients of {live.Name.Name} need a password, and key {source.Key} of Secret {source.Name} cannot be read or is empty: give it with --password-file FILE")
             : null);
@@ -91,7 +91,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) ?? false;
 
     async Task<PodPicture> ReadPodAsync(
-        V1Pod pod, ServerDoors? doors, RedisCredentials? login, bool isAsked, CancellationToken cancellationToken)
+        V1Pod pod, ServerEndpoints? endpoints, RedisCredentials? login, bool isAsked, CancellationToken cancellationToken)
     {
         var name = pod.Metadata.Name ?? "";
         var isReady = IsReady(pod);
@@ -99,12 +99,12 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         {
             MemoryLimit = (long?)RedisConfig.MemoryLimit(PodTemplates.RedisOf(new() { Spec = pod.Spec })?.Resources),
         };
-        if (doors is null || pod.Status?.PodIP is not { Length: > 0 } address)
+        if (endpoints is null || pod.Status?.PodIP is not { Length: > 0 } address)
         {
             return picture;
         }
 
-        picture = picture with { Endpoint = doors.Of(address, name)[0] };
+        picture = picture with { Endpoint = endpoints.Of(address, name)[0] };
         if (!isAsked)
         {
             return picture;
@@ -113,7 +113,7 @@ sealed class ClusterPictures(LiveCluster live) : IAsyncDisposable
         var info = ServerCommands.Info("replication", "memory", "keyspace");
         try
         {
-            return await doors.AskAsync(address, name, async endpoint =>
+            return await endpoints.AskAsync(address, name, async endpoint =>
             {
                 var replies = await live.Redis.Get(endpoint, pod.Metadata.Uid ?? "", login).ExecuteAsync([ClusterCommands.Nodes, info], AnswerWithin, cancellationToken);
                 var nodes = ClusterCommands.Nodes.Read(replies[0]);

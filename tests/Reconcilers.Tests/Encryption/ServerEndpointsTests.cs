@@ -8,7 +8,7 @@ using static Slotwise.Reconcilers.Tests.Encryption.GivenTls;
 namespace Slotwise.Reconcilers.Tests.Encryption;
 
 /// <summary>When the operator's password may travel in the clear.</summary>
-public sealed class ServerDoorsTests
+public sealed class ServerEndpointsTests
 {
     [Theory]
     [InlineData(1, true, true)]
@@ -23,7 +23,7 @@ public sealed class ServerDoorsTests
             PlainUntil = minutesSinceSwitch is { } minutes ? Given.Now.AddMinutes(-minutes) : null,
         };
         var seen = Given.Cluster(1).OffersTls(First).StartsWith(justRenewed).Build().Observation;
-        var doors = ServerDoors.Of(seen.Key, seen.Objects.ConfigMaps[0], seen.CredentialsSecret, Given.Now);
+        var doors = ServerEndpoints.Of(seen.Key, seen.Objects.ConfigMaps[0], seen.CredentialsSecret, Given.Now);
 
         var last = await Assert.ThrowsAsync<RedisConnectionException>(() => doors.AskAsync<bool>(
             "10.0.0.1", "orders-0-0", door => throw new RedisConnectionException(door, "") { IsRefused = isClosed }));

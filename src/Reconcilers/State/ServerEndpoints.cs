@@ -6,16 +6,16 @@ namespace Slotwise.Reconcilers.State;
 /// have started from the previous configuration.
 /// </summary>
 /// <param name="ways">The TLS settings to try, in order; null stands for the plaintext port.</param>
-public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?> ways)
+public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisTls?> ways)
 {
     /// <summary>Connects only to the plaintext port.</summary>
-    public static readonly ServerDoors Plain = new(default, [null]);
+    public static readonly ServerEndpoints Plain = new(default, [null]);
 
     /// <summary>Whether servers may have TLS.</summary>
     public bool HaveCertificates => ways.Any(way => way is not null);
 
     /// <summary>Derives the endpoints to try from the ConfigMap and the credentials Secret, if they exist.</summary>
-    public static ServerDoors Of(NamespacedName cluster, V1ConfigMap? map, V1Secret? secret, DateTimeOffset now)
+    public static ServerEndpoints Of(NamespacedName cluster, V1ConfigMap? map, V1Secret? secret, DateTimeOffset now)
     {
         var (config, files) = (TlsConfig.Of(map), TlsFiles.Of(secret));
         if (config?.Settings is null && !files.Ids.Any())
@@ -31,7 +31,7 @@ public sealed class ServerDoors(NamespacedName cluster, IReadOnlyList<RedisTls?>
             Pinned = string.Join('\n', certificates.Select(certificate => certificate?.Certificate)),
         };
         var encrypted = certificates.Append(null).Select(certificate => tls with { Certificate = certificate });
-        return new ServerDoors(
+        return new ServerEndpoints(
             cluster,
             map is null || config?.PlainUntil + ConfigMaps.FilesAreUpdatedWithin > now ? [.. encrypted, null]
             : config?.Settings is null ? [null, .. encrypted]
