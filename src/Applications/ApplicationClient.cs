@@ -9,7 +9,7 @@ namespace Slotwise.Applications;
 /// </summary>
 public sealed class ApplicationClient : IAsyncDisposable
 {
-    const int MostAtOnce = 1000;
+    const int MaxBatchSize = 1000;
 
     readonly MembershipWatch _watch;
     readonly TimeSpan _timeout;
@@ -46,14 +46,14 @@ public sealed class ApplicationClient : IAsyncDisposable
     public RedisEndpoint? MasterOf(int slot) => _watch.Membership.MasterOf(slot)?.Endpoint;
 
     public async Task<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default) =>
-        (await AskAsync(command, RedisCallOptions.Default, cancellationToken)).Reply;
+        (await ExecuteWithServerAsync(command, RedisCallOptions.Default, cancellationToken)).Reply;
 
     /// <summary>Returns one reply per command, which may be an error. The commands may run in any order.</summary>
     public async Task<IReadOnlyList<RespValue>> ExecuteAsync(
         IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken = default)
     {
         List<RespValue> replies = [];
-        foreach (var some in commands.Chunk(MostAtOnce))
+        foreach (var some in commands.Chunk(MaxBatchSize))
         {
             replies.AddRange(await Task.WhenAll(some.Select(command => ReplyOrErrorAsync(command, cancellationToken))));
         }
@@ -62,7 +62,7 @@ public sealed class ApplicationClient : IAsyncDisposable
     }
 
     /// <summary>Executes a command, and also returns the announced address of the server that replied.</summary>
-    public async Task<(RespValue Reply, RedisEndpoint Server)> AskAsync(
+    public async Task<(RespValue Reply, RedisEndpoint Server)> ExecuteWithServerAsync(
         RedisCommand command, RedisCallOptions options, CancellationToken cancellationToken = default)
     {
         var start = Stopwatch.GetTimestamp();
@@ -103,10 +103,10 @@ public sealed class ApplicationClient : IAsyncDisposable
     Task<Attempt> RetryAsync(
         Attempt first, RedisCommand command, RedisCallOptions options, long start, CancellationToken cancellationToken)
     {
-        var ofMaster = options with { ReadFrom = ReadFrom.Master };
+        var masterOptions = options with { ReadFrom = ReadFrom.Master };
         return CommandRetry.RunAsync(
             first,
-            () => AttemptAsync(command, ofMaster).WaitAsync(cancellationToken),
+            () => AttemptAsync(command, masterOptions).WaitAsync(cancellationToken),
             options.IsIdempotent,
             () => _timeout - Stopwatch.GetElapsedTime(start),
             cancellationToken);
@@ -128,7 +128,7 @@ public sealed class ApplicationClient : IAsyncDisposable
 
         if (attempt.IsTransient)
         {
-            _watch.LookSoon();
+            _watch.RequestRefresh();
         }
 
         return attempt;

@@ -13,5 +13,5 @@ sealed record Attempt(ListedMember Server, RespValue Reply, RedisException? Fail
     public bool IsTransient => Failure is RedisConnectionException
         or RedisServerException { Code: "MOVED" or "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "MASTERDOWN" };
 
-    public bool IsUncertain => Failure is RedisConnectionException { MayHaveBeenCarriedOut: true };
+    public bool IsUncertain => Failure is RedisConnectionException { MayHaveExecuted: true };
 }

@@ -6,7 +6,7 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
     static readonly RedisCommand Echo = new("ECHO", "");
     static readonly RedisCommand Slots = new("CLUSTER", "SLOTS");
 
-    readonly NodesFromSlots _nodes = new();
+    readonly ClusterNodesFromSlots _nodes = new();
 
     /// <summary>Whether the user may send ECHO; false once a seed has denied it.</summary>
     public bool MayEcho { get; private set; } = true;
@@ -15,7 +15,7 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
     public async Task<Membership> DiscoverAsync(IEnumerable<RedisEndpoint> seeds, CancellationToken cancellationToken)
     {
         using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var answers = seeds.Select(seed => AskAsync(seed, found.Token)).ToList();
+        var answers = seeds.Select(seed => QuerySeedAsync(seed, found.Token)).ToList();
         await foreach (var answer in Task.WhenEach(answers))
         {
             if (answer.IsCompletedSuccessfully && await answer is { HasSlots: true } membership)
@@ -48,7 +48,7 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
             }
 
             var stream = connection.TakeStream();
-            return isFromSlots || !MayEcho ? new FewRightsStream(stream, member.Endpoint, _nodes) : stream;
+            return isFromSlots || !MayEcho ? new RestrictedUserStream(stream, member.Endpoint, _nodes) : stream;
         }
         catch
         {
@@ -57,7 +57,7 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
         }
     }
 
-    async Task<Membership> AskAsync(RedisEndpoint seed, CancellationToken cancellationToken)
+    async Task<Membership> QuerySeedAsync(RedisEndpoint seed, CancellationToken cancellationToken)
     {
         await using var connection = await ConnectAsync(seed, cancellationToken);
         if (await connection.ExecuteAsync([Echo], cancellationToken) is [{ ErrorCode: "NOPERM" }])
@@ -69,7 +69,7 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
     }
 
     async Task<ClusterNodesTable> ReadTableAsync(
-        RedisConnection connection, RedisEndpoint asked, CancellationToken cancellationToken)
+        RedisConnection connection, RedisEndpoint queried, CancellationToken cancellationToken)
     {
         try
         {
@@ -78,7 +78,7 @@ sealed class Dialer(RedisCredentials? credentials, ApplicationClientOptions opti
         catch (RedisServerException refusal) when (refusal.Code == "NOPERM")
         {
             var slots = await connection.ExecuteAsync(Slots, cancellationToken);
-            return ClusterNodesTable.Parse(_nodes.Write(slots, asked));
+            return ClusterNodesTable.Parse(_nodes.Write(slots, queried));
         }
     }
 

@@ -6,7 +6,7 @@ namespace Slotwise.Applications;
 /// <summary>Configures and connects StackExchange.Redis.</summary>
 static class LibrarySetup
 {
-    static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan InitialTimeout = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// Disables commands that the library does not need, as HELLO and ECHO suffice. An application's user is often
@@ -15,7 +15,7 @@ static class LibrarySetup
     static readonly Library.CommandMap Commands =
         Library.CommandMap.Create(["CLIENT", "CONFIG", "INFO", "PING", "SENTINEL", "TIME"], available: false);
 
-    /// <summary>The map without ECHO. The library sends TIME, which <see cref="FewRightsStream"/> can answer.</summary>
+    /// <summary>The map without ECHO. The library sends TIME, which <see cref="RestrictedUserStream"/> can answer.</summary>
     static readonly Library.CommandMap CommandsWithoutEcho =
         Library.CommandMap.Create(["CLIENT", "CONFIG", "INFO", "PING", "SENTINEL", "ECHO"], available: false);
 
@@ -27,7 +27,7 @@ static class LibrarySetup
         Membership membership, Dialer dialer, RedisConnectionOptions options, CancellationToken cancellationToken)
     {
         var longestDial = options.ConnectTimeout + (3 * options.CommandTimeout);
-        var wait = FirstWait;
+        var wait = InitialTimeout;
         var pipeline = new ResiliencePipelineBuilder<Connection?>()
             .AddRetry(new RetryStrategyOptions<Connection?>
             {

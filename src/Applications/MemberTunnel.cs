@@ -44,7 +44,7 @@ sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Config
     }
 
     /// <summary>Closes the connections to a member. The library then opens new ones.</summary>
-    public void HangUp(ListedMember member)
+    public void Disconnect(ListedMember member)
     {
         foreach (var type in Enum.GetValues<Library.ConnectionType>())
         {

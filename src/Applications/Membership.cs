@@ -11,7 +11,7 @@ sealed class Membership
 {
     readonly ClusterNodesTable _table;
 
-    public Membership(ClusterNodesTable table, RedisEndpoint asked)
+    public Membership(ClusterNodesTable table, RedisEndpoint queried)
     {
         _table = table;
 
@@ -20,7 +20,7 @@ sealed class Membership
             from node in table.Nodes
             where !node.IsInHandshake && !node.HasNoAddress
             orderby node.IsMyself descending, node.IsLinkUp descending
-            select Describe(node, asked);
+            select Describe(node, queried);
         Members = [.. listed.DistinctBy(member => member.Address)];
         Masters = [.. Members.Where(OwnsSlots)];
     }
@@ -48,14 +48,14 @@ sealed class Membership
 
     public bool SharesServerWith(Membership other) => other.Members.Any(member => _table.Find(member.Id) is not null);
 
-    static ListedMember Describe(ClusterNode node, RedisEndpoint asked)
+    static ListedMember Describe(ClusterNode node, RedisEndpoint queried)
     {
         // A server that has never met another does not know its address.
-        var host = node.Ip.Length > 0 ? node.Ip : asked.Host;
+        var host = node.Ip.Length > 0 ? node.Ip : queried.Host;
         EndPoint address = IPAddress.TryParse(host, out var ip)
             ? new IPEndPoint(ip, node.Port)
             : new DnsEndPoint(host, node.Port);
-        var tls = asked.Tls is null ? null : asked.Tls with { ServerName = null };
+        var tls = queried.Tls is null ? null : queried.Tls with { ServerName = null };
         var name = tls is not null && node.Hostname.Length > 0 ? node.Hostname : host;
         return new ListedMember(node.Id, address, new RedisEndpoint(name, node.Port) { Tls = tls });
     }

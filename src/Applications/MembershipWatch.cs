@@ -10,9 +10,9 @@ sealed class MembershipWatch(
     Membership first, IReadOnlyList<RedisEndpoint> seeds, Dialer dialer, ApplicationClientOptions options)
     : IAsyncDisposable
 {
-    static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(50);
-    static readonly TimeSpan BetweenSearches = TimeSpan.FromMilliseconds(250);
-    static readonly TimeSpan BetweenChecks = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     readonly Channel<bool> _requests = Channel.CreateBounded<bool>(1);
     readonly CancellationTokenSource _stopping = new();
@@ -27,14 +27,14 @@ sealed class MembershipWatch(
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await ReplaceAsync(Membership, cancellationToken);
-        _watching = Task.WhenAll(LookOnRequestAsync(), LookForMissingServersAsync());
+        _watching = Task.WhenAll(RefreshOnRequestAsync(), PollMissingServersAsync());
     }
 
-    public void LookSoon() => _requests.Writer.TryWrite(true);
+    public void RequestRefresh() => _requests.Writer.TryWrite(true);
 
     public async Task<T> UseAsync<T>(Func<Multiplexer, Task<T>> useAsync)
     {
-        var multiplexer = Hold();
+        var multiplexer = Acquire();
         try
         {
             return await useAsync(multiplexer);
@@ -66,7 +66,7 @@ sealed class MembershipWatch(
         _stopping.Dispose();
     }
 
-    async Task LookOnRequestAsync()
+    async Task RefreshOnRequestAsync()
     {
         await foreach (var _ in _requests.Reader.ReadAllAsync(_stopping.Token))
         {
@@ -79,19 +79,19 @@ sealed class MembershipWatch(
                 _replacing = TryReplaceAsync(Membership);
             }
 
-            await Task.Delay(seen is null ? BetweenSearches : BetweenLooks, _stopping.Token);
+            await Task.Delay(seen is null ? SearchInterval : PollInterval, _stopping.Token);
         }
     }
 
     /// <summary>Polls while a server is unreachable, so its replacement is connected before it is promoted.</summary>
-    async Task LookForMissingServersAsync()
+    async Task PollMissingServersAsync()
     {
-        using var timer = new PeriodicTimer(BetweenChecks);
+        using var timer = new PeriodicTimer(CheckInterval);
         while (await timer.WaitForNextTickAsync(_stopping.Token))
         {
-            if (!await UseAsync(multiplexer => Task.FromResult(multiplexer.ReachesAll)))
+            if (!await UseAsync(multiplexer => Task.FromResult(multiplexer.IsFullyConnected)))
             {
-                LookSoon();
+                RequestRefresh();
             }
         }
     }
@@ -130,18 +130,18 @@ sealed class MembershipWatch(
         var (redis, tunnel) =
             await LibrarySetup.ConnectAsync(membership, dialer, options.Connection, cancellationToken);
 
-        redis.ConnectionRestored += (_, _) => LookSoon();
-        redis.HashSlotMoved += (_, _) => LookSoon();
+        redis.ConnectionRestored += (_, _) => RequestRefresh();
+        redis.HashSlotMoved += (_, _) => RequestRefresh();
         await SwitchToAsync(new Multiplexer(membership, redis, tunnel));
-        LookSoon();
+        RequestRefresh();
     }
 
-    Multiplexer Hold()
+    Multiplexer Acquire()
     {
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_current is null, this);
-            _current.Hold();
+            _current.AddReference();
             return _current;
         }
     }

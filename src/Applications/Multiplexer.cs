@@ -10,7 +10,7 @@ namespace Slotwise.Applications;
 /// </summary>
 sealed class Multiplexer
 {
-    static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The current command's profiling session, the only way to learn which server replied.</summary>
     static readonly ThreadLocal<ProfilingSession?> Profile = new();
@@ -21,7 +21,7 @@ sealed class Multiplexer
     /// <summary>The order for topology queries: the latest redirect target first, the latest to fail last.</summary>
     readonly ConcurrentDictionary<ListedMember, long> _ranks = [];
     long _lastRank;
-    int _holders = 1;
+    int _references = 1;
 
     public Multiplexer(Membership membership, Library.ConnectionMultiplexer redis, MemberTunnel tunnel)
     {
@@ -33,14 +33,14 @@ sealed class Multiplexer
 
     public Membership Membership { get; }
 
-    public bool ReachesAll => Membership.Members.All(IsConnected);
+    public bool IsFullyConnected => Membership.Members.All(IsConnected);
 
-    public void Hold() => Interlocked.Increment(ref _holders);
+    public void AddReference() => Interlocked.Increment(ref _references);
 
     /// <summary>Drops a reference; the creator has the first. The last one closes it, so no reply is lost.</summary>
     public async ValueTask ReleaseAsync()
     {
-        if (Interlocked.Decrement(ref _holders) == 0)
+        if (Interlocked.Decrement(ref _references) == 0)
         {
             await _redis.CloseAsync(allowCommandsToComplete: false);
             await _redis.DisposeAsync();
@@ -54,11 +54,11 @@ sealed class Multiplexer
         try
         {
             var result = await StartAsync(command, from, profile);
-            return Conclude(command, profile, LibraryForms.ReplyOf(result), error: null);
+            return ToAttempt(command, profile, LibraryConversions.ReplyOf(result), error: null);
         }
-        catch (Exception error) when (LibraryForms.IsFailure(error))
+        catch (Exception error) when (LibraryConversions.IsFailure(error))
         {
-            return Conclude(command, profile, RespValue.Null, error);
+            return ToAttempt(command, profile, RespValue.Null, error);
         }
     }
 
@@ -75,7 +75,7 @@ sealed class Multiplexer
             messages.OnMessage(message => receive(message.Message));
             return true;
         }
-        catch (Exception error) when (LibraryForms.IsFailure(error))
+        catch (Exception error) when (LibraryConversions.IsFailure(error))
         {
             return false;
         }
@@ -86,12 +86,12 @@ sealed class Multiplexer
     {
         foreach (var member in Membership.Members.OrderBy(_ranks.GetValueOrDefault).Where(IsConnected))
         {
-            if (await TryAskAsync(member, cancellationToken) is { HasSlots: true } seen && seen.Epoch >= epoch)
+            if (await TryQueryAsync(member, cancellationToken) is { HasSlots: true } seen && seen.Epoch >= epoch)
             {
                 return seen;
             }
 
-            AskLast(member);
+            RankLast(member);
         }
 
         return null;
@@ -103,7 +103,7 @@ sealed class Multiplexer
         Profile.Value = profile;
         try
         {
-            return _redis.GetDatabase().ExecuteAsync(command.ArgumentText(0), LibraryForms.ArgumentsOf(command), flags);
+            return _redis.GetDatabase().ExecuteAsync(command.ArgumentText(0), LibraryConversions.ArgumentsOf(command), flags);
         }
         finally
         {
@@ -111,23 +111,23 @@ sealed class Multiplexer
         }
     }
 
-    async Task<Membership?> TryAskAsync(ListedMember member, CancellationToken cancellationToken)
+    async Task<Membership?> TryQueryAsync(ListedMember member, CancellationToken cancellationToken)
     {
         try
         {
             // Send a raw command: the library's CLUSTER NODES method would reapply a stale CLUSTER SLOTS reply.
             var server = _redis.GetServer(member.Address);
             await server.ClusterSlotsAsync(Library.CommandFlags.FireAndForget); // for FewRightsStream
-            var reply = await server.ExecuteAsync("CLUSTER", "NODES").WaitAsync(AnswersWithin, cancellationToken);
-            return new Membership(ClusterNodesTable.Parse(LibraryForms.TextOf(reply)), member.Endpoint);
+            var reply = await server.ExecuteAsync("CLUSTER", "NODES").WaitAsync(QueryTimeout, cancellationToken);
+            return new Membership(ClusterNodesTable.Parse(LibraryConversions.TextOf(reply)), member.Endpoint);
         }
-        catch (Exception error) when (LibraryForms.IsFailure(error))
+        catch (Exception error) when (LibraryConversions.IsFailure(error))
         {
             return null;
         }
     }
 
-    Attempt Conclude(RedisCommand command, ProfilingSession profile, RespValue reply, Exception? error)
+    Attempt ToAttempt(RedisCommand command, ProfilingSession profile, RespValue reply, Exception? error)
     {
         var hops = profile.FinishProfiling().ToList();
         var redirected = hops.Find(hop => hop.RetransmissionOf is not null);
@@ -139,26 +139,26 @@ sealed class Multiplexer
         // The tunnel connects only to members, so a command that was redirected to another name was never sent there.
         var isStranded = redirected is not null && Membership.At(redirected.EndPoint) is null;
         var failure = error is null ? null
-            : isStranded ? LibraryForms.MovedAwayFrom(server.Endpoint)
-            : LibraryForms.FailureOf(error, command, server.Endpoint);
+            : isStranded ? LibraryConversions.MovedAwayFrom(server.Endpoint)
+            : LibraryConversions.FailureOf(error, command, server.Endpoint);
         var attempt = new Attempt(server, reply, failure)
         {
-            Redirects = (redirected is null ? 0 : 1) + (LibraryForms.IsRedirection(error) ? 1 : 0),
+            Redirects = (redirected is null ? 0 : 1) + (LibraryConversions.IsRedirection(error) ? 1 : 0),
             FollowedAsk = redirected?.RetransmissionReason == Library.RetransmissionReasonType.Ask,
         };
         if (attempt.IsTransient)
         {
-            AskLast(server);
+            RankLast(server);
         }
         else if (redirected is not null)
         {
-            AskFirst(server);
+            RankFirst(server);
         }
 
         // Disconnect, or a late MOVED would make the library resend the command after newer writes.
         if (failure is RedisTimeoutException)
         {
-            _tunnel.HangUp(server);
+            _tunnel.Disconnect(server);
         }
 
         return attempt;
@@ -166,7 +166,7 @@ sealed class Multiplexer
 
     bool IsConnected(ListedMember member) => _redis.GetServer(member.Address).IsConnected;
 
-    void AskFirst(ListedMember member) => _ranks[member] = -Interlocked.Increment(ref _lastRank);
+    void RankFirst(ListedMember member) => _ranks[member] = -Interlocked.Increment(ref _lastRank);
 
-    void AskLast(ListedMember member) => _ranks[member] = Interlocked.Increment(ref _lastRank);
+    void RankLast(ListedMember member) => _ranks[member] = Interlocked.Increment(ref _lastRank);
 }

@@ -6,24 +6,24 @@ namespace Slotwise.Data;
 static class Blocking
 {
     /// <summary>The reply timeout, which is the only way to detect a network partition.</summary>
-    public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
     public static T Await<T>(this Task<T> task) => task.GetAwaiter().GetResult();
 
     public static void Await(this Task task) => task.GetAwaiter().GetResult();
 
-    public static void Sleep(this IPorts ports, TimeSpan time, CancellationToken token)
+    public static void Sleep(this IPlatform platform, TimeSpan time, CancellationToken token)
     {
-        ports.Rest(time, token);
+        platform.Wait(time, token);
         token.ThrowIfCancellationRequested();
     }
 
-    public static Server Connect(this IPorts ports, ServerAddress address, CancellationToken token) =>
-        Server.ConnectAsync(address, ports, token).Await();
+    public static Server Connect(this IPlatform platform, ServerAddress address, CancellationToken token) =>
+        Server.ConnectAsync(address, platform, token).Await();
 
     /// <summary>Sends commands. Error replies are returned, not thrown.</summary>
     public static IReadOnlyList<RespValue> Send(this Server server, RedisCommand[] commands, CancellationToken token) =>
-        server.SendAsync(commands, AnswerWithin, token).Await();
+        server.SendAsync(commands, ReplyTimeout, token).Await();
 
     /// <summary>Whether a command was denied. Managed services vary the text, but use only these codes.</summary>
     public static bool IsForbidden(this RespValue reply) => reply.ErrorCode is "ERR" or "NOPERM";
@@ -31,7 +31,7 @@ static class Blocking
     public static RespValue Run(this Server server, RedisCommand command, CancellationToken token) =>
         server.Check(command.Name, server.Send([command], token)[0]);
 
-    public static T Ask<T>(this Server server, RedisCommand<T> command, CancellationToken token) =>
+    public static T Query<T>(this Server server, RedisCommand<T> command, CancellationToken token) =>
         command.Read(server.Run(command, token));
 
     public static long CountKeys(this Server server, SlotSet slots, CancellationToken token) =>
@@ -49,7 +49,7 @@ static class Blocking
         var cursor = "0";
         do
         {
-            (cursor, var keys) = server.Ask(ModuleCommands.Scan(cursor, count), token);
+            (cursor, var keys) = server.Query(ModuleCommands.Scan(cursor, count), token);
             yield return [.. keys.Where(key => !FollowKeys.IsOwn(key.Bytes)).Select(key => key.Bytes.ToArray())];
         }
         while (cursor != "0");

@@ -10,7 +10,7 @@ public sealed class TransferException(Failure reason, string message, Exception?
     public bool IsTransient => reason is Failure.Interrupted or Failure.StoreUnavailable;
 
     /// <summary>Whether the user can resolve the failure by giving approval.</summary>
-    public bool IsQuestion { get; init; }
+    public bool NeedsApproval { get; init; }
 
     /// <summary>Whether the file is in an archive tier, from which only the user can bring it back.</summary>
     public bool IsArchived { get; init; }
@@ -34,7 +34,7 @@ public sealed class TransferException(Failure reason, string message, Exception?
     }
 
     /// <summary>Returns the same failure, prefixed with the name of the file or server.</summary>
-    public TransferException In(string place) => new(reason, $"{place}: {Message}", this);
+    public TransferException WithLocation(string location) => new(reason, $"{location}: {Message}", this);
 }
 
 /// <summary>The kinds of failure. Their names are used as the reasons of status conditions.</summary>

@@ -8,19 +8,19 @@ namespace Slotwise.Data;
 static class Workers
 {
     /// <summary>How many files are read at a time. Each reader holds a few megabytes.</summary>
-    public const int Readers = 3;
+    public const int MaxReaders = 3;
 
-    const int Attempts = 4;
+    const int MaxAttempts = 4;
 
     /// <summary>Processes items in parallel. The first failure cancels the others, and is rethrown.</summary>
     public static async Task<TResult[]> RunAsync<T, TResult>(
-        IReadOnlyList<T> items, int atOnce, Func<T, CancellationToken, TResult> work, CancellationToken token)
+        IReadOnlyList<T> items, int parallelism, Func<T, CancellationToken, TResult> work, CancellationToken token)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         var results = new TResult[items.Count];
         var taken = -1;
         ExceptionDispatchInfo? failure = null;
-        await Task.WhenAll(Enumerable.Range(0, Math.Min(atOnce, items.Count)).Select(_ => Start(Work)));
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(parallelism, items.Count)).Select(_ => Start(Work)));
         token.ThrowIfCancellationRequested();
         failure?.Throw();
         return results;
@@ -68,7 +68,7 @@ static class Workers
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder().Handle<TransferException>(error => error.IsTransient),
-                MaxRetryAttempts = Attempts - 1,
+                MaxRetryAttempts = MaxAttempts - 1,
                 DelayGenerator = retry => new(TimeSpan.FromSeconds(Math.Pow(retry.AttemptNumber + 1, 2))),
                 OnRetry = retry =>
                 {

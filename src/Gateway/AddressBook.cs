@@ -13,7 +13,7 @@ sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressB
     public async ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken)
     {
         var pod = hostname.Length > 0 ? settings.Current.PodOf(hostname) : finder.Map.PodAt(ip);
-        if (pod is null && hostname.Length == 0 && ip.Length > 0 && !IsKnownAsUnknown(ip))
+        if (pod is null && hostname.Length == 0 && ip.Length > 0 && !IsCachedAsUnknown(ip))
         {
             await finder.RefreshAsync(cancellationToken);
             pod = finder.Map.PodAt(ip);
@@ -28,7 +28,7 @@ sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressB
 
     static bool IsRecent(long timestamp) => TimeProvider.System.GetElapsedTime(timestamp) < UnknownFor;
 
-    bool IsKnownAsUnknown(string ip)
+    bool IsCachedAsUnknown(string ip)
     {
         lock (_unknownSince)
         {

@@ -8,7 +8,7 @@ namespace Slotwise.Gateway;
 sealed class ClientConnection(GatewayRoute route)
 {
     readonly CancellationTokenSource _drain = new();
-    readonly CancellationTokenSource _cut = new();
+    readonly CancellationTokenSource _abort = new();
     volatile bool _isPlain;
     int _isDraining;
 
@@ -17,23 +17,23 @@ sealed class ClientConnection(GatewayRoute route)
 
     public CancellationToken Draining => _drain.Token;
 
-    public CancellationToken Ending => _cut.Token;
+    public CancellationToken Aborted => _abort.Token;
 
     public void MarkAsPlaintext() => _isPlain = true;
 
     /// <summary>Whether these settings would admit the client, and route it to the same pod.</summary>
-    public bool Fits(LoadedSettings settings) => settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
+    public bool IsAllowedBy(LoadedSettings settings) => settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
 
     /// <summary>Closes the connection between two commands, or at the timeout.</summary>
     public void Drain(TimeSpan timeout)
     {
         if (Interlocked.Exchange(ref _isDraining, 1) == 0)
         {
-            _cut.CancelAfter(timeout);
+            _abort.CancelAfter(timeout);
             _ = _drain.CancelAsync();
         }
     }
 
     /// <summary>Aborts the connection immediately.</summary>
-    public void Cut() => _ = _cut.CancelAsync();
+    public void Abort() => _ = _abort.CancelAsync();
 }

@@ -9,10 +9,10 @@ namespace Slotwise.Gateway;
 sealed class ClientList(GatewayOptions options, SettingsFile settings)
 {
     /// <summary>Headroom above the limit, for health checks and the operator's route probe.</summary>
-    public const int Spare = 100;
+    public const int Headroom = 100;
 
     readonly Dictionary<ClientConnection, LinkedListNode<ClientConnection>> _all = [];
-    readonly LinkedList<ClientConnection> _silent = [];
+    readonly LinkedList<ClientConnection> _pending = [];
 
     public int Limit => settings.Current.Tls is null ? options.MaxConnections : options.MaxTlsConnections;
 
@@ -20,13 +20,13 @@ sealed class ClientList(GatewayOptions options, SettingsFile settings)
     {
         lock (_all)
         {
-            if (_all.Count >= Limit + Spare && _silent.Count >= Spare)
+            if (_all.Count >= Limit + Headroom && _pending.Count >= Headroom)
             {
-                Remove(_silent.First!.Value);
+                Remove(_pending.First!.Value);
             }
 
             var client = new ClientConnection(route);
-            _all[client] = _silent.AddLast(client);
+            _all[client] = _pending.AddLast(client);
             return client;
         }
     }
@@ -36,12 +36,12 @@ sealed class ClientList(GatewayOptions options, SettingsFile settings)
     {
         lock (_all)
         {
-            if (_all.Count - _silent.Count >= Limit || !_all.TryGetValue(client, out var node))
+            if (_all.Count - _pending.Count >= Limit || !_all.TryGetValue(client, out var node))
             {
                 return false;
             }
 
-            _silent.Remove(node);
+            _pending.Remove(node);
             return true;
         }
     }
@@ -56,7 +56,7 @@ sealed class ClientList(GatewayOptions options, SettingsFile settings)
             }
         }
 
-        client.Cut();
+        client.Abort();
     }
 
     public ClientConnection[] ToArray()

@@ -23,7 +23,7 @@ sealed class ClientStream(
     ReadOnlyMemory<byte> _first = first;
 
     /// <summary>Closes gracefully. Unread input would cause a TCP reset, which could drop the last reply.</summary>
-    public async Task EndAsync(string lastLine, CancellationToken cancellationToken)
+    public async Task CloseAsync(string lastLine, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Linger);

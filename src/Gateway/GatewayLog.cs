@@ -6,12 +6,12 @@ namespace Slotwise.Gateway;
 /// <summary>The gateway's log messages. Recurring or client-triggered ones are throttled to one a minute.</summary>
 sealed partial class GatewayLog(ILogger logger)
 {
-    const string MoreRoom = "raise spec.access.gateway.replicas, or the memory limit in spec.access.gateway.resources";
+    const string ScaleUpAdvice = "raise spec.access.gateway.replicas, or the memory limit in spec.access.gateway.resources";
 
-    static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan ThrottleInterval = TimeSpan.FromMinutes(1);
 
     readonly ILogger _logger = logger;
-    readonly Dictionary<string, long> _saidAt = [];
+    readonly Dictionary<string, long> _loggedAt = [];
 
     [LoggerMessage(Level = LogLevel.Information, Message = "slotwise {Version} is a gateway with the settings in {Path}")]
     public partial void Starting(string version, string path);
@@ -44,9 +44,9 @@ sealed partial class GatewayLog(ILogger logger)
     public void Unreachable(string? pod, string reason) =>
         Warn($"{nameof(Unreachable)} {pod}", $"Clients of {(pod is null ? "the first connection" : $"pod {pod}")} are rejected: {reason}");
 
-    public void Full(int limit) => Warn(nameof(Full), $"Clients are rejected: the gateway is at its limit of {limit} connections: {MoreRoom}");
+    public void Full(int limit) => Warn(nameof(Full), $"Clients are rejected: the gateway is at its limit of {limit} connections: {ScaleUpAdvice}");
 
-    public void TooSlow(int limit) => Warn(nameof(TooSlow), $"Clients are disconnected: more than {limit} are slow to read their replies: {MoreRoom}");
+    public void TooSlow(int limit) => Warn(nameof(TooSlow), $"Clients are disconnected: more than {limit} are slow to read their replies: {ScaleUpAdvice}");
 
     public void HandshakeFailed(EndPoint? client, string reason) => Warn(nameof(HandshakeFailed), $"The TLS handshake with {client} failed: {reason}");
 
@@ -57,14 +57,14 @@ sealed partial class GatewayLog(ILogger logger)
 
     void Warn(string kind, string text)
     {
-        lock (_saidAt)
+        lock (_loggedAt)
         {
-            if (_saidAt.TryGetValue(kind, out var then) && TimeProvider.System.GetElapsedTime(then) < Pause)
+            if (_loggedAt.TryGetValue(kind, out var then) && TimeProvider.System.GetElapsedTime(then) < ThrottleInterval)
             {
                 return;
             }
 
-            _saidAt[kind] = TimeProvider.System.GetTimestamp();
+            _loggedAt[kind] = TimeProvider.System.GetTimestamp();
         }
 
         Warning(text);

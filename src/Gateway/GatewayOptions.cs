@@ -17,7 +17,7 @@ sealed record GatewayOptions
     public int MaxTlsConnections { get; init; } = ForMemoryLimit(2_000);
 
     /// <summary>The idle timeout before the first command. Pools open connections long before they use them.</summary>
-    public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromHours(1);
+    public TimeSpan FirstCommandTimeout { get; init; } = TimeSpan.FromHours(1);
 
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -12,47 +12,47 @@ sealed class GatewayServer : IDisposable
     static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How long shutdown is delayed if no server is reachable, as when the cluster is deleted.</summary>
-    static readonly TimeSpan StaysWithoutServers = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan DelayWithoutServers = TimeSpan.FromSeconds(3);
     static readonly TimeSpan UnreadyFor = TimeSpan.FromSeconds(3);
 
     readonly GatewayOptions _options;
-    readonly Action<string?> _waitFor;
+    readonly Action<string?> _setUnready;
     readonly GatewayLog _log;
     readonly CancellationTokenSource _stopped = new();
     readonly SettingsFile _settings;
     readonly ServerFinder _finder;
     readonly ServerDialer _dialer;
     readonly AddressBook _addresses;
-    readonly Reception _reception;
+    readonly ConnectionClassifier _classifier;
     readonly ClientList _clients;
     readonly Listeners _listeners;
 
-    /// <param name="waitFor">Receives why the gateway is not ready, and null once it is.</param>
-    public GatewayServer(GatewayOptions options, Action<string?> waitFor, GatewayLog log)
+    /// <param name="setUnready">Receives why the gateway is not ready, and null once it is.</param>
+    public GatewayServer(GatewayOptions options, Action<string?> setUnready, GatewayLog log)
     {
         _options = options;
-        _waitFor = waitFor;
+        _setUnready = setUnready;
         _log = log;
         _settings = new SettingsFile(options.SettingsFile, log);
         _finder = new ServerFinder(_settings, options.Seeds, log, _stopped.Token);
         _dialer = new ServerDialer(_settings, _finder, log, _stopped.Token);
         _addresses = new AddressBook(_settings, _finder);
         _clients = new ClientList(options, _settings);
-        _reception = new Reception(options, _settings, new SlowClients(_clients, log), log);
+        _classifier = new ConnectionClassifier(options, _settings, new SlowClients(_clients, log), log);
         _listeners = new Listeners(Accept, log);
     }
 
     /// <summary>Serves until shutdown is requested, and then drains the clients.</summary>
-    public async Task RunAsync(CancellationToken ending)
+    public async Task RunAsync(CancellationToken shutdown)
     {
-        _waitFor($"{_options.SettingsFile} has not been read");
+        _setUnready($"{_options.SettingsFile} has not been read");
         while (!_settings.Reload())
         {
-            await Task.Delay(SettingsFile.Interval, ending);
+            await Task.Delay(SettingsFile.Interval, shutdown);
         }
 
         var finding = _finder.RunAsync();
-        await FollowSettingsAsync(finding, ending);
+        await FollowSettingsAsync(finding, shutdown);
         _listeners.Dispose();
         await DrainAsync();
         await _stopped.CancelAsync();
@@ -65,7 +65,7 @@ sealed class GatewayServer : IDisposable
         _stopped.Cancel();
     }
 
-    async Task FollowSettingsAsync(Task finding, CancellationToken ending)
+    async Task FollowSettingsAsync(Task finding, CancellationToken shutdown)
     {
         var areOpen = false;
         var isReady = false;
@@ -76,17 +76,17 @@ sealed class GatewayServer : IDisposable
             if (_settings.Reload() || !areOpen)
             {
                 areOpen = _listeners.Open(_settings.Current.ListenPorts);
-                foreach (var client in _clients.ToArray().Where(client => !client.Fits(_settings.Current)))
+                foreach (var client in _clients.ToArray().Where(client => !client.IsAllowedBy(_settings.Current)))
                 {
                     client.Drain(_options.DrainTimeout);
                 }
             }
 
-            if (ending.IsCancellationRequested)
+            if (shutdown.IsCancellationRequested)
             {
-                shutdownDelay ??= StayAsync();
+                shutdownDelay ??= DelayShutdownAsync();
                 withoutServers = _finder.IsCutOff
-                    ? withoutServers ?? Task.Delay(StaysWithoutServers, CancellationToken.None)
+                    ? withoutServers ?? Task.Delay(DelayWithoutServers, CancellationToken.None)
                     : null;
             }
             else if (!isReady)
@@ -103,11 +103,11 @@ sealed class GatewayServer : IDisposable
     /// Waits out the shutdown delay, staying ready until its last seconds. A node without another gateway pod forwards
     /// connections to a terminating one only while that is ready.
     /// </summary>
-    async Task StayAsync()
+    async Task DelayShutdownAsync()
     {
         var unready = _options.ShutdownDelay < UnreadyFor ? _options.ShutdownDelay : UnreadyFor;
         await Task.Delay(_options.ShutdownDelay - unready);
-        _waitFor("shutting down");
+        _setUnready("shutting down");
         await Task.Delay(unready);
     }
 
@@ -115,11 +115,11 @@ sealed class GatewayServer : IDisposable
     {
         if (!areOpen || !_finder.HasReachedServer)
         {
-            _waitFor(areOpen ? "no server of the cluster has answered yet" : "the port of a route cannot be opened");
+            _setUnready(areOpen ? "no server of the cluster has answered yet" : "the port of a route cannot be opened");
             return false;
         }
 
-        _waitFor(null);
+        _setUnready(null);
         _log.Ready();
         return true;
     }
@@ -153,8 +153,8 @@ sealed class GatewayServer : IDisposable
         {
             TcpSockets.Tune(socket);
             await using var network = new NetworkStream(socket);
-            await using var commands = await _reception.ReceiveAsync(network, client);
-            if (commands is null || !client.Fits(_settings.Current))
+            await using var commands = await _classifier.ReceiveAsync(network, client);
+            if (commands is null || !client.IsAllowedBy(_settings.Current))
             {
                 return;
             }
@@ -162,12 +162,12 @@ sealed class GatewayServer : IDisposable
             if (_clients.TryAdmit(client))
             {
                 await RelayAsync(commands, client);
-                await commands.EndAsync("", client.Ending);
+                await commands.CloseAsync("", client.Aborted);
             }
             else
             {
                 _log.Full(_clients.Limit);
-                await commands.EndAsync(IsFull, client.Ending);
+                await commands.CloseAsync(IsFull, client.Aborted);
             }
         }
         catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
@@ -189,7 +189,7 @@ sealed class GatewayServer : IDisposable
 
     async Task RelayAsync(Stream commands, ClientConnection client)
     {
-        if (await _dialer.ConnectAsync(client.Route.Pod, client.Ending) is not var (link, server))
+        if (await _dialer.ConnectAsync(client.Route.Pod, client.Aborted) is not var (link, server))
         {
             return;
         }
@@ -198,11 +198,11 @@ sealed class GatewayServer : IDisposable
         try
         {
             var relay = new Relay(commands, server, _addresses);
-            var running = relay.RunAsync(client.Draining, client.Ending);
+            var running = relay.RunAsync(client.Draining, client.Aborted);
             await running.WaitAsync(_options.LoginTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!running.IsCompleted && !relay.HasServed && _settings.Current.RequiresLogin)
+            if (!running.IsCompleted && !relay.HasExecutedRequest && _settings.Current.RequiresLogin)
             {
-                client.Cut();
+                client.Abort();
             }
 
             await running;

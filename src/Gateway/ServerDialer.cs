@@ -14,7 +14,7 @@ sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog
     /// <returns>Null if the server is down.</returns>
     public async Task<(ServerLink Link, Stream Stream)?> ConnectAsync(string? pod, CancellationToken cancellationToken)
     {
-        var trouble = pod is null ? "no server has joined and serves slots" : "no server knows its address";
+        var problem = pod is null ? "no server has joined and serves slots" : "no server knows its address";
         var tried = new HashSet<(string, string)>();
         for (var round = 0; round < 2; round++)
         {
@@ -23,29 +23,29 @@ sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog
                 await finder.RefreshAsync(cancellationToken);
             }
 
-            foreach (var place in Choose(pod).Where(place => tried.Add((place.Pod, place.Ip))).Take(MaxMembers))
+            foreach (var location in Choose(pod).Where(location => tried.Add((location.Pod, location.Ip))).Take(MaxMembers))
             {
-                var link = LinkTo(place);
+                var link = LinkTo(location);
                 try
                 {
-                    return (link, await link.ConnectAsync(pod is null ? place.Member : null, cancellationToken));
+                    return (link, await link.ConnectAsync(pod is null ? location.Member : null, cancellationToken));
                 }
                 catch (RedisException error)
                 {
-                    trouble = error.Message;
+                    problem = error.Message;
                 }
             }
         }
 
-        log.Unreachable(pod, trouble);
+        log.Unreachable(pod, problem);
         return null;
     }
 
-    IEnumerable<ServerPlace> Choose(string? pod)
+    IEnumerable<ServerLocation> Choose(string? pod)
     {
         if (pod is not null)
         {
-            return finder.Map.Find(pod) is { } place ? [place] : [];
+            return finder.Map.Find(pod) is { } location ? [location] : [];
         }
 
         var members = finder.Map.Members;
@@ -53,22 +53,22 @@ sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog
         return members.Skip(first).Concat(members.Take(first)).OrderBy(HasJustFailed);
     }
 
-    bool HasJustFailed(ServerPlace place)
+    bool HasJustFailed(ServerLocation location)
     {
         lock (_links)
         {
-            return _links.GetValueOrDefault((place.Pod, place.Ip))?.HasJustFailed == true;
+            return _links.GetValueOrDefault((location.Pod, location.Ip))?.HasJustFailed == true;
         }
     }
 
-    ServerLink LinkTo(ServerPlace place)
+    ServerLink LinkTo(ServerLocation location)
     {
-        var key = (place.Pod, place.Ip);
+        var key = (location.Pod, location.Ip);
         lock (_links)
         {
             if (!_links.TryGetValue(key, out var link))
             {
-                _links[key] = link = new ServerLink(place.Pod, place.Ip, settings, finder, log);
+                _links[key] = link = new ServerLink(location.Pod, location.Ip, settings, finder, log);
                 _ = KeepAsync(key, link);
             }
 
@@ -79,7 +79,7 @@ sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog
 
     async Task KeepAsync((string, string) key, ServerLink link)
     {
-        await using var witness = link.Witness;
+        await using var verifier = link.Verifier;
         while (!stopping.IsCancellationRequested)
         {
             await link.WatchAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -7,7 +7,7 @@ namespace Slotwise.Gateway;
 sealed class ServerFinder
 {
     /// <summary>How many servers are tried in one round.</summary>
-    const int MaxAsked = 4;
+    const int MaxServersPerRound = 4;
 
     static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(3);
     static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
@@ -22,7 +22,7 @@ sealed class ServerFinder
     readonly SharedCall<bool> _round;
     readonly Lock _lock = new();
     volatile ServerMap _map = ServerMap.Empty;
-    volatile bool _asksAnother;
+    volatile bool _switchesServer;
     volatile bool _missesServer;
     volatile bool _isCutOff = true;
     RedisConnection? _source;
@@ -33,7 +33,7 @@ sealed class ServerFinder
         _seeds = seeds;
         _log = log;
         _stopping = stopping;
-        _round = new SharedCall<bool>(AskKnownAsync, RefreshPause);
+        _round = new SharedCall<bool>(QueryKnownAsync, RefreshPause);
     }
 
     public ServerMap Map => _map;
@@ -59,13 +59,13 @@ sealed class ServerFinder
     /// <summary>Refreshes a map that seems stale. The wait is short, even if no server responds.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        _asksAnother = _missesServer = true;
+        _switchesServer = _missesServer = true;
         await ((Task)_round.NextAsync()).WaitAsync(RefreshTimeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <summary>Sends CLUSTER NODES, and merges the reply into the map.</summary>
-    public async Task<ClusterNodesTable> AskAsync(RedisConnection connection)
+    public async Task<ClusterNodesTable> QueryAsync(RedisConnection connection)
     {
         var table = await connection.ExecuteAsync(ClusterCommands.Nodes, _stopping);
         var settings = _settings.Current;
@@ -94,28 +94,28 @@ sealed class ServerFinder
     /// <summary>
     /// Polls one known server, and switches once it reports a failure, because it may be the partitioned one itself.
     /// </summary>
-    async Task<bool> AskKnownAsync()
+    async Task<bool> QueryKnownAsync()
     {
-        var stays = !_asksAnother && _source?.Endpoint.Port == _settings.Current.ServerPort;
-        _asksAnother = false;
-        if (stays && await AskSourceAsync())
+        var stays = !_switchesServer && _source?.Endpoint.Port == _settings.Current.ServerPort;
+        _switchesServer = false;
+        if (stays && await QuerySourceAsync())
         {
             return true;
         }
 
-        foreach (var place in _map.Places.Shuffle().OrderBy(place => place.Member is null).Take(MaxAsked))
+        foreach (var location in _map.Locations.Shuffle().OrderBy(location => location.Member is null).Take(MaxServersPerRound))
         {
             await DropSourceAsync();
             try
             {
-                _source = (await ServerLogin.OpenAsync(_settings.Current, place.Pod, place.Ip, _stopping)).Connection;
+                _source = (await ServerLogin.OpenAsync(_settings.Current, location.Pod, location.Ip, _stopping)).Connection;
             }
             catch (RedisException)
             {
                 continue;
             }
 
-            if (await AskSourceAsync())
+            if (await QuerySourceAsync())
             {
                 return true;
             }
@@ -125,11 +125,11 @@ sealed class ServerFinder
         return false;
     }
 
-    async Task<bool> AskSourceAsync()
+    async Task<bool> QuerySourceAsync()
     {
         try
         {
-            if (_source is null || await AskAsync(_source) is var table && !ServerMap.HasJoined(table))
+            if (_source is null || await QueryAsync(_source) is var table && !ServerMap.HasJoined(table))
             {
                 return false;
             }
@@ -161,10 +161,10 @@ sealed class ServerFinder
             if (_isCutOff || _missesServer || settings.Pods.Any(pod => _map.Find(pod) is null))
             {
                 _missesServer = false;
-                var troubles = await Task.WhenAll((_seeds.Count > 0 ? _seeds : settings.Services).Select(SearchAtAsync));
-                if (_isCutOff && troubles.All(trouble => trouble is not null))
+                var errors = await Task.WhenAll((_seeds.Count > 0 ? _seeds : settings.Services).Select(SearchAtAsync));
+                if (_isCutOff && errors.All(problem => problem is not null))
                 {
-                    _log.NoServer(string.Join("; ", troubles));
+                    _log.NoServer(string.Join("; ", errors));
                 }
             }
 
@@ -185,18 +185,18 @@ sealed class ServerFinder
             return $"{name}: {error.Message}";
         }
 
-        var strangers = addresses.Select(address => address.ToString()).Where(ip => _isCutOff || !_map.HasPlaceAt(ip));
-        var troubles = await Task.WhenAll(strangers.Shuffle().Take(MaxAsked).Select(AskStrangerAsync));
-        return troubles.Contains(null) ? null : troubles.FirstOrDefault();
+        var unknown = addresses.Select(address => address.ToString()).Where(ip => _isCutOff || !_map.HasServerAt(ip));
+        var errors = await Task.WhenAll(unknown.Shuffle().Take(MaxServersPerRound).Select(QueryUnknownAsync));
+        return errors.Contains(null) ? null : errors.FirstOrDefault();
     }
 
-    async Task<string?> AskStrangerAsync(string ip)
+    async Task<string?> QueryUnknownAsync(string ip)
     {
         try
         {
             var settings = _settings.Current;
             await using var connection = (await ServerLogin.OpenAsync(settings, settings.FirstPod, ip, _stopping)).Connection;
-            if (ServerMap.HasJoined(await AskAsync(connection)))
+            if (ServerMap.HasJoined(await QueryAsync(connection)))
             {
                 _isCutOff = false;
             }

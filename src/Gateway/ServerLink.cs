@@ -13,23 +13,23 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     const int MaxDials = 8;
 
     static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
-    static readonly TimeSpan Late = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan SlowDial = TimeSpan.FromSeconds(1);
     static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
     static readonly TimeSpan NodeProbeTimeout = TimeSpan.FromSeconds(2.5);
 
     /// <summary>How long a busy server on a live node may be unresponsive, unless the cluster fails it first.</summary>
-    static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan MaxUnresponsive = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
     static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(5);
 
     readonly HashSet<ClientConnection> _clients = [];
-    readonly SemaphoreSlim _turns = new(MaxDials);
+    readonly SemaphoreSlim _dials = new(MaxDials);
     long _usedAt = TimeProvider.System.GetTimestamp();
     long _failedAt;
     long _timedOutAt;
 
-    public ServerWitness Witness { get; } = new(pod, ip, settings, finder);
+    public ServerVerifier Verifier { get; } = new(pod, ip, settings, finder);
 
     public bool HasJustFailed => _failedAt != 0 && TimeProvider.System.GetElapsedTime(_failedAt) < AvoidedFor;
 
@@ -43,24 +43,24 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     /// <exception cref="RedisException">The pod's server is unreachable, or is not that member.</exception>
     public async Task<Stream> ConnectAsync(NodeId? member, CancellationToken cancellationToken)
     {
-        var cameAt = TimeProvider.System.GetTimestamp();
-        await _turns.WaitAsync(cancellationToken);
+        var queuedAt = TimeProvider.System.GetTimestamp();
+        await _dials.WaitAsync(cancellationToken);
         var startedAt = TimeProvider.System.GetTimestamp();
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(DialTimeout);
         try
         {
-            return _timedOutAt > cameAt ? throw NoAnswer() : await Witness.ConnectAsync(member, deadline.Token);
+            return _timedOutAt > queuedAt ? throw NoAnswer() : await Verifier.ConnectAsync(member, deadline.Token);
         }
         catch (Exception error) when (error is RedisException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             RecordFailure();
-            _timedOutAt = TimeProvider.System.GetElapsedTime(startedAt) > Late ? _failedAt : _timedOutAt;
+            _timedOutAt = TimeProvider.System.GetElapsedTime(startedAt) > SlowDial ? _failedAt : _timedOutAt;
             throw error as RedisException ?? NoAnswer();
         }
         finally
         {
-            _turns.Release();
+            _dials.Release();
         }
     }
 
@@ -84,21 +84,21 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     /// <summary>Probes the server, and aborts its clients if it is lost. Returns once the link is idle.</summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
-        var heardAt = TimeProvider.System.GetTimestamp();
+        var respondedAt = TimeProvider.System.GetTimestamp();
         while (!IsIdle)
         {
             await Task.Delay(WatchInterval, cancellationToken);
-            var (isSilent, isNodeUp) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
-            heardAt = isSilent ? heardAt : TimeProvider.System.GetTimestamp();
+            var (isUnresponsive, isNodeUp) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
+            respondedAt = isUnresponsive ? respondedAt : TimeProvider.System.GetTimestamp();
             var loss = !isNodeUp ? "its node does not answer"
-                : isSilent && finder.Map.Find(pod) is { HasFailed: true } ? "it does not answer, and the cluster has declared it failed"
-                : TimeProvider.System.GetElapsedTime(heardAt) > MaxSilence ? $"it has not answered for {MaxSilence.TotalSeconds} s"
+                : isUnresponsive && finder.Map.Find(pod) is { HasFailed: true } ? "it does not answer, and the cluster has declared it failed"
+                : TimeProvider.System.GetElapsedTime(respondedAt) > MaxUnresponsive ? $"it has not answered for {MaxUnresponsive.TotalSeconds} s"
                 : null;
             if (loss is not null && Clients() is { Length: > 0 } clients)
             {
                 log.ServerLost(pod, ip, loss);
                 RecordFailure();
-                Array.ForEach(clients, client => client.Cut());
+                Array.ForEach(clients, client => client.Abort());
             }
         }
     }
@@ -106,11 +106,11 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     /// <summary>
     /// Probes the server and its node. A live node resets a dead server's connections; a lost one cannot.
     /// </summary>
-    async Task<(bool IsSilent, bool IsNodeUp)> ProbeAsync(CancellationToken cancellationToken)
+    async Task<(bool IsUnresponsive, bool IsNodeUp)> ProbeAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await Witness.CheckAsync().WaitAsync(cancellationToken);
+            await Verifier.CheckAsync().WaitAsync(cancellationToken);
             return (false, true);
         }
         catch (RedisException error)

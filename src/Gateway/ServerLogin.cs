@@ -10,7 +10,7 @@ sealed record ServerLogin(RedisConnection Connection, LoadedTls.Identity? Identi
         // Long enough for one lost packet.
         ConnectTimeout = TimeSpan.FromSeconds(1.5),
         CommandTimeout = TimeSpan.FromSeconds(3),
-        IsSpared = true,
+        IsEvictionExempt = true,
     };
 
     /// <exception cref="RedisConnectionException">The first certificate's error, if all have failed.</exception>

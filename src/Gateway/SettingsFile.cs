@@ -12,7 +12,7 @@ sealed class SettingsFile(string path, GatewayLog log)
 
     volatile LoadedSettings? _current;
     byte[]? _content;
-    string? _trouble;
+    string? _lastError;
 
     public LoadedSettings Current => _current ?? throw new InvalidOperationException("no settings were read yet");
 
@@ -26,16 +26,16 @@ sealed class SettingsFile(string path, GatewayLog log)
                 return false;
             }
 
-            _trouble = null;
+            _lastError = null;
             _current = new LoadedSettings(_content, _current);
             log.SettingsRead(_current.Stamp, _current);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {
-            if (_trouble != error.Message)
+            if (_lastError != error.Message)
             {
-                _trouble = error.Message;
+                _lastError = error.Message;
                 log.SettingsUnusable(path, error.Message);
             }
 

@@ -17,7 +17,7 @@ sealed class SlowClients(ClientList clients, GatewayLog log)
         {
             Interlocked.Decrement(ref _count);
             log.TooSlow(limit);
-            client.Cut();
+            client.Abort();
             await write;
             return;
         }

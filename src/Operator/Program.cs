@@ -2,6 +2,6 @@ using Slotwise.Operator.CommandLine;
 using Slotwise.Operator.Hosting;
 using Slotwise.Operator.Trimming;
 
-NativeTimeZone.AgreeWithRuntime();
+NativeTimeZone.AlignWithRuntime();
 LibraryModels.Register();
 return await SlotwiseCommand.RunAsync(args);

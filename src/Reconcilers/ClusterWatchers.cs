@@ -67,8 +67,8 @@ public sealed class ClusterWatchers : IClusterWatcher
 
     public void Forget(NamespacedName key) => ForEach(watcher => watcher.Forget(key));
 
-    public Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) =>
-        _all.Aggregate(work, (inner, watcher) => watcher.Beside(inner));
+    public Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) =>
+        _all.Aggregate(work, (inner, watcher) => watcher.WithBackgroundLoop(inner));
 
     public Task FinishAsync() => Task.WhenAll(_all.Select(watcher => watcher.FinishAsync()));
 

@@ -73,7 +73,7 @@ public static class RecordState
                      select entry with
                      {
                          IsMaster = entry.IsMaster && master is null,
-                         HasEnded = entry.HasEnded || IsEnding(view, entry),
+                         HasExited = entry.HasExited || HasExited(view, entry),
                      };
         List<MemberAnnotation> after =
             [.. present.Concat(absent).OrderBy(entry => entry.Pod, StringComparer.Ordinal).ThenBy(entry => entry.Id)];
@@ -109,11 +109,11 @@ public static class RecordState
     /// Whether the recorded server has exited in a pod that is being deleted. No process will restart in that pod, and
     /// the evidence of the exit disappears with the pod object a moment later.
     /// </summary>
-    static bool IsEnding(ClusterView view, MemberAnnotation entry) =>
-        view.Observation.EndedPods.Contains(entry.PodUid)
+    static bool HasExited(ClusterView view, MemberAnnotation entry) =>
+        view.Observation.TerminatedPods.Contains(entry.PodUid)
         || view.Observation.Pods.Any(pod =>
             pod.Uid == entry.PodUid
-            && pod is { IsTerminating: true, HasEnded: true }
+            && pod is { IsTerminating: true, HasExited: true }
             && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
 
     /// <summary>Records a failover that the operator did not request in the shard's failover history.</summary>
@@ -128,7 +128,7 @@ public static class RecordState
             && before.FirstOrDefault(entry => entry.IsMaster) is { } former
             && former.Id != master.Id
             && FailoverHistory.Of(set) is var history
-            && !WasAskedFor(view, history, master, former))
+            && !WasRequested(view, history, master, former))
         {
             var entry = new FailoverEntry(master.Id, former.Id, view.Observation.At)
             {
@@ -142,21 +142,21 @@ public static class RecordState
     /// Whether the operator requested this change of master. It records each failover before requesting it, so a change
     /// that comes after the server's attempt would have timed out was caused by someone else.
     /// </summary>
-    static bool WasAskedFor(ClusterView view, FailoverHistory history, Member master, MemberAnnotation former) =>
+    static bool WasRequested(ClusterView view, FailoverHistory history, Member master, MemberAnnotation former) =>
         history.Last is { } last
         && last.Candidate == master.Id
         && last.Master == former.Id
-        && view.Observation.At - last.At < 2 * HandoverLimits.Duration;
+        && view.Observation.At - last.At < 2 * HandoverLimits.Timeout;
 
     static void RecordTemplate(ClusterView view, V1StatefulSet set, int shard, List<AnnotationChange> changes)
     {
-        if (SeenTemplate.IsNew(set))
+        if (TemplateDrift.IsUnrecorded(set))
         {
-            changes.Add(SeenTemplate.AnnotationFor(set));
+            changes.Add(TemplateDrift.AnnotationFor(set));
         }
 
         var pods = view.Observation.PodsOf(shard).Select(pod => pod.Pod);
-        var former = RollState.Of(view).Stamps.AnnotationFor(set, pods);
+        var former = RolloutState.Of(view).Stamps.AnnotationFor(set, pods);
         if (former.Changes(set))
         {
             changes.Add(former);

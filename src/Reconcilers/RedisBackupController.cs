@@ -13,7 +13,7 @@ public sealed class RedisBackupController(
     ClusterCaches caches,
     JobInformers jobs,
     IKubernetesApi api,
-    OperatorPlace place,
+    OperatorEnvironment place,
     IEventRecorder events,
     TimeProvider time) : IEntityController<RedisBackup>
 {
@@ -35,9 +35,9 @@ public sealed class RedisBackupController(
         var now = time.GetUtcNow();
         seen = seen with
         {
-            MayBeRead = cluster?.Spec.Backup?.Keep is not null
+            MayBeRestoredFrom = cluster?.Spec.Backup?.Keep is not null
                 && (caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now))
-                    || jobs.OpenRestores.Any(one => BackupPlan.MayRestoreFrom(one, cluster, now) && !IsResting(one))),
+                    || jobs.UnfinishedRestores.Any(one => BackupPlan.MayRestoreFrom(one, cluster, now) && !IsSuspended(one))),
             IsRestoring =
                 secrets.Any(secret => WriteRecord.Read(secret) is { IsRestoring: true } or { CatchUp: not null }),
             KeysLostAt = secrets.Max(secret => KeyLossAnnotation.Of(secret)?.At),
@@ -61,7 +61,7 @@ public sealed class RedisBackupController(
             await ReportAsync(backup, BackupStatus.Of(backup, plan, refusal, now), cancellationToken);
         }
 
-        return new ReconcileResult(refusal is null ? plan.LookAgain : AfterRefusal);
+        return new ReconcileResult(refusal is null ? plan.RequeueAfter : AfterRefusal);
     }
 
     static string ToJson(RedisBackupStatus? status) =>
@@ -75,7 +75,7 @@ public sealed class RedisBackupController(
         }
         catch (KubernetesApiException e)
         {
-            return LiveObjects.Explain(e, step.Description);
+            return LiveObjects.ToOutcome(e, step.Description);
         }
     }
 
@@ -99,7 +99,7 @@ public sealed class RedisBackupController(
         }
     }
 
-    bool IsResting(RedisRestore restore) => caches.Secrets
+    bool IsSuspended(RedisRestore restore) => caches.Secrets
         .OwnedBy(NamespacedName.Of(restore) with { Name = restore.Spec.Cluster })
-        .Any(secret => WriteRecord.Read(secret)?.Restore is { IsResting: true } run && run.IsOf(restore));
+        .Any(secret => WriteRecord.Read(secret)?.Restore is { IsSuspended: true } run && run.IsOf(restore));
 }

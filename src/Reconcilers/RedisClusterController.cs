@@ -38,7 +38,7 @@ public sealed partial class RedisClusterController(
     {
         Workers = 32,
         ReconcileTimeout = TimeSpan.FromSeconds(60),
-        Gather = TimeSpan.FromMilliseconds(50),
+        Debounce = TimeSpan.FromMilliseconds(50),
     };
 
     /// <summary>The requeue delay after changing servers. It is short, as the next step needs the result.</summary>
@@ -57,16 +57,16 @@ public sealed partial class RedisClusterController(
     static readonly TimeSpan Settled = TimeSpan.FromSeconds(60);
 
     readonly Func<ClusterView, Plan> _plan = plan ?? Rules.Plan;
-    readonly ReportPace _pace = new(time);
+    readonly StatusThrottle _statusThrottle = new(time);
     readonly RefusedSteps _refusals = new(time);
-    readonly ServerDismissal _dismissal = new(caches, kubernetes, redis, time);
+    readonly DeletionNotifier _dismissal = new(caches, kubernetes, redis, time);
     bool _hasWarned;
 
     /// <summary>The per-cluster cache of values that are expensive to compute, kept across reconciles.</summary>
-    public ResultsByCluster Results { get; init; } = new();
+    public ResultCaches Results { get; init; } = new();
 
     /// <summary>The store to which each reconcile writes its cluster's metrics; null if none are exported.</summary>
-    public IFigureStore? Figures { get; init; }
+    public IMetricsStore? Metrics { get; init; }
 
     /// <summary>The background watchers. The list is empty where only single reconciles run.</summary>
     public ClusterWatchers Watchers { get; init; } = new([]);
@@ -78,24 +78,24 @@ public sealed partial class RedisClusterController(
         // No cleanup is needed for a deleted cluster: the garbage collector deletes the objects that it owned.
         if (caches.Clusters.Get(key) is not { Metadata.DeletionTimestamp: null } cached)
         {
-            _pace.Forget(key);
+            _statusThrottle.Forget(key);
             _refusals.Forget(key);
             Results.Forget(key);
             observer.Forget(key);
-            Figures?.Forget(key);
+            Metrics?.Forget(key);
             Watchers.Forget(key);
-            return new ReconcileResult(await _dismissal.DismissAsync(key, cancellationToken) ? AfterFailure : null);
+            return new ReconcileResult(await _dismissal.NotifyClusterAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
         using var measure = new ReconcileTelemetry(key, time);
-        var cluster = _pace.Refresh(cached);
+        var cluster = _statusThrottle.Refresh(cached);
         var observation = await ObserveAsync(cluster, cancellationToken);
-        AnnounceInterventions(observation);
+        ReportInterventions(observation);
         _dismissal.Remember(observation);
-        var dismissesAgain = await _dismissal.DismissAsync(key, cancellationToken);
-        var lasting = Results.Of(observation.Cluster);
-        observation = await VolumePlaces.AddToAsync(observation, lasting, kubernetes, time);
-        var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, lasting, kubernetes, time), lasting);
+        var dismissesAgain = await _dismissal.NotifyClusterAsync(key, cancellationToken);
+        var cache = Results.Of(observation.Cluster);
+        observation = await VolumeAffinityObserver.AddToAsync(observation, cache, kubernetes, time);
+        var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, cache, kubernetes, time), cache);
         Watchers.BeforePlan(view);
         var plan = _plan(view);
         var refused = _refusals.StillRefused(cluster, plan.Steps);
@@ -106,26 +106,26 @@ public sealed partial class RedisClusterController(
         };
         await Watchers.BeforeStepsAsync(view, plan.Steps, context);
         var outcomes = await StepExecutor.ExecuteAsync([.. steps], context, cancellationToken);
-        AnnounceStarts(observation);
-        Announce(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));
+        ReportStarts(observation);
+        ReportOutcomes(cluster, outcomes, _refusals.Remember(cluster, refused, outcomes));
         var status = StatusBuilder.Build(view, plan, [.. refused, .. outcomes]);
-        List<StepOutcome> ends = [.. refused.Concat(outcomes).Select(outcome => outcome.Outcome)];
-        ends.RemoveAll(outcome => outcome.IsOnlyEvent);
-        Figures?.Keep(key, ClusterFigures.After(Figures.Find(key), view, status, ends));
+        List<StepOutcome> results = [.. refused.Concat(outcomes).Select(outcome => outcome.Outcome)];
+        results.RemoveAll(outcome => outcome.IsEventOnly);
+        Metrics?.Set(key, ClusterMetricValues.Next(Metrics.Find(key), view, status, results));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
-        measure.Conclude(plan, ends);
+        measure.SetOutcome(plan, results);
         Watchers.AfterReconcile(view);
-        var lookAgain = dismissesAgain ? AfterFailure : LookAgain(key, plan, [.. refused, .. outcomes]);
-        lookAgain = UsageWatch.FindInterval(view) is { } interval && interval < lookAgain ? interval : lookAgain;
-        lookAgain = WorkerFiles.FindInterval(view) is { } telling && telling < lookAgain ? telling : lookAgain;
-        lookAgain = FencedCondition.FindInterval(view) is { } closed && closed < lookAgain ? closed : lookAgain;
-        lookAgain = ArchiveStatus.FindInterval(view) is { } asking && asking < lookAgain ? asking : lookAgain;
-        if (WriteState.Of(view).Now.Stage is FollowStage.Following or FollowStage.Cleaning)
+        var delay = dismissesAgain ? AfterFailure : FindRequeueDelay(key, plan, [.. refused, .. outcomes]);
+        delay = UsageTracker.FindInterval(view) is { } interval && interval < delay ? interval : delay;
+        delay = WorkerSecretSync.FindInterval(view) is { } forWorkers && forWorkers < delay ? forWorkers : delay;
+        delay = FencedCondition.FindInterval(view) is { } forFence && forFence < delay ? forFence : delay;
+        delay = ArchiveStatus.FindInterval(view) is { } forArchive && forArchive < delay ? forArchive : delay;
+        if (WriteState.Of(view).Current.Stage is FollowStage.Following or FollowStage.Cleaning)
         {
-            lookAgain = lookAgain < ReportFollower.LooksEvery ? lookAgain : ReportFollower.LooksEvery;
+            delay = delay < ReportFollower.PollInterval ? delay : ReportFollower.PollInterval;
         }
 
-        return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < lookAgain ? reportAgain : lookAgain);
+        return new ReconcileResult(reportAgain > TimeSpan.Zero && reportAgain < delay ? reportAgain : delay);
     }
 
     /// <summary>
@@ -133,7 +133,7 @@ public sealed partial class RedisClusterController(
     /// their pods will not be replaced, because no later reconcile could.
     /// </summary>
     public Task DismissServersAsync(string ownNamespace, CancellationToken cancellationToken) =>
-        _dismissal.DismissAllAsync(ownNamespace, cancellationToken);
+        _dismissal.NotifyNamespaceAsync(ownNamespace, cancellationToken);
 
     async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
@@ -141,7 +141,7 @@ public sealed partial class RedisClusterController(
         return Watchers.AddFindings(await observer.ObserveAsync(cluster, cancellationToken));
     }
 
-    static TimeSpan LookAgain(
+    static TimeSpan FindRequeueDelay(
         NamespacedName key,
         Plan plan,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
@@ -152,18 +152,18 @@ public sealed partial class RedisClusterController(
             return Settled + (Settled / 10 * (ClusterPorts.Bus(key) % 100 / 100.0));
         }
 
-        var waits = plan.Waits.Select(wait => wait.LookAgain);
+        var waits = plan.Waits.Select(wait => wait.RequeueAfter);
         var steps = outcomes.Select(outcome => outcome.Outcome.Result switch
         {
             StepResult.Done => outcome.Step.Servers.Count > 0 ? AfterChange : AfterWrite,
-            StepResult.Refused => outcome.Outcome.StandsFor ?? Settled,
+            StepResult.Refused => outcome.Outcome.RetryAfter ?? Settled,
             _ => AfterFailure,
         });
         return waits.Concat(steps).Append(Settled).Min();
     }
 
     /// <summary>Records events for OOM kills and start gate decisions. The recorder drops duplicates.</summary>
-    void AnnounceStarts(ClusterObservation observation)
+    void ReportStarts(ClusterObservation observation)
     {
         foreach (var (type, reason, message) in StartReport.Of(observation))
         {
@@ -171,7 +171,7 @@ public sealed partial class RedisClusterController(
         }
     }
 
-    void AnnounceInterventions(ClusterObservation observation)
+    void ReportInterventions(ClusterObservation observation)
     {
         foreach (var intervention in observation.Memory.Interventions)
         {
@@ -183,7 +183,7 @@ public sealed partial class RedisClusterController(
     }
 
     /// <summary>Logs what was changed or refused, and records it as events for <c>kubectl describe</c>.</summary>
-    void Announce(
+    void ReportOutcomes(
         RedisCluster cluster,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes,
         IReadOnlyList<StepOutcome> newRefusals)
@@ -223,7 +223,7 @@ public sealed partial class RedisClusterController(
             return TimeSpan.Zero;
         }
 
-        var rest = plan.IsSettled ? TimeSpan.Zero : _pace.Rest(view.Observation.Key, cluster.Status, status);
+        var rest = plan.IsSettled ? TimeSpan.Zero : _statusThrottle.GetDelay(view.Observation.Key, cluster.Status, status);
         if (rest > TimeSpan.Zero)
         {
             return rest;
@@ -236,7 +236,7 @@ public sealed partial class RedisClusterController(
                 new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, Subresource = "status" },
                 cancellationToken);
         }
-        catch (KubernetesApiException e) when (e.IsUndeclared && status.Binding is not null)
+        catch (KubernetesApiException e) when (e.IsUndeclaredField && status.Binding is not null)
         {
             // If only the image was upgraded, the older CRD lacks status.binding and rejects the whole status.
             LogOldDefinition(Interlocked.Exchange(ref _hasWarned, true) ? LogLevel.Debug : LogLevel.Warning);
@@ -251,7 +251,7 @@ public sealed partial class RedisClusterController(
             return e.IsInvalid || e.IsForbidden ? Settled : AfterFailure;
         }
 
-        _pace.Record(cluster, status);
+        _statusThrottle.Record(cluster, status);
         foreach (var (type, reason, message) in StatusReport.Transitions(view, cluster.Status, status))
         {
             LogTransition(message);

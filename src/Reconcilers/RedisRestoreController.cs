@@ -17,9 +17,9 @@ public sealed class RedisRestoreController(
     ClusterCaches caches, JobInformers jobs, IKubernetesApi api, IEventRecorder events, TimeProvider time)
     : IEntityController<RedisRestore>
 {
-    static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.5);
 
-    static readonly ApplyOptions OfStatus =
+    static readonly ApplyOptions StatusOptions =
         new() { FieldManager = RedisClusterLabels.FieldManager, Subresource = "status" };
 
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
@@ -27,25 +27,25 @@ public sealed class RedisRestoreController(
         var cluster = caches.Clusters.Get(key) is { Metadata.DeletionTimestamp: null } found ? found : null;
         if (jobs.Read(key, spec: null) is not { Restores: { } orders } seen)
         {
-            return new ReconcileResult(LooksEvery);
+            return new ReconcileResult(PollInterval);
         }
 
         var now = time.GetUtcNow();
         var turns = cluster is not null && orders.Count > 0
             && ClusterObservation.FindCredentials(cluster, caches.Read(key)) is { } secret
-                ? new RestoreTurns(cluster, secret, seen, now)
+                ? new RestoreRunFinder(cluster, secret, seen, now)
                 : null;
         foreach (var order in orders)
         {
-            var run = RestoreRun.EndOf(order.Resource) ?? turns?.Find(order);
+            var run = RestoreRun.FinishedRunOf(order.Resource) ?? turns?.Find(order);
             var status = RestoreStatus.Of(order, run, cluster, now);
             try
             {
-                if (order.IsOpen && run is { Stage: RestoreStage.Ended })
+                if (order.IsUnfinished && run is { Stage: RestoreStage.Ended })
                 {
                     var annotation = RestoreRun.Annotation.To(run);
                     await ObjectReference.Of(order.Resource).AnnotateAsync<RedisRestore>(api, annotation, cancellationToken);
-                    Announce(cluster!, run, status);
+                    RecordEvent(cluster!, run, status);
                 }
 
                 await ReportAsync(order.Resource, status, cancellationToken);
@@ -56,13 +56,13 @@ public sealed class RedisRestoreController(
             }
         }
 
-        return new ReconcileResult(orders.Any(order => order.IsOpen) ? LooksEvery : null);
+        return new ReconcileResult(orders.Any(order => order.IsUnfinished) ? PollInterval : null);
     }
 
     static string ToJson(RedisRestoreStatus? status) =>
         JsonSerializer.Serialize(status!, RedisClusterJson.Default.RedisRestoreStatus);
 
-    void Announce(RedisCluster cluster, RestoreRun run, RedisRestoreStatus status)
+    void RecordEvent(RedisCluster cluster, RestoreRun run, RedisRestoreStatus status)
     {
         var message = $"RedisRestore {run.Name}: {status.Conditions[0].Message}";
         if (status.State == RestoreStatus.Failed)
@@ -82,7 +82,7 @@ public sealed class RedisRestoreController(
             var (ns, name, uid) = ObjectReference.Of(restore);
             var metadata = new V1ObjectMeta { Name = name, NamespaceProperty = ns, Uid = uid };
             await api.ApplyAsync(
-                new RedisRestore { Metadata = metadata, Spec = null!, Status = status }, OfStatus, cancellationToken);
+                new RedisRestore { Metadata = metadata, Spec = null!, Status = status }, StatusOptions, cancellationToken);
         }
     }
 }

@@ -38,7 +38,7 @@ public static class Rules
     static readonly Rule[] Adopting =
     [
         // Until orphans are adopted, the rules would not see the cluster's passwords, directives and annotations.
-        TakeOverOrphans.Plan,
+        AdoptOrphans.Plan,
     ];
 
     /// <summary>The rules that create and repair. All run in every reconcile, and none waits for another.</summary>
@@ -54,9 +54,9 @@ public static class Rules
         RecreateStatefulSets.Finish,
 
         // Early, because a terminating master waits for a new replica only until its grace period expires.
-        AdoptEndingPods.Plan,
+        AdoptTerminatingPods.Plan,
         AddVolumes.Unblock,
-        ReleaseSilentReplicas.Plan,
+        ForceDeleteHungReplicas.Plan,
 
         // Before other repairs, which servers of another cluster would undo until they are forgotten.
         ForgetForeignServers.Plan,
@@ -95,14 +95,14 @@ public static class Rules
 
         // Before CLUSTER MEET, which spreads a new address, and before replicas request a full sync from a new master.
         AnnounceAddresses.Plan,
-        AllowCopies.Plan,
+        AllowFullSyncs.Plan,
 
         // Before attaching replicas: a server can only replicate a master that it knows. After the slot rules: CLUSTER
         // MEET may fail forever, and would use up the server's one step per reconcile.
         IntroduceServers.Plan,
 
         // After ownership and introductions, which decide who the masters are.
-        GuestMasters.Plan,
+        MisplacedMasters.Plan,
         AttachReplicas.Plan,
         ExcludeReplicas.Plan,
         WaitForAgreement.Plan,
@@ -112,7 +112,7 @@ public static class Rules
 
         // Before slot moves, which could take a master's one step in every reconcile while clients are locked out.
         MarkCatchUp.Plan,
-        RemoveHalfMark.Plan,
+        RemoveRestoreMarker.Plan,
 
         // Late, because such a move can take long or be refused until the user decides.
         OpenSlots.Finish,
@@ -124,7 +124,7 @@ public static class Rules
         ReportDamagedFiles.Plan,
         ReportIncompleteImage.ForStart,
         RefuseLessMemory.Plan,
-        RefuseVolumes.Plan,
+        RefuseVolumeChange.Plan,
         ReportExporters.Plan,
 
         // Before pods are replaced, so that a pod that cannot start because of a module is reported with that cause.
@@ -138,24 +138,24 @@ public static class Rules
         // Pods that are not running are replaced at once, as that disrupts nobody. Others wait for a healthy cluster.
         ReplaceVolumesOfBrokenPods.Plan,
         ReplaceStuckPods.Plan,
-        ReplaceCorrectedPods.Plan,
+        ReplacePodsAfterConfigFix.Plan,
         ReplaceHungStarts.Plan,
-        MakeRoomForPods.Plan,
+        FreeCapacityForPods.Plan,
 
         // After ReplaceStuckPods, whose message takes precedence if an update introduced the failing sidecar.
         UnreadyPods.RefuseSidecars,
 
         // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
-        ReplaceMisledReplicas.Plan,
+        ReplaceWrongPortReplicas.Plan,
         RepairRoles.Plan,
         ReplacePodsWithoutModules.Plan,
-        WaitForNewGate.Plan,
+        WaitForNewGateScript.Plan,
 
         // After repairs, and before anything disruptive: this restores a cluster-node-timeout that was raised to move a
         // large key, and that delays failure detection.
         ConfigureRunningServers.Plan,
         AnnounceServers.PlanZones,
-        CountSlotLoad.Plan,
+        EnableSlotStats.Plan,
 
         // An in-place resize disrupts no client, and an unhealthy cluster may need the additional memory.
         ResizePods.Plan,
@@ -171,7 +171,7 @@ public static class Rules
 
         // Last, because these rules only record and report, and nothing waits for that.
         ReportFailedHandovers.Plan,
-        TimeUnreadyCanaries.Plan,
+        TrackUnreadyCanaries.Plan,
         RecordState.Plan,
         RecordOperation.Plan,
         RecordInheritedFence.Plan,
@@ -190,7 +190,7 @@ public static class Rules
     /// </summary>
     static readonly Rule[] DespiteInvalidSpec =
     [
-        WindDownRestore.Plan,
+        FinishRestoreWithInvalidSpec.Plan,
         RestoreInPlace.Plan,
         MarkCatchUp.Await,
         RewriteAofs.Plan,
@@ -202,8 +202,8 @@ public static class Rules
     /// </summary>
     static readonly Rule[] Postponing =
     [
-        view => WaitFor(ServeJobs.FindHold(view)),
-        view => WaitFor(KeepFollower.FindHold(view)),
+        view => WaitFor(ServeJobs.FindBlockingWait(view)),
+        view => WaitFor(EnsureFollower.FindBlockingWait(view)),
         WaitForAddresses.Plan,
     ];
 
@@ -229,7 +229,7 @@ public static class Rules
     [
         // A StatefulSet cannot be annotated while it is being recreated, so nothing else may be in progress.
         RecreateStatefulSets.Plan,
-        EndVolumeChange.Plan,
+        FinishVolumeChange.Plan,
 
         // Before masters are spread, because a user is waiting for this handover.
         RequestedHandovers.Plan,
@@ -250,7 +250,7 @@ public static class Rules
         (view, _) => RestoreInPlace.Plan(view),
         (view, _) => ServeJobs.Plan(view),
         (view, _) => MarkCatchUp.Await(view),
-        (view, _) => KeepFollower.Plan(view),
+        (view, _) => EnsureFollower.Plan(view),
         (view, _) => ReportFollower.Plan(view),
         (view, _) => ReportIncompleteImage.ForVolumes(view),
         (view, _) => LabelClaims.Plan(view),
@@ -258,11 +258,11 @@ public static class Rules
         (view, _) => ProvideServices.Plan(view),
         (view, _) => ExposeServers.Plan(view),
         (view, plan) => Autoscale.Plan(view, plan.Build().IsSettled),
-        (view, _) => ReportFullServers.Plan(view),
+        (view, _) => ReportMaxClients.Plan(view),
         (view, _) => RewriteAofs.Plan(view),
 
         // Last, so that not even autoscaling waits for an archiver.
-        (view, _) => KeepArchiver.Plan(view),
+        (view, _) => EnsureArchiver.Plan(view),
     ];
 
     /// <summary>Plans one reconcile. It is pure and never throws: the same view always gives the same plan.</summary>
@@ -334,16 +334,16 @@ public static class Rules
 
     static void RunChanges(ClusterView view, PlanBuilder plan)
     {
-        if (plan.Hold is null
+        if (plan.Blocker is null
             && Postponing.Select(rule => rule(view)).FirstOrDefault(result => result.Waits.Count > 0) is { } postponed
             && Changing.Concat(Improving).Any(rule => rule(view) is not { Steps: [], Waits: [] }))
         {
             plan.Add(postponed);
         }
 
-        if (plan.Hold is { } hold)
+        if (plan.Blocker is { } hold)
         {
-            plan.Add(ScalingGates.Explain(view, hold));
+            plan.Add(MovePreconditions.Explain(view, hold));
             return;
         }
 

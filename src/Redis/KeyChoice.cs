@@ -11,7 +11,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
     public const int MaxPatternLength = 256;
 
     readonly byte[][] _patterns = [.. (patterns ?? []).Select(Encoding.UTF8.GetBytes)];
-    readonly byte[][] _spared = [];
+    readonly byte[][] _excluded = [];
 
     public static KeyChoice None { get; } = new(null, null);
 
@@ -26,16 +26,16 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
     public IReadOnlyList<string> Except
     {
         get => field ?? [];
-        init => (field, _spared) = (value, [.. value.Select(Encoding.UTF8.GetBytes)]);
+        init => (field, _excluded) = (value, [.. value.Select(Encoding.UTF8.GetBytes)]);
     }
 
     /// <summary>The database that is read.</summary>
     public int SourceDatabase => database ?? 0;
 
     /// <summary>Whether the user has set a filter, so some keys may not be copied.</summary>
-    public bool IsMade => database is not null || HasPatterns;
+    public bool IsSet => database is not null || HasPatterns;
 
-    public bool HasPatterns => _patterns is not [] || _spared is not [];
+    public bool HasPatterns => _patterns is not [] || _excluded is not [];
 
     /// <summary>A hash of the database and patterns; null for all keys of database 0.</summary>
     public string? Id => SourceDatabase == 0 && !HasPatterns ? null : field ??= Hash();
@@ -49,7 +49,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
             return false;
         }
 
-        return (_patterns is [] || MatchesAny(_patterns, key)) && !MatchesAny(_spared, key);
+        return (_patterns is [] || MatchesAny(_patterns, key)) && !MatchesAny(_excluded, key);
     }
 
     /// <summary>Returns the slots that can contain matching keys.</summary>

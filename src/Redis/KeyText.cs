@@ -5,31 +5,31 @@ namespace Slotwise.Redis;
 public static partial class KeyText
 {
     /// <summary>Quotes a key name, with escapes that redis-cli understands.</summary>
-    /// <param name="longest">A longer name is truncated, and ends in three dots.</param>
-    public static string Quote(ReadOnlySpan<byte> key, int longest)
+    /// <param name="maxLength">A longer name is truncated, and ends in three dots.</param>
+    public static string Quote(ReadOnlySpan<byte> key, int maxLength)
     {
-        var name = key[..Math.Min(key.Length, longest)].ToArray()
+        var name = key[..Math.Min(key.Length, maxLength)].ToArray()
             .Select(one => (char)one is < ' ' or > '~' or '\\' or '"' ? $"\\x{one:x2}" : $"{(char)one}");
-        return $"\"{string.Concat(name)}{(key.Length > longest ? "..." : "")}\"";
+        return $"\"{string.Concat(name)}{(key.Length > maxLength ? "..." : "")}\"";
     }
 
-    /// <summary>Formats key names for a message. <see cref="Hide"/> redacts only this form, so use no other.</summary>
-    public static string Aside(IEnumerable<string> quoted, bool isAll) =>
+    /// <summary>Formats key names for a message. <see cref="Redact"/> redacts only this form, so use no other.</summary>
+    public static string FormatNames(IEnumerable<string> quoted, bool isAll) =>
         $"({(isAll ? "namely" : "such as")} {string.Join(", ", quoted)})";
 
-    public static bool NamesKeys(string message) => Asides().IsMatch(message);
+    public static bool HasKeyNames(string message) => NameLists().IsMatch(message);
 
     /// <summary>Redacts key names for a status or event, whose readers may not have access to the keys.</summary>
     /// <param name="place">Where the user finds the names.</param>
-    public static string Hide(string message, string place = "the Job's log and by slotwise restore") =>
-        HideQuoted(Asides().Replace(message, $"(named in {place})"));
+    public static string Redact(string message, string place = "the Job's log and by slotwise restore") =>
+        RedactQuoted(NameLists().Replace(message, $"(named in {place})"));
 
     /// <summary>Redacts the keys and arguments that a server quotes in its errors and its log.</summary>
-    public static string HideQuoted(string text) => ServersQuotes().Replace(text, "'...'");
+    public static string RedactQuoted(string text) => QuotedByServer().Replace(text, "'...'");
 
     [GeneratedRegex(@"(?<=\bkey |args beginning with: |argv\[\d+\]: )'.*'(?!\w)|(?<=access the )'.*'(?= key)")]
-    private static partial Regex ServersQuotes();
+    private static partial Regex QuotedByServer();
 
     [GeneratedRegex("""\((namely|such as) "[^"]*"(, "[^"]*")*\)""")]
-    private static partial Regex Asides();
+    private static partial Regex NameLists();
 }

@@ -7,7 +7,7 @@ public static class Plural
         string.Create(CultureInfo.InvariantCulture, $"{count} {Word(count, one, many)}");
 
     /// <summary>Formats the count with thousands separators.</summary>
-    public static string Grouped(long count, string one, string? many = null) =>
+    public static string WithSeparators(long count, string one, string? many = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{count:N0} {Word(count, one, many)}");
 
     public static string Word(long count, string one, string? many = null) => count == 1 ? one : many ?? one + "s";

@@ -61,7 +61,7 @@ public sealed class CatalogueTests : IDisposable
     public async Task A_file_that_the_reader_cannot_parse_is_verified_by_its_checksums()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
-        await cluster.RunAsync("SET", new byte[Rdb.RdbInput.LongestHeld + 1], 1);
+        await cluster.RunAsync("SET", new byte[Rdb.RdbInput.MaxBuffered + 1], 1);
 
         var backup = await _store.BackUpAsync(cluster);
 

@@ -80,12 +80,12 @@ public sealed class PartialInputTests : IDisposable
             .SelectMany(number => (byte[])[0, 5, .. Encoding.ASCII.GetBytes($"{number}"), 1, 1]);
         byte[] setWithTwins = [2, 4, .. "bad\n"u8, 2, 1, .. "x"u8, 1, .. "x"u8];
         var import = new Import(cluster.ListAsync);
-        Assert.Equal("no key was written", await import.DescribeRemainsAsync());
+        Assert.Equal("no key was written", await import.DescribeLeftoversAsync());
 
         var importing = import.RunAsync([_store.Add(TestStore.Rdb([.. good, .. setWithTwins]))], default);
 
         await TestStore.FailsAsync(Failure.UnsupportedData, "a key (namely \"bad\\x0a\")", importing);
-        Assert.Contains("had 0 keys, and has 20,000 now", await import.DescribeRemainsAsync());
+        Assert.Contains("had 0 keys, and has 20,000 now", await import.DescribeLeftoversAsync());
     }
 
     static async Task<string> SaveAsync(LocalCluster cluster, int node)

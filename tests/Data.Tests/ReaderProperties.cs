@@ -30,7 +30,7 @@ public sealed class ReaderProperties
             var before = GC.GetAllocatedBytesForCurrentThread();
 
             Assert.Throws<TransferException>(() =>
-                Survey.Read(file, new RdbReader(new MemoryStream(bad)), new(new(targetVersion), 1 << 29, 0)));
+                FileSurvey.Read(file, new RdbReader(new MemoryStream(bad)), new(new(targetVersion), 1 << 29, 0)));
 
             Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 << 20);
         }

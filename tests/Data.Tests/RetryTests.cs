@@ -142,7 +142,7 @@ public sealed class RetryTests
     public async Task A_restore_keeps_reconnecting_for_its_signal_until_it_is_cancelled()
     {
         using var stop = new CancellationTokenSource();
-        var link = new OperatorLink(ListAsync, "run", SystemPorts.Instance);
+        var link = new OperatorLink(ListAsync, "run", SystemPlatform.Instance);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => link.KeepSignallingAsync(() => "", stop.Token));
 

@@ -24,7 +24,7 @@ public sealed class SnapshotTests
         await source.FillAsync(keys);
         var endpoint = new RedisEndpoint("127.0.0.1", port) { Tls = new(authority.Root) { ServerName = "orders" } };
         await using var server =
-            await Server.ConnectAsync(new("orders", endpoint, null, null), SystemPorts.Instance, token);
+            await Server.ConnectAsync(new("orders", endpoint, null, null), SystemPlatform.Instance, token);
         using var snapshot = await Snapshot.PrepareAsync(server, token);
 
         // The server sends the snapshot and ends the session meanwhile.

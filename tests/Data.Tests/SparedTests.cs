@@ -27,9 +27,9 @@ public sealed class SparedTests : IDisposable
     {
         var all = keys.Split(' ').Select(Describe).ToList();
         var chained = new List<Manifest>();
-        all.ForEach(one => chained.Add(one with { Spared = Spared.Of([.. chained, one], new()) }));
+        all.ForEach(one => chained.Add(one with { Spared = ProtectedBackups.Of([.. chained, one], new()) }));
 
-        Assert.Equal(held, string.Join(' ', Spared.Of(all, new()).Held));
+        Assert.Equal(held, string.Join(' ', ProtectedBackups.Of(all, new()).Held));
         Assert.Equal(held, string.Join(' ', chained[^1].Spared!.Held));
     }
 
@@ -37,12 +37,12 @@ public sealed class SparedTests : IDisposable
     public void A_loss_holds_a_backup_also_where_new_keys_hide_it_and_only_once()
     {
         var all = "900 1000 990 995".Split(' ').Select(Describe).ToList();
-        var loss = new SpareOrders { LostAt = Start.AddHours(1.5) };
-        Assert.Equal(["1"], Spared.Of(all, loss).Held);
+        var loss = new ProtectionOrders { LostAt = Start.AddHours(1.5) };
+        Assert.Equal(["1"], ProtectedBackups.Of(all, loss).Held);
 
-        all[^1] = all[^1] with { Spared = Spared.Of(all, loss with { Released = ["1"] }) };
+        all[^1] = all[^1] with { Spared = ProtectedBackups.Of(all, loss with { Released = ["1"] }) };
 
-        Assert.Empty(Spared.Of(all, loss).Held);
+        Assert.Empty(ProtectedBackups.Of(all, loss).Held);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class SparedTests : IDisposable
     public async Task A_pin_does_not_count_and_outlasts_its_resource()
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
-        var pinning = new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner) { PinsItself = true };
+        var pinning = new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner) { StartsPinned = true };
         var first = await pinning.RunAsync(default);
         var second = await BackUpAsync(cluster, 10);
         await BackUpAsync(cluster, 10, new() { Pinned = [second.Id] });
@@ -108,7 +108,7 @@ public sealed class SparedTests : IDisposable
         await restore.RunAsync(default);
 
         Assert.Matches(
-            $"only 3 keys, and the earlier {full.Id} has 1,000, and .* has 7$", restore.Chosen.PassedOver.Fuller);
+            $"only 3 keys, and the earlier {full.Id} has 1,000, and .* has 7$", restore.Chosen.Skipped.WithMoreKeys);
     }
 
     static Manifest Describe(string shards, int hour) => new()
@@ -127,11 +127,11 @@ public sealed class SparedTests : IDisposable
     };
 
     /// <summary>As a Job does with <c>keep: {last: 1}</c>.</summary>
-    async Task<Manifest> BackUpAsync(LocalCluster cluster, int keys, SpareOrders? orders = null)
+    async Task<Manifest> BackUpAsync(LocalCluster cluster, int keys, ProtectionOrders? orders = null)
     {
         await cluster.FlushAsync();
         await cluster.FillAsync(keys);
-        var backup = new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner) { Orders = orders ?? new() };
+        var backup = new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner) { Protection = orders ?? new() };
         var made = await backup.RunAsync(default);
         _store.Keep(1);
         return made;

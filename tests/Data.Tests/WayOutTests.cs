@@ -27,7 +27,7 @@ public sealed class WayOutTests : IDisposable
         await Contents.FillAsync(cluster, seed: 1, hasFieldTtls: server != "redis 7.0");
         var contents = await Contents.DescribeAsync(cluster.Masters);
         await cluster.RunAsync("SET", FollowKeys.Report, "ours", "PXAT", Contents.Future);
-        await cluster.Masters.Single().ExecuteAsync(new RestoreMark("ours", 0, 0, 0, 0, 0).Write);
+        await cluster.Masters.Single().ExecuteAsync(new RestoreProgressMarker("ours", 0, 0, 0, 0, 0).Write);
         _store.Key = new EncryptionKey("key"u8);
         var backup = await BackUpAsync(cluster);
 
@@ -110,7 +110,7 @@ public sealed class WayOutTests : IDisposable
         File.Delete($"{_store.Root}/{full.Id}/{full.Shards[0].File}");
         Assert.All([pinned, full], damaged => Assert.Contains("may be pinned or held", ObjectionsTo(damaged, new())));
 
-        string ObjectionsTo(Manifest backup, SpareOrders orders) =>
+        string ObjectionsTo(Manifest backup, ProtectionOrders orders) =>
             string.Concat(RemovalOf(backup).ListObjections(orders, ""));
 
         BackupRemoval RemovalOf(Manifest backup) => new(_store.Store, BackupId.Parse(backup.Id)!, default);
@@ -163,7 +163,7 @@ public sealed class WayOutTests : IDisposable
         new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner)
         {
             Key = _store.Key,
-            Orders = new() { Pinned = pins },
+            Protection = new() { Pinned = pins },
         }.RunAsync(default);
 
     Task<ExportResult> ExportAsync(Manifest backup) =>

@@ -29,7 +29,7 @@ public sealed class ClientListTests
         Assert.False(await FindsLettuceAsync());
         Assert.Equal(users, await pod.AskAsync(ServerCommands.AclList));
 
-        async Task<bool> FindsLettuceAsync() => LookForLettuce.IsAmong(
-            (await own.ExecuteAsync(BorrowedRights.Around(LookForLettuce.Clients)))[1].ThrowIfError().AsMemory().Span);
+        async Task<bool> FindsLettuceAsync() => DetectLettuce.HasLettuce(
+            (await own.ExecuteAsync(TemporaryPermissions.Wrap(DetectLettuce.Clients)))[1].ThrowIfError().AsMemory().Span);
     }
 }

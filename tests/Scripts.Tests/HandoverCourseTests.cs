@@ -96,7 +96,7 @@ public sealed class HandoverCourseTests : IDisposable
         WriteTime("data/stood-down", course.StoodDown);
         WriteTime($"run/{cluster.Metadata.Uid}/{pod.Uid}/master-since", course.MasterFor);
 
-        var start = new ProcessStartInfo("sh", [$"{_directory}/config/{ConfigMaps.StopScript}"])
+        var start = new ProcessStartInfo("sh", [$"{_directory}/config/{ConfigMaps.PreStopScript}"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -7,7 +7,7 @@ namespace Slotwise.Scripts.Tests;
 /// <summary>The hook that runs before a pod's server is stopped, with real servers under writes and nobody to help them.</summary>
 public sealed class HandoverTests(ITestOutputHelper output)
 {
-    static readonly TimeSpan LessThanAFailedHandover = HandoverLimits.Duration - TimeSpan.FromSeconds(1);
+    static readonly TimeSpan LessThanAFailedHandover = HandoverLimits.Timeout - TimeSpan.FromSeconds(1);
 
     public static TheoryData<string, string, string> Images => ScriptedCluster.Images;
 

@@ -102,7 +102,7 @@ public sealed class HealingTests
 
         await BreakAsync(pod, damage);
         await Eventually.HoldsAsync("it waits", async () =>
-            (await pod.AskGateAsync())?.Contains(ReleasedWords.AwaitsRepair, StringComparison.Ordinal) == true
+            (await pod.AskGateAsync())?.Contains(StablePhrases.AwaitsRepair, StringComparison.Ordinal) == true
                 ? null
                 : pod.ReadLog());
         await pod.AnnotateAsync(damage == Damage.Table ? $"{id},1,0-16383" : $"{id}");
@@ -212,7 +212,7 @@ public sealed class HealingTests
         await pod.EndedAsync();
         await pod.KillAsync();
         var end = new Kubernetes.Models.V1ContainerStateTerminated { Message = pod.Log };
-        Assert.True(LastWords.FindDamagedFile(end) is not null, pod.Log);
+        Assert.True(TerminationLog.FindDamagedFile(end) is not null, pod.Log);
         await pod.StartAsync();
     }
 

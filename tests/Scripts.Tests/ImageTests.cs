@@ -33,7 +33,7 @@ public sealed class ImageTests
         var pod = await RestartWithoutAsync(cluster, "flock", "getent");
         await Eventually.HoldsAsync("it runs", async () => await pod.KeysAsync() == 0 ? null : "not yet");
 
-        var (name, value) = (await pod.AskAsync(ServerCommands.ConfigGet(LackingPrograms.Directive))).Single();
+        var (name, value) = (await pod.AskAsync(ServerCommands.ConfigGet(MissingPrograms.Directive))).Single();
         var given = Given.Cluster(1, 0).Server(pod.Name, server => server.Config[name] = value);
 
         Assert.DoesNotContain("no name can be looked up", pod.ReadLog());

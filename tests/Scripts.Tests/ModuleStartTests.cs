@@ -47,7 +47,7 @@ public sealed class ModuleStartTests
             shell, product, version, shards: 1, replicas: 0, ("appendonly", "yes"), ("appendfsync", "always"));
         var pod = cluster[0, 0];
         await CompileAsync(Path.Combine(pod.Data, Tally));
-        var users = Credentials.OwnUsers(cluster.Operator.Password, "any").Concat(ClientUsers.Open.Users).Append(App);
+        var users = Credentials.SystemUsers(cluster.Operator.Password, "any").Concat(ClientUsers.Unrestricted.Users).Append(App);
         cluster.Write("credentials", [(CredentialKeys.AclFile.Name, string.Concat(users.Select(one => $"{one.Line}\n")))]);
 
         await RestartAsync($"/data/{Tally} 40", ModuleStage.Arriving);
@@ -111,7 +111,7 @@ public sealed class ModuleStartTests
             await pod.StartAsync();
             await ServesAsync(pod);
             await cluster.SettledAsync();
-            return PodModules.Read(await pod.AskAsync(ServerCommands.ConfigGet(LackingPrograms.Directive))).Loaded;
+            return PodModules.Read(await pod.AskAsync(ServerCommands.ConfigGet(MissingPrograms.Directive))).Loaded;
         }
     }
 
@@ -121,13 +121,13 @@ public sealed class ModuleStartTests
         await ServesAsync(pod);
         await Eventually.HoldsAsync("the script has closed the module", async () =>
             (await pod.AskAsync(ServerCommands.AclList)).FirstOrDefault(line =>
-                !ClosedModules.Fit(AclUser.Parse(line)!, [Tally])));
-        var report = await pod.AskAsync(ServerCommands.ConfigGet(LackingPrograms.Directive));
+                !ClosedModules.Match(AclUser.Parse(line)!, [Tally])));
+        var report = await pod.AskAsync(ServerCommands.ConfigGet(MissingPrograms.Directive));
         Assert.Equal([Tally], PodModules.Read(report).Loaded);
-        var live = ClosedModules.Close(App, [Tally], await pod.AskAsync(ModuleCommands.CommandsOf("tally")));
-        await pod.AskAsync(ServerCommands.AclSetUser("live", live.Words));
+        var live = ClosedModules.Deny(App, [Tally], await pod.AskAsync(ModuleCommands.CommandsOf("tally")));
+        await pod.AskAsync(ServerCommands.AclSetUser("live", live.SetUserArguments));
         var users = await pod.AskAsync(ServerCommands.AclList);
-        Assert.All(users, line => Assert.True(ClosedModules.Fit(AclUser.Parse(line)!, [Tally]), line));
+        Assert.All(users, line => Assert.True(ClosedModules.Match(AclUser.Parse(line)!, [Tally]), line));
         foreach (var user in (string[])[AclUser.Default, App.Name, "live"])
         {
             await using var client = await pod.ConnectAsync();

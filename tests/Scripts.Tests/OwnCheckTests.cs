@@ -6,8 +6,8 @@ namespace Slotwise.Scripts.Tests;
 public sealed class OwnCheckTests
 {
     [Theory]
-    [InlineData("dash", ConfigMaps.StopScript, "set -eu", "exit 1", "its preStop hook fails")]
-    [InlineData("busybox", ConfigMaps.StopScript, "set -eu", "exit 0", "its preStop hook fails")]
+    [InlineData("dash", ConfigMaps.PreStopScript, "set -eu", "exit 1", "its preStop hook fails")]
+    [InlineData("busybox", ConfigMaps.PreStopScript, "set -eu", "exit 0", "its preStop hook fails")]
     [InlineData("dash", ConfigMaps.ProbeScript, "    liveness)", "    liveness) exit 1", "its liveness probe fails")]
     public async Task A_new_pod_is_not_ready_while_its_hook_or_its_liveness_probe_fails(
         string shell, string script, string right, string wrong, string problem)

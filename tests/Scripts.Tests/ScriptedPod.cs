@@ -125,7 +125,7 @@ sealed class ScriptedPod : IAsyncDisposable
     public async Task<(int Code, string Said)> HandOverAsync()
     {
         var before = ReadLog().Length;
-        var (code, output) = await RunAsync(ConfigMaps.StopScript);
+        var (code, output) = await RunAsync(ConfigMaps.PreStopScript);
         return (code, output + string.Concat(ReadLog()[before..].Split('\n').Where(line => line.StartsWith("handover: ", StringComparison.Ordinal)).Select(line => $"{line}\n")));
     }
 
@@ -270,6 +270,6 @@ sealed class ScriptedPod : IAsyncDisposable
         ("POD_IP", Address),
         ("CLUSTER_UID", _cluster.Resource.Metadata.Uid!),
         ("STABLE_HOST", _cluster.HostOf(Name)),
-        (ModuleLines.Variable, Modules),
+        (ModuleVariable.Name, Modules),
     ];
 }

@@ -20,8 +20,8 @@ public sealed class SocketGuardTests
         string name, int stalled)
     {
         var (port, token) = (FreePort.Find(), TestContext.Current.CancellationToken);
-        await using var redis = new RedisConnectionPool(new() { IsSpared = true });
-        var server = new GuardedServer(new("orders-0-0", "pod", new("127.0.0.1", port)), Limit, null, EndsForks: true);
+        await using var redis = new RedisConnectionPool(new() { IsEvictionExempt = true });
+        var server = new GuardedServer(new("orders-0-0", "pod", new("127.0.0.1", port)), Limit, null, KillsForks: true);
         var shard = new GuardedShard(
             false, new("slotwise-operator", "password"), [server], null, false, new(Limit * 3 / 4, []));
         var guard = new ShardGuard(0, shard, redis, TimeProvider.System, () => TimeSpan.Zero, () => { });
@@ -35,7 +35,7 @@ public sealed class SocketGuardTests
             })!;
         var console = await guest.StandardOutput.ReadToEndAsync(token);
         await guest.WaitForExitAsync(token);
-        guard.Follow(null);
+        guard.SetShard(null);
         await guarding;
 
         TestContext.Current.TestOutputHelper!.WriteLine(console);

@@ -67,7 +67,7 @@ public sealed class TlsProbeTests
         using var made = new OpenSslFiles([cluster.HostOf(master.Name)], Script);
         var (old, next) = (SelfSigned(made, "old"), SelfSigned(made, "new"));
         var (before, after) = (SettingsFor(old), SettingsFor(next));
-        var files = TlsFiles.Of(null).With(old).With(next).Keep([old.Id], after, shown: old.Id);
+        var files = TlsFiles.Of(null).With(old).With(next).Prune([old.Id], after, presented: old.Id);
         cluster.Write("credentials", files.ByName.Select(file => (file.Key, file.Value)));
 
         // The master's pod has not heard yet that the replica shows the new certificate.
@@ -86,7 +86,7 @@ public sealed class TlsProbeTests
     }
 
     static async Task<TlsSettings?> ReadSettingsAsync(ScriptedPod pod) =>
-        TlsSettings.Read(await pod.AskAsync(ServerCommands.ConfigGet([.. TlsSettings.Names])));
+        TlsSettings.Read(await pod.AskAsync(ServerCommands.ConfigGet([.. TlsSettings.DirectiveNames])));
 
     static ServerCertificate SelfSigned(OpenSslFiles files, string name) =>
         new(files[$"{name}.crt"], files[$"{name}.key"], files[$"{name}.crt"], default, default);
@@ -101,7 +101,7 @@ public sealed class TlsProbeTests
         var (text, key) = authority.Issue([cluster.HostOf(pod.Name)], daysAgo: 9, daysLeft: daysLeft);
         var certificate = new ServerCertificate(text, key, authority.Root, default, default);
         var settings = SettingsFor(certificate);
-        _files = _files.With(certificate).Keep(_files.Ids, settings);
+        _files = _files.With(certificate).Prune(_files.Ids, settings);
         cluster.Write("credentials", _files.ByName.Select(file => (file.Key, file.Value)));
         cluster.Write($"{pod.Name}/config", [(TlsConfig.Key, new TlsConfig(settings, DateTimeOffset.UtcNow).ToString())]);
         return settings;

@@ -90,7 +90,7 @@ static class FollowBenchmark
     static Follower NewFollower(RedisEndpoint source, ServerList target, params string[] patterns) =>
         new("bench", "bench", () => new(source), target, () => new())
         {
-            Ports = SystemPorts.Instance,
+            Platform = SystemPlatform.Instance,
             Choice = new(null, patterns),
             Log = _ => { },
         };

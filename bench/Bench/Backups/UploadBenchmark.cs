@@ -52,8 +52,8 @@ static class UploadBenchmark
     static async Task<TimeSpan> CopyAsync(LocalCluster cluster, IStore store, CancellationToken token)
     {
         await using var servers =
-            await ConnectedCluster.OpenAsync(cluster.ListAsync, SystemPorts.Instance, new(), token);
-        using var cut = new Cut(servers, token);
+            await ConnectedCluster.OpenAsync(cluster.ListAsync, SystemPlatform.Instance, new(), token);
+        using var cut = new ConsistentCut(servers, token);
         await cut.MakeAsync();
         var time = Stopwatch.StartNew();
         var copying = Workers.RunAsync(

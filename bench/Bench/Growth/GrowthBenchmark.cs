@@ -102,10 +102,10 @@ static class GrowthBenchmark
         await using var target = await masters.ConnectAsync(masters.Endpoints.Count - 1);
         var move = new SlotMove
         {
-            Source = new SlotMoveEnd(source, await source.ExecuteAsync(ClusterCommands.MyId, cancellationToken)),
-            Target = new SlotMoveEnd(target, await target.ExecuteAsync(ClusterCommands.MyId, cancellationToken)),
+            Source = new SlotMoveSide(source, await source.ExecuteAsync(ClusterCommands.MyId, cancellationToken)),
+            Target = new SlotMoveSide(target, await target.ExecuteAsync(ClusterCommands.MyId, cancellationToken)),
             Slots = (await source.ExecuteAsync(ClusterCommands.Nodes, cancellationToken)).Myself!.Slots.Take(count),
-            MaxStall = SlotMove.LongestStall,
+            MaxStall = SlotMove.StallLimit,
         };
         var mover = new SetSlotMover(TimeProvider.System);
         for (SlotMoveResult result; (result = await mover.MoveAsync(move, cancellationToken)).Moved != move.Slots;)

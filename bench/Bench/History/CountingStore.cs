@@ -12,16 +12,16 @@ sealed class CountingStore(IStore store) : IStore
 
     public int Requests => _requests;
 
-    public string Place => store.Place;
+    public string Location => store.Location;
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Count(1).List(start, token);
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token) => Count(1).List(prefix, token);
 
     public long SizeOf(string name, CancellationToken token) => Count(1).SizeOf(name, token);
 
     public Stream Read(StoredFile file, CancellationToken token) => Count(1).Read(file, token);
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
-        Count(OfUpload).Write(name, largestSize, write, token);
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
+        Count(OfUpload).Write(name, maxSize, write, token);
 
     public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
         Count(1).Put(name, content, token);

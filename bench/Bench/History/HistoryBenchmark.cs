@@ -72,7 +72,7 @@ static class HistoryBenchmark
     {
         var before = await AskAsync();
         await FollowBenchmark.WriteAsync(cluster, Keys, seconds);
-        return (await AskAsync()).Zip(before).Sum(one => one.First.ProcessorSecondsSince(one.Second)) * 1000 / seconds;
+        return (await AskAsync()).Zip(before).Sum(one => one.First.CpuSecondsSince(one.Second)) * 1000 / seconds;
 
         Task<RedisInfo[]> AskAsync() =>
             Task.WhenAll(cluster.Masters.Select(one => one.ExecuteAsync(ServerCommands.Info("cpu"))));
@@ -127,7 +127,7 @@ static class HistoryBenchmark
         {
             peers.Add(await ImportBenchmark.LoadAsync(folder, token));
             var time = Stopwatch.StartNew();
-            var moment = new RestoreFinder(store, token).FindLatest(new() { TakesSeconds = true }).Moment!;
+            var moment = new RestoreFinder(store, token).FindLatest(new() { AcceptsSeconds = true }).Moment!;
             var replay = new MomentReplay(moment, ArchiverProcess.Key, [new ProcessHost(ImportBenchmark.Program)]);
             using var replayed = replay.Run(token);
             ours.Add(time.Elapsed);

@@ -21,7 +21,7 @@ static class HistoryRequests
         using var store = new CountingStore(files);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         AddExpired(files, token);
-        var limits = new ArchiveLimits { SweepsEvery = TimeSpan.Zero };
+        var limits = new ArchiveLimits { SweepInterval = TimeSpan.Zero };
         var running = new Archiver(cluster.ListAsync, store, "bench", Owner) { Limits = limits }.RunAsync(stop.Token);
         await LocalCluster.UntilAsync(
             () => Task.FromResult(files.List(HistoryNames.OfHour(Owner, 0), token).Count() < ExpiredFiles));
@@ -44,7 +44,7 @@ static class HistoryRequests
 
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         var index = new HistoryIndex("bench", Run, now, new(now, Run), KeyCheck: null) { KeptFrom = now };
-        var packed = HistoryDocument.Pack(index, HistoryFormatJson.Default.HistoryIndex);
+        var packed = HistoryDocument.Serialize(index, HistoryFormatJson.Default.HistoryIndex);
         files.Put(HistoryNames.OfIndex(Owner, Run, 1), packed, token);
     }
 }

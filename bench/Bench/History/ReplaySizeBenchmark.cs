@@ -61,7 +61,7 @@ static class ReplaySizeBenchmark
     {
         Environment.SetEnvironmentVariable("TMPDIR", scratch);
         using var store = new StoreAddress(folder).Open();
-        var moment = new RestoreFinder(store, token).FindLatest(new() { TakesSeconds = true }).Moment!;
+        var moment = new RestoreFinder(store, token).FindLatest(new() { AcceptsSeconds = true }).Moment!;
         var replay = new MomentReplay(moment, ArchiverProcess.Key, [new ProcessHost(ImportBenchmark.Program)])
         {
             Restore = "bench",

@@ -100,10 +100,10 @@ sealed class MovingMasters : IAsyncDisposable
             var owned = (await source.ExecuteAsync(ClusterCommands.Nodes, cancellationToken)).Myself!.Slots;
             var move = new SlotMove
             {
-                Source = new SlotMoveEnd(source, _ids[index]),
-                Target = new SlotMoveEnd(target, _ids[last]),
+                Source = new SlotMoveSide(source, _ids[index]),
+                Target = new SlotMoveSide(target, _ids[last]),
                 Slots = owned.Take(most ?? (owned.Count - (SlotSet.SlotCount / _ids.Count))),
-                MaxStall = SlotMove.LongestStall,
+                MaxStall = SlotMove.StallLimit,
             };
             await MoveByKeysAsync(move, cancellationToken);
         }

@@ -95,7 +95,7 @@ static class RespBenchmark
 
     static void ScanRequests(byte[] wire)
     {
-        var scanner = new RequestScanner(new Conversation());
+        var scanner = new RequestScanner(new ReplyTracker());
         Offer(wire, piece =>
         {
             scanner.Scan(piece.Span);
@@ -106,7 +106,7 @@ static class RespBenchmark
 
     static void ScanReplies(byte[] wire)
     {
-        var scanner = new ReplyScanner(new Conversation());
+        var scanner = new ReplyScanner(new ReplyTracker());
         Offer(wire, piece => scanner.Next(piece.Span).Length);
         Require(scanner.IsBetweenReplies);
     }

@@ -10,20 +10,20 @@ namespace Slotwise.Data.Backups;
 /// </summary>
 public sealed class Backup(ServerList servers, IStore store, string ns, BackupOwner owner)
 {
-    static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>The ID of the last attempt that began to write its manifest.</summary>
-    string? _finishing;
+    string? _committingId;
 
     public EncryptionKey? Key { get; init; }
 
     /// <summary>Whether this is a CLI backup. Retention ignores it, and another may run at the same time.</summary>
     public bool IsPinned { get; init; }
 
-    public SpareOrders Orders { get; init; } = new();
+    public ProtectionOrders Protection { get; init; } = new();
 
     /// <summary>Whether its RedisBackup is pinned from the start. Unlike a CLI backup, it can be unpinned.</summary>
-    public bool PinsItself { get; init; }
+    public bool StartsPinned { get; init; }
 
     /// <summary>See <see cref="Manifest.BeforeRestore"/>.</summary>
     public string? BeforeRestore { get; init; }
@@ -31,7 +31,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     public DataOrigin? RestoredFrom { get; init; }
 
     /// <summary>Whether the cluster follows a source.</summary>
-    public bool IsOfStandby { get; init; }
+    public bool IsStandby { get; init; }
 
     public TransferProgress Progress { get; } = new();
 
@@ -44,21 +44,21 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     internal BackupOwner Owner => owner;
 
-    string Start => $"{owner.Name}-";
+    string NamePrefix => $"{owner.Name}-";
 
     public async Task<Manifest> RunAsync(CancellationToken token)
     {
         // Before disturbing any server, check that the store responds, and free the space of incomplete backups.
         var abandoned = DateTimeOffset.UtcNow.AddDays(IsPinned ? -1 : 0);
-        await Workers.RetryAsync(() => Task.FromResult(store.List(Start, token).Any()), Progress, token);
+        await Workers.RetryAsync(() => Task.FromResult(store.List(NamePrefix, token).Any()), Progress, token);
         CleanUp(id => id.StartedAt < abandoned);
         return await Workers.RetryAsync(() => TryAsync(token), Progress, token);
     }
 
     /// <summary>Describes what a failed or interrupted run has left in the store.</summary>
-    public string DescribeRemains() => string.Join("; ", Warnings.Distinct().Prepend(_finishing is null
+    public string DescribeLeftovers() => string.Join("; ", Warnings.Distinct().Prepend(_committingId is null
         ? "no backup was made"
-        : $"it is unknown whether the backup {_finishing} is complete: see slotwise backup list"));
+        : $"it is unknown whether the backup {_committingId} is complete: see slotwise backup list"));
 
     async Task<Manifest> TryAsync(CancellationToken token)
     {
@@ -66,12 +66,12 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
         try
         {
             var manifest = await BackupCheck.VerifyAsync(store, await CopyAsync(id, token), Key, Progress, token);
-            manifest = IsPinned ? manifest : manifest with { Spared = FindSpared(manifest, token) };
-            _finishing = id;
+            manifest = IsPinned ? manifest : manifest with { Spared = FindProtected(manifest, token) };
+            _committingId = id;
             var json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.Manifest);
             store.Write($"{id}/{Manifest.FileName}", json.Length, file => file.Write(json), token);
             return new BackupCatalogue(store, token).List($"{id}/", onBroken: error => throw error).SingleOrDefault()
-                ?? throw new TransferException(Failure.StoreUnavailable, $"{store.Place} has lost {id}: try again");
+                ?? throw new TransferException(Failure.StoreUnavailable, $"{store.Location} has lost {id}: try again");
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {
@@ -84,13 +84,13 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     /// <summary>
     /// Finds the protected backups. Returns null if older manifests are unreadable; the next backup then finds them.
     /// </summary>
-    Spared? FindSpared(Manifest made, CancellationToken token)
+    ProtectedBackups? FindProtected(Manifest made, CancellationToken token)
     {
         try
         {
             var own = new BackupCatalogue(store, token).ListOwn(owner, made.TakenAt, out var archived);
-            var orders = PinsItself ? Orders with { Pinned = [.. Orders.Pinned, made.Id] } : Orders;
-            return Spared.Of([.. own, made], orders, archived);
+            var orders = StartsPinned ? Protection with { Pinned = [.. Protection.Pinned, made.Id] } : Protection;
+            return ProtectedBackups.Of([.. own, made], orders, archived);
         }
         catch (TransferException error)
         {
@@ -101,25 +101,25 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 
     async Task<Manifest> CopyAsync(string id, CancellationToken token)
     {
-        await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, Progress, token);
-        using var cut = new Cut(cluster, token);
+        await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, Progress, token);
+        using var cut = new ConsistentCut(cluster, token);
         Progress.Begin("waiting for servers to fork");
-        var ofStandby = IsOfStandby ? await StandbyCheck.CutAsync(cluster, cut, Orders.LostAt, token) : null;
-        if (!IsOfStandby)
+        var standbyCaveat = IsStandby ? await StandbyCheck.CutAsync(cluster, cut, Protection.LostAt, token) : null;
+        if (!IsStandby)
         {
             await cut.MakeAsync();
         }
 
-        var writes = await WriteDigest.AskAsync(cluster, token);
+        var writes = await WriteDigest.QueryAsync(cluster, token);
 
         // Copy all shards in parallel: each fork lives until it is read, and aborts if its reader stalls.
         Progress.Begin("copying");
         var copying = Workers.RunAsync([.. cut.Snapshots.Index()], int.MaxValue, CopyShard, token);
-        if (await ForkWatch.WatchAsync(cut.Sources, copying, token) is { } harm)
+        if (await ForkWatch.WatchAsync(cut.Sources, copying, token) is { } danger)
         {
             cut.Dispose();
             await Task.WhenAny(copying);
-            throw harm;
+            throw danger;
         }
 
         return new Manifest
@@ -129,8 +129,8 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
             Namespace = ns,
             Cluster = owner.Name,
             TakenAt = cut.At,
-            Consistent = (ofStandby ?? cut.WhyInexact) is null,
-            WhyInconsistent = ofStandby ?? cut.WhyInexact,
+            Consistent = (standbyCaveat ?? cut.WhyInconsistent) is null,
+            WhyInconsistent = standbyCaveat ?? cut.WhyInconsistent,
             PauseMilliseconds = Math.Round(cut.LongestPause.TotalMilliseconds, 1),
             Encrypted = Key is not null,
             BeforeRestore = BeforeRestore,
@@ -147,22 +147,22 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     {
         var file = $"shard-{index}.rdb.zst{(Key is null ? "" : ".enc")}";
         var (size, sha256) = SnapshotUpload.Write(snapshot, store, $"{id}/{file}", Key, Progress, token);
-        var (history, offset) = snapshot.Place;
+        var (history, offset) = snapshot.Position;
         var info = snapshot.Server.Info;
-        var server = CopySources.NameVersion(info);
+        var server = SnapshotSources.FormatVersion(info);
         return new ShardFile(file, slots.ToString(), server, history!, offset, size, sha256, info.KeyCount);
     }
 
     void CleanUp(Func<BackupId, bool> isAbandoned)
     {
-        using var limit = new CancellationTokenSource(CleansUpWithin);
+        using var limit = new CancellationTokenSource(CleanupTimeout);
         var catalogue = new BackupCatalogue(store, limit.Token);
         try
         {
-            catalogue.Folders(Start)
+            catalogue.ListFolders(NamePrefix)
                 .FindAll(folder => IsOurs(folder.Key) && !BackupCatalogue.HasManifest(folder))
                 .ForEach(catalogue.Delete);
-            store.AbortUploads(Start, file => BackupId.Parse(file) is { } id && IsOurs(id), limit.Token);
+            store.AbortUploads(NamePrefix, file => BackupId.Parse(file) is { } id && IsOurs(id), limit.Token);
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {

@@ -13,7 +13,7 @@ public static class BackupCheck
     {
         progress.Begin("reading back", backup.Bytes);
         var files = RdbFile.AllOf(store, backup, key, token);
-        var counts = await Workers.RunAsync(files, Workers.Readers, CountKeys, token);
+        var counts = await Workers.RunAsync(files, Workers.MaxReaders, CountKeys, token);
         var shards = backup.Shards.Zip(counts, (shard, keys) => shard with
         {
             Keys = keys ?? shard.Keys,
@@ -39,7 +39,7 @@ public static class BackupCheck
         var keys = 0L;
         for (; reader.NextKey(); reader.SkipValue())
         {
-            keys += file.Holds(reader.Key, SlotHash.Of(reader.Key)) ? 1 : 0;
+            keys += file.Includes(reader.Key, SlotHash.Of(reader.Key)) ? 1 : 0;
         }
 
         return keys;

@@ -14,7 +14,7 @@ public sealed record ExportedFile(string Path, string Slots, string Server, long
 public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? key)
 {
     const int HeaderLength = 9;
-    const byte End = 255;
+    const byte EofOpcode = 255;
 
     public TransferProgress Progress { get; } = new();
 
@@ -32,8 +32,8 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
             }
 
             Progress.Begin("exporting", backup.Bytes);
-            var written = await Workers.RunAsync([.. files.Index()], Workers.Readers, WriteShard, token);
-            Array.ForEach(paths, path => File.Move(DraftOf(path), path));
+            var written = await Workers.RunAsync([.. files.Index()], Workers.MaxReaders, WriteShard, token);
+            Array.ForEach(paths, path => File.Move(TempPathOf(path), path));
             return new ExportResult(backup.Id, written);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -42,12 +42,12 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
         }
         finally
         {
-            paths.Select(DraftOf).Where(File.Exists).ToList().ForEach(File.Delete);
+            paths.Select(TempPathOf).Where(File.Exists).ToList().ForEach(File.Delete);
         }
 
         ExportedFile WriteShard((int Index, RdbFile File) one, CancellationToken stop)
         {
-            using var output = DirectoryStore.Create(DraftOf(paths[one.Index]));
+            using var output = DirectoryStore.Create(TempPathOf(paths[one.Index]));
             var keys = Write(one.File, output, stop);
             output.Flush(flushToDisk: true);
             var shard = backup.Shards[one.Index];
@@ -55,7 +55,7 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
         }
     }
 
-    static string DraftOf(string path) => $"{path}.{Environment.ProcessId}.part";
+    static string TempPathOf(string path) => $"{path}.{Environment.ProcessId}.part";
 
     long? Write(RdbFile file, FileStream output, CancellationToken token)
     {
@@ -80,14 +80,14 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
     static long CopyRecords(Stream plain, RdbFile file, FileStream output)
     {
         var checksum = new Crc64(RdbInput.Crc);
-        using var kept = new Sink(bytes =>
+        using var kept = new SinkStream(bytes =>
         {
             checksum.Append(bytes);
             output.Write(bytes);
         });
         var header = new byte[HeaderLength];
         using var first = new MemoryStream(header, 0, plain.ReadAtLeast(header, HeaderLength, false));
-        using var reader = new RdbReader(new Source(to => (first.Position < first.Length ? first : plain).Read(to)));
+        using var reader = new RdbReader(new SourceStream(to => (first.Position < first.Length ? first : plain).Read(to)));
         using var undecided = new MemoryStream();
         kept.Write(header);
 
@@ -103,14 +103,14 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
         var keys = 0L;
         while (reader.NextKey())
         {
-            var counts = file.Holds(reader.Key, SlotHash.Of(reader.Key));
+            var counts = file.Includes(reader.Key, SlotHash.Of(reader.Key));
             keys += counts ? 1 : 0;
             Decide(counts);
             reader.SkipValue();
             reader.Input.Echo = undecided;
         }
 
-        kept.WriteByte(End);
+        kept.WriteByte(EofOpcode);
         output.Write(checksum.GetCurrentHash());
         return keys;
 

@@ -20,9 +20,9 @@ static class ForkWatch
         await foreach (var watch in Task.WhenEach(watches))
         {
             // Ignore an unresponsive server: its own snapshot fails anyway, unless it is already complete.
-            if (watch.IsCompletedSuccessfully && await watch is { } harm)
+            if (watch.IsCompletedSuccessfully && await watch is { } danger)
             {
-                return harm;
+                return danger;
             }
         }
 
@@ -33,16 +33,16 @@ static class ForkWatch
     {
         while (await Task.WhenAny(copying, Task.Delay(250, CancellationToken.None)) != copying)
         {
-            if (FindHarm(source, await source.AskAsync(Info, token)) is { } harm)
+            if (FindDanger(source, await source.QueryAsync(Info, token)) is { } danger)
             {
-                return harm;
+                return danger;
             }
         }
 
         return null;
     }
 
-    static TransferException? FindHarm(Server source, RedisInfo info)
+    static TransferException? FindDanger(Server source, RedisInfo info)
     {
         // The backup's connection is listed as a replica with port 0. Once it is online, the RDB transfer is over.
         if (!info.Replicas.Any(reader => reader is { Port: 0, State: not "online" }))
@@ -55,7 +55,7 @@ static class ForkWatch
                 ? new(Failure.Interrupted, $"{source} is shutting down: try again when the cluster is Ready")
             : info.Replicas.Any(replica => replica is { Port: not 0, State: "wait_bgsave" })
                 ? new(Failure.Interrupted, $"a replica needs a copy from {source}: try again when the cluster is Ready")
-            : memory?.Resident + info.CopiedMemory > memory?.Ceiling
+            : memory?.Resident + info.CopyOnWriteMemory > memory?.Ceiling
                 ? new(Failure.NoMemoryForFork, $"writes during the copy brought {source} close to its limit: "
                     + "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent")
             : null;

@@ -5,36 +5,36 @@ namespace Slotwise.Data.Backups;
 /// <summary>An RDB snapshot of a server, read with PSYNC like a replica's full sync.</summary>
 sealed class Snapshot(BulkConnection connection) : IDisposable
 {
-    const int MarkLength = 40;
+    const int EofMarkLength = 40;
 
     /// <summary>The time limit for the first byte. An AOF rewrite or a disk-based sync can delay it.</summary>
-    static readonly TimeSpan BeginsWithin = TimeSpan.FromMinutes(30);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(30);
 
     public Server Server => connection.Server;
 
     /// <summary>The snapshot's position in the master's replication stream.</summary>
-    public (string? ReplicationId, long Offset) Place { get; private set; }
+    public (string? ReplicationId, long Offset) Position { get; private set; }
 
     /// <summary>The connection, for reading the replication stream after the snapshot.</summary>
     public BulkConnection Connection => connection;
 
-    bool HasNamedVersion { get; init; }
+    bool HasSentVersion { get; init; }
 
     public static async Task<Snapshot> PrepareAsync(Server server, CancellationToken token, bool wantsStream = false)
     {
-        RedisArgument[] wish = wantsStream ? ["capa", "psync2"] : ["rdb-only", 1];
-        await server.RunAsync(new(["REPLCONF", "capa", "eof", .. wish]), token);
-        if (wantsStream && await IsNearAsync(server, token))
+        RedisArgument[] options = wantsStream ? ["capa", "psync2"] : ["rdb-only", 1];
+        await server.RunAsync(new(["REPLCONF", "capa", "eof", .. options]), token);
+        if (wantsStream && await HasLowLatencyAsync(server, token))
         {
             // Compressing values takes a third of the fork's time. Older servers reject this option.
-            await server.SendAsync([new("REPLCONF", "rdb-no-compress", 1)], Server.AnswerWithin, token);
+            await server.SendAsync([new("REPLCONF", "rdb-no-compress", 1)], Server.ReplyTimeout, token);
         }
 
         // Without a version, Valkey 9 writes an older format and aborts at a hash field TTL. Valkey 7 rejects it.
         var hasVersion = server.Info.ValkeyVersion is { } version
-            && await server.SendAsync([new("REPLCONF", "version", version)], Server.AnswerWithin, token)
+            && await server.SendAsync([new("REPLCONF", "version", version)], Server.ReplyTimeout, token)
                 is [{ IsError: false }];
-        return new Snapshot(new BulkConnection(server, batchSize: 64, token)) { HasNamedVersion = hasVersion };
+        return new Snapshot(new BulkConnection(server, batchSize: 64, token)) { HasSentVersion = hasVersion };
     }
 
     /// <summary>
@@ -59,7 +59,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         connection.WriteCommand("PSYNC", replicationId, offset + 1);
         connection.Flush();
         var status = ReadStatus();
-        Place = (status.Split(' ').ElementAtOrDefault(1) ?? replicationId, offset);
+        Position = (status.Split(' ').ElementAtOrDefault(1) ?? replicationId, offset);
         return status.StartsWith("CONTINUE", StringComparison.Ordinal);
     }
 
@@ -67,7 +67,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     public void AwaitFork()
     {
         var status = ReadStatus();
-        Place = status.Split(' ') is ["FULLRESYNC", var id, var offset]
+        Position = status.Split(' ') is ["FULLRESYNC", var id, var offset]
             ? (id, long.Parse(offset, CultureInfo.InvariantCulture))
             : throw Server.Refusal("PSYNC", status);
     }
@@ -93,7 +93,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     /// </summary>
     public void Acknowledge()
     {
-        RedisArgument[] version = HasNamedVersion ? ["version", "7.2.0"] : [];
+        RedisArgument[] version = HasSentVersion ? ["version", "7.2.0"] : [];
         connection.WriteCommand(["REPLCONF", .. version, "ACK", 0]);
         connection.Flush();
     }
@@ -101,17 +101,17 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     public void Dispose() => connection.Dispose();
 
     /// <summary>Whether the round trip is under 1 ms. Between regions, bandwidth costs more than CPU time.</summary>
-    static async Task<bool> IsNearAsync(Server server, CancellationToken token)
+    static async Task<bool> HasLowLatencyAsync(Server server, CancellationToken token)
     {
-        var isNear = false;
-        for (var tries = 0; tries < 10 && !isNear; tries++)
+        var hasLowLatency = false;
+        for (var tries = 0; tries < 10 && !hasLowLatency; tries++)
         {
-            var asked = server.Ports.Now;
+            var sentAt = server.Platform.Now;
             await server.RunAsync(new("PING"), token);
-            isNear = server.Ports.Now - asked < TimeSpan.FromMilliseconds(1);
+            hasLowLatency = server.Platform.Now - sentAt < TimeSpan.FromMilliseconds(1);
         }
 
-        return isNear;
+        return hasLowLatency;
     }
 
     IEnumerable<ReadOnlyMemory<byte>> ReadUntil(byte[] mark, byte[] buffer)
@@ -119,7 +119,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
         for (var held = 0; !buffer.AsSpan(0, held).SequenceEqual(mark);)
         {
             var filled = held + connection.Read(buffer.AsSpan(held));
-            held = Math.Min(filled, MarkLength);
+            held = Math.Min(filled, EofMarkLength);
             yield return buffer.AsMemory(0, filled - held);
             buffer.AsSpan(filled - held, held).CopyTo(buffer);
         }
@@ -135,7 +135,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
     /// <summary>Reads the next line, skipping the empty keepalive lines that precede the snapshot.</summary>
     RespLine ReadLine()
     {
-        for (var end = Server.Ports.Now + BeginsWithin; Server.Ports.Now < end;)
+        for (var end = Server.Platform.Now + StartTimeout; Server.Platform.Now < end;)
         {
             if (connection.ReadReply() is { Content.IsEmpty: false } line)
             {
@@ -143,6 +143,6 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
             }
         }
 
-        throw Server.Refusal("PSYNC", $"no snapshot started within {BeginsWithin.TotalMinutes} minutes");
+        throw Server.Refusal("PSYNC", $"no snapshot started within {StartTimeout.TotalMinutes} minutes");
     }
 }

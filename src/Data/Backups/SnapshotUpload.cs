@@ -18,19 +18,19 @@ static class SnapshotUpload
         var size = 0L;
         using var closing = token.Register(snapshot.Dispose);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        store.Write(name, snapshot.Server.Info.UsedMemory * 2, Pack, token);
+        store.Write(name, snapshot.Server.Info.UsedMemory * 2, Compress, token);
         return (size, Convert.ToHexStringLower(hash.GetCurrentHash()));
 
-        void Pack(Stream stored)
+        void Compress(Stream stored)
         {
-            using var counted = new Sink(bytes =>
+            using var counted = new SinkStream(bytes =>
             {
                 stored.Write(bytes);
                 hash.AppendData(bytes);
                 size += bytes.Length;
                 progress?.AddBytes(bytes.Length);
             });
-            Packing.Pack(new ChunkReader(snapshot.Read()), counted, key);
+            FileCodec.Encode(new ChunkReader(snapshot.Read()), counted, key);
         }
     }
 }

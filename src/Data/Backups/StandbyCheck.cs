@@ -11,10 +11,10 @@ static class StandbyCheck
     /// <param name="lostAt">When a shard last lost its keys. The follower must have synced since.</param>
     /// <returns>Why the backup is not a point-in-time copy of the source.</returns>
     public static async Task<string> CutAsync(
-        ConnectedCluster cluster, Cut cut, DateTimeOffset? lostAt, CancellationToken token)
+        ConnectedCluster cluster, ConsistentCut cut, DateTimeOffset? lostAt, CancellationToken token)
     {
         var master = cluster.Shards.First(shard => shard.Node.Slots.Contains(FollowKeys.ReportSlot)).Master;
-        var report = await master.AskAsync(FollowReport.Read, token);
+        var report = await master.QueryAsync(FollowReport.Read, token);
         if (report is not { Phase: > FollowPhase.Copying, SyncedAt: { } at, LacksRestore: false } || at < lostAt)
         {
             throw Incomplete();
@@ -22,7 +22,7 @@ static class StandbyCheck
 
         // Check again afterwards, because a restore of the source may arrive while the servers fork.
         await cut.MakeAsync();
-        return await master.AskAsync(FollowReport.Read, token) is { } later && later.SawRestoreAt != report.SawRestoreAt
+        return await master.QueryAsync(FollowReport.Read, token) is { } later && later.SawRestoreAt != report.SawRestoreAt
             ? throw Incomplete()
             : $"it is of a standby, which had all writes until {at:yyyy-MM-dd HH:mm:ss} UTC and maybe some later ones";
     }

@@ -9,16 +9,16 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
 {
     public const string Latest = "latest";
 
-    const int LargestManifest = 4 << 20;
+    const int MaxManifestBytes = 4 << 20;
 
     /// <summary>Lists the complete backups whose IDs have the prefix, oldest first.</summary>
     /// <param name="onBroken">Receives the error of each backup that has a manifest but is unusable.</param>
-    public IEnumerable<Manifest> List(string start, Action<TransferException> onBroken) =>
-        ReadAll(start, (_, error) => onBroken(error));
+    public IEnumerable<Manifest> List(string prefix, Action<TransferException> onBroken) =>
+        ReadAll(prefix, (_, error) => onBroken(error));
 
-    IEnumerable<Manifest> ReadAll(string start, Action<BackupId, TransferException> onBroken)
+    IEnumerable<Manifest> ReadAll(string prefix, Action<BackupId, TransferException> onBroken)
     {
-        foreach (var (id, manifest, damage) in Folders(start).Where(HasManifest).Select(TryRead))
+        foreach (var (id, manifest, damage) in ListFolders(prefix).Where(HasManifest).Select(TryRead))
         {
             if (manifest is not null)
             {
@@ -31,15 +31,15 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         }
     }
 
-    public Manifest Find(string id) => Folders(id).Exists(folder => $"{folder.Key}" == id && HasManifest(folder))
+    public Manifest Find(string id) => ListFolders(id).Exists(folder => $"{folder.Key}" == id && HasManifest(folder))
         ? Read(id)
         : throw new TransferException(
-            Failure.NoSuchBackup, $"{store.Place} has no backup {id}: check the prefix, and see slotwise backup list");
+            Failure.NoSuchBackup, $"{store.Location} has no backup {id}: check the prefix, and see slotwise backup list");
 
     /// <summary>Lists all backups with the ID prefix, oldest first. The manifests omit the file names.</summary>
-    internal List<ListedBackup> Survey(string start) =>
+    internal List<ListedBackup> ListWithErrors(string prefix) =>
     [
-        .. from listed in Folders(start).Where(HasManifest).Select(TryRead)
+        .. from listed in ListFolders(prefix).Where(HasManifest).Select(TryRead)
            select listed.Manifest is { } one
                ? listed with { Manifest = one with { Shards = [.. one.Shards.Select(Shorten)] } }
                : listed,
@@ -72,8 +72,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         using var text = store.Read(new StoredFile(name, store.SizeOf(name, token)), token);
         try
         {
-            var left = LargestManifest;
-            using var json = JsonDocument.Parse(new Source(buffer =>
+            var left = MaxManifestBytes;
+            using var json = JsonDocument.Parse(new SourceStream(buffer =>
                 text.Read(buffer) is var count && (left -= count) > 0 ? count : throw new JsonException("too large")));
             if (json.RootElement.GetProperty("format").GetInt32() is not Manifest.CurrentFormat and var format)
             {
@@ -81,20 +81,20 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
             }
 
             var manifest = json.Deserialize(ManifestJson.Default.Manifest)!;
-            return IsSound(manifest) ? manifest with { Id = folder } : throw new JsonException("wrong files or slots");
+            return IsValid(manifest) ? manifest with { Id = folder } : throw new JsonException("wrong files or slots");
         }
         catch (Exception error)
             when (error is JsonException or FormatException or InvalidOperationException or KeyNotFoundException)
         {
-            throw TransferException.Damaged("is no valid manifest", error).In(name);
+            throw TransferException.Damaged("is no valid manifest", error).WithLocation(name);
         }
     }
 
     internal static bool HasManifest(IEnumerable<StoredFile> folder) => folder.Any(IsManifest);
 
-    internal List<IGrouping<BackupId, StoredFile>> Folders(string start) =>
+    internal List<IGrouping<BackupId, StoredFile>> ListFolders(string prefix) =>
     [
-        .. from file in ListBesideHistory(start)
+        .. from file in ListOutsideHistory(prefix)
            let id = BackupId.Parse(file.Name)
            where id is not null && file.Name.Contains('/', StringComparison.Ordinal)
            group file by id into folder
@@ -116,7 +116,7 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
         try
         {
             var manifest = Read(folder.Key.ToString());
-            AssertWhole(manifest, folder);
+            AssertComplete(manifest, folder);
             return new ListedBackup(folder.Key, manifest, Damage: null);
         }
         catch (TransferException error) when (!error.IsTransient)
@@ -128,19 +128,19 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     /// <summary>
     /// Lists files outside the history. If that is large (over 100 pages a week), it lists by first character instead.
     /// </summary>
-    List<StoredFile> ListBesideHistory(string start)
+    List<StoredFile> ListOutsideHistory(string prefix)
     {
         const string FirstCharacters = "0123456789abcdefghijklmnopqrstuvwxyz";
-        const int MostSkipped = 3000;
+        const int MaxSkipped = 3000;
         var files = new List<StoredFile>();
         var skipped = 0;
-        foreach (var file in store.List(start, token))
+        foreach (var file in store.List(prefix, token))
         {
-            if (!file.Name.StartsWith(HistoryNames.Start, StringComparison.Ordinal))
+            if (!file.Name.StartsWith(HistoryNames.Prefix, StringComparison.Ordinal))
             {
                 files.Add(file);
             }
-            else if (++skipped > MostSkipped && start == "" && store.ListsByName)
+            else if (++skipped > MaxSkipped && prefix == "" && store.ListsByName)
             {
                 return [.. FirstCharacters.SelectMany(first => store.List($"{first}", token))];
             }
@@ -155,16 +155,16 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     internal static bool IsManifest(StoredFile file) =>
         file.Name.EndsWith($"/{Manifest.FileName}", StringComparison.Ordinal);
 
-    static bool IsSound(Manifest manifest) =>
+    static bool IsValid(Manifest manifest) =>
         manifest.Shards.All(shard => shard is not null && !shard.File.AsSpan().ContainsAny('/', '\\', '\0'))
         && manifest.Shards.Aggregate(SlotSet.Empty, (all, shard) => all.Union(SlotSet.Parse(shard.Slots))).IsFull;
 
-    static void AssertWhole(Manifest manifest, IEnumerable<StoredFile> folder)
+    static void AssertComplete(Manifest manifest, IEnumerable<StoredFile> folder)
     {
         var files = manifest.Shards.Select(shard => new StoredFile($"{manifest.Id}/{shard.File}", shard.Bytes));
         if (files.Except(folder).FirstOrDefault() is { } missing)
         {
-            throw TransferException.Damaged("is missing, or has another size").In(missing.Name);
+            throw TransferException.Damaged("is missing, or has another size").WithLocation(missing.Name);
         }
     }
 }

@@ -30,11 +30,11 @@ public sealed partial record BackupId(BackupOwner Owner, DateTimeOffset StartedA
 public sealed record BackupOwner(string Name, string Lineage, long CreatedAt)
 {
     public static BackupOwner Of(string name, string identity, DateTimeOffset createdAt) =>
-        new(name, SourceOwner.LineageOf(identity), createdAt.ToUnixTimeSeconds());
+        new(name, RestoreSourceId.LineageOf(identity), createdAt.ToUnixTimeSeconds());
 
     /// <summary>A restored cluster inherits earlier backups only, as its original may still run elsewhere.</summary>
-    public bool Owns(BackupId id) => id.Owner == this || (id.Owner.Lineage == Lineage && Follows(id));
+    public bool Owns(BackupId id) => id.Owner == this || (id.Owner.Lineage == Lineage && IsSuccessorOf(id));
 
     /// <summary>Whether the backup has this cluster's name, and predates its creation.</summary>
-    public bool Follows(BackupId id) => id.Owner.Name == Name && id.StartedAt.ToUnixTimeSeconds() <= CreatedAt;
+    public bool IsSuccessorOf(BackupId id) => id.Owner.Name == Name && id.StartedAt.ToUnixTimeSeconds() <= CreatedAt;
 }

@@ -45,7 +45,7 @@ public sealed record Manifest
     public required IReadOnlyList<ShardFile> Shards { get; init; }
 
     /// <summary>The backups protected from retention; null in CLI backups and those of commit f3a98a99.</summary>
-    public Spared? Spared { get; init; }
+    public ProtectedBackups? Spared { get; init; }
 
     public long Keys => Shards.Sum(shard => shard.Keys);
 

@@ -16,20 +16,20 @@ sealed record Provenance
     public ulong? Checksum { get; init; }
 
     /// <summary>Whether the file is a server's complete data set, as opposed to one part of a dump.</summary>
-    public bool IsWholeServer { get; init; }
+    public bool IsFullDataSet { get; init; }
 
     /// <summary>The save time in the RDB header, or the modification time of the newest AOF part.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
-    public ShardPlace? Shard { get; init; }
+    public ShardMembership? Shard { get; init; }
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>How many keys of a point-in-time restore were not selected, and so are not in its files.</summary>
-    public long LeftOut { get; init; }
+    public long OmittedKeys { get; init; }
 }
 
 /// <summary>A server's role and slots in its former cluster.</summary>
 /// <param name="Slots">Its shard's slots.</param>
-/// <param name="Foreign">Other shards' slots, except those it was importing. It served no keys in these.</param>
-sealed record ShardPlace(SlotSet Slots, SlotSet Foreign, bool IsMaster, long Epoch);
+/// <param name="ForeignSlots">Other shards' slots, except those it was importing. It served no keys in these.</param>
+sealed record ShardMembership(SlotSet Slots, SlotSet ForeignSlots, bool IsMaster, long Epoch);

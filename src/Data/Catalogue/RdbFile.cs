@@ -27,21 +27,21 @@ public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key
     ];
 
     /// <summary>Whether a key is in the file's slots, and is not one of the follower's own keys.</summary>
-    internal bool Holds(ReadOnlySpan<byte> key, int slot) => Slots.Contains(slot) && !FollowKeys.IsOwn(key);
+    internal bool Includes(ReadOnlySpan<byte> key, int slot) => Slots.Contains(slot) && !FollowKeys.IsOwn(key);
 
     /// <summary>Reads the decompressed bytes. Reading to the end also verifies the manifest's hash.</summary>
     internal T Read<T>(Func<Stream, T> read, TransferProgress? progress, CancellationToken token)
     {
         using var hash = Sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var stored = Store.Read(Stored, token);
-        using var plain = Packing.Unpack(new Source(ReadStored), Key);
+        using var plain = FileCodec.Decode(new SourceStream(ReadStored), Key);
         try
         {
             return read(plain);
         }
         catch (TransferException error) when (error.Reason is not (Failure.StoreRefused or Failure.StoreUnavailable))
         {
-            throw error.In(Stored.Name);
+            throw error.WithLocation(Stored.Name);
         }
 
         int ReadStored(Span<byte> buffer)

@@ -27,33 +27,33 @@ public sealed record ComparisonResult(
 /// </summary>
 public sealed class Comparison : IDisposable
 {
-    const int MostListed = 1000;
-    const int MostProbedBytes = 16 << 20;
+    const int MaxListed = 1000;
+    const int MaxProbedBytes = 16 << 20;
 
     /// <summary>In milliseconds. Slot migration and Redis 6 replication send relative TTLs, which drift.</summary>
     const int TtlTolerance = 2000;
 
-    static readonly SystemPorts Ports = SystemPorts.Instance;
+    static readonly SystemPlatform Platform = SystemPlatform.Instance;
     static readonly LuaScript Probe = new("probe.lua");
-    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(1);
 
     readonly CancellationToken _token;
     readonly SourceFinder _finder;
     readonly SlotRouter _router;
-    readonly Side _source;
-    readonly Side _target;
+    readonly ComparisonSide _source;
+    readonly ComparisonSide _target;
     readonly HashSet<string> _suspects = [];
 
     /// <summary>The difference for each reported key; null for a key that could not be verified.</summary>
-    readonly Dictionary<string, string?> _listed = [];
+    readonly Dictionary<string, string?> _reported = [];
 
     public Comparison(Func<SourceAddress> source, ServerList servers, CancellationToken token)
     {
         _token = token;
-        _finder = new(source, Ports, token);
-        _router = new(servers, [Probe], onRefresh: null, Ports, token);
-        _source = new Side(FindSource, token);
-        _target = new Side(FindTarget, token);
+        _finder = new(source, Platform, token);
+        _router = new(servers, [Probe], onRefresh: null, Platform, token);
+        _source = new ComparisonSide(FindSource, token);
+        _target = new ComparisonSide(FindTarget, token);
 
         IEnumerable<(ServerAddress, SlotSet)> FindSource()
         {
@@ -73,7 +73,7 @@ public sealed class Comparison : IDisposable
     /// <summary>
     /// Whether to fail if the selection matches no key. Keys that the follower found may have expired.
     /// </summary>
-    public bool ChecksChoice { get; init; }
+    public bool RequiresMatch { get; init; }
 
     /// <param name="sample">About how many random keys of each side are compared; null for all.</param>
     public ComparisonResult Run(int? sample)
@@ -82,13 +82,13 @@ public sealed class Comparison : IDisposable
         var shards = _finder.Find();
         foreach (var shard in shards)
         {
-            using var master = SourceMaster.Connect(shard, Ports, _token);
-            Safeguards.AssertIsNotOwn(_router, master);
+            using var master = SourceMaster.Connect(shard, Platform, _token);
+            Safeguards.AssertIsNotTarget(_router, master);
         }
 
         var choice = shards[0].Master.Choice;
-        var census = KeyCensus.Take(shards, Ports, _token);
-        if (ChecksChoice)
+        var census = KeyCensus.Take(shards, Platform, _token);
+        if (RequiresMatch)
         {
             census.AssertFindsKeys();
         }
@@ -98,19 +98,19 @@ public sealed class Comparison : IDisposable
         var ofSource = List(_source).Select(keys => (Keys: keys, Count: keys.Length));
         foreach (var (keys, counted) in ofSource.Concat(List(_target).Select(keys => (keys, 0))))
         {
-            var there = _source.Read(keys, soon: 0);
-            var here = _target.Read(keys, soon: 0);
-            _suspects.UnionWith(keys.Where(key => !_listed.ContainsKey(key) && Judge(key, there, here) != ""));
-            Progress.AddBytes(there.Values.Sum(state => state.Length));
+            var inSource = _source.Read(keys, expiryCutoff: 0);
+            var inTarget = _target.Read(keys, expiryCutoff: 0);
+            _suspects.UnionWith(keys.Where(key => !_reported.ContainsKey(key) && Compare(key, inSource, inTarget) != ""));
+            Progress.AddBytes(inSource.Values.Sum(state => state.Length));
             count += counted;
-            if (_suspects.Count > MostListed && RecheckSuspects() > MostListed)
+            if (_suspects.Count > MaxListed && RecheckSuspects() > MaxListed)
             {
                 break;
             }
         }
 
-        var isCutShort = RecheckSuspects() > MostListed;
-        var listed = _listed.OrderBy(one => one.Key, StringComparer.Ordinal).Take(MostListed).ToList();
+        var isCutShort = RecheckSuspects() > MaxListed;
+        var listed = _reported.OrderBy(one => one.Key, StringComparer.Ordinal).Take(MaxListed).ToList();
         return new ComparisonResult(
             count,
             [.. listed.Where(one => one.Value is not null).Select(one => new Difference(Quote(one.Key), one.Value!))],
@@ -120,7 +120,7 @@ public sealed class Comparison : IDisposable
             LeftBehind = census.LeftBehind,
         };
 
-        IEnumerable<string[]> List(Side side) => choice.HasPatterns
+        IEnumerable<string[]> List(ComparisonSide side) => choice.HasPatterns
             ? side.ListMatching(choice, oneIn: Math.Max(1, census.Chosen / sample ?? 1))
             : side.ListKeys(sample);
     }
@@ -143,15 +143,15 @@ public sealed class Comparison : IDisposable
         var found = new Dictionary<string, string?>();
         for (var round = 0; round < 3 && _suspects.Count > 0; round++)
         {
-            var soon = round == 0 ? 0 : Ports.Now.AddSeconds(5).ToUnixTimeMilliseconds();
-            var before = _source.Read(_suspects, soon);
+            var cutoff = round == 0 ? 0 : Platform.Now.AddSeconds(5).ToUnixTimeMilliseconds();
+            var before = _source.Read(_suspects, cutoff);
             var isStreaming = AwaitFollower();
-            var here = _target.Read(_suspects, soon);
-            var after = _source.Read(_suspects, soon);
+            var inTarget = _target.Read(_suspects, cutoff);
+            var after = _source.Read(_suspects, cutoff);
             foreach (var key in _suspects)
             {
                 found[key] =
-                    Judge(key, before, here) is var verdict && (verdict == "" || Judge(key, before, after) == "")
+                    Compare(key, before, inTarget) is var verdict && (verdict == "" || Compare(key, before, after) == "")
                     ? verdict
                     : null;
             }
@@ -159,8 +159,8 @@ public sealed class Comparison : IDisposable
             var bytes = 0L;
             var small = after.Where(one => isStreaming && _suspects.Contains(one.Key) && found[one.Key] != "")
                 .OrderBy(one => one.Value.Length)
-                .TakeWhile(one => (bytes += one.Value.Length) < MostProbedBytes);
-            foreach (var (key, verdict) in JudgeAtOneOffset([.. small.Select(one => one.Key)], soon))
+                .TakeWhile(one => (bytes += one.Value.Length) < MaxProbedBytes);
+            foreach (var (key, verdict) in CompareAtOneOffset([.. small.Select(one => one.Key)], cutoff))
             {
                 found[key] = verdict ?? found[key];
             }
@@ -168,12 +168,12 @@ public sealed class Comparison : IDisposable
             _suspects.RemoveWhere(key => found[key] == "");
         }
 
-        _suspects.ToList().ForEach(key => _listed[key] = found[key]);
+        _suspects.ToList().ForEach(key => _reported[key] = found[key]);
         _suspects.Clear();
-        return _listed.Count;
+        return _reported.Count;
     }
 
-    IEnumerable<(string Key, string? Verdict)> JudgeAtOneOffset(string[] keys, long soon)
+    IEnumerable<(string Key, string? Verdict)> CompareAtOneOffset(string[] keys, long cutoff)
     {
         if (keys is [])
         {
@@ -182,44 +182,44 @@ public sealed class Comparison : IDisposable
 
         var slots = keys.GroupBy(key => SlotHash.Of(Encoding.Latin1.GetBytes(key))).ToList();
         _router.Run(slots.Select(slot => Call("hold", slot)), _token);
-        var there = _source.Read(keys, soon, wantsPlace: true);
-        var here = new Dictionary<string, KeyState>();
-        slots.RemoveAll(slot => !there.ContainsKey(slot.First()));
+        var inSource = _source.Read(keys, cutoff, withPosition: true);
+        var inTarget = new Dictionary<string, KeyState>();
+        slots.RemoveAll(slot => !inSource.ContainsKey(slot.First()));
         _router.Run(
-            slots.Select(slot => Probe.OnSlot(slot.Key, "aim", there[slot.First()].Place!.MasterOffset)), _token);
+            slots.Select(slot => Probe.OnSlot(slot.Key, "aim", inSource[slot.First()].Position!.MasterOffset)), _token);
         AwaitFollower();
         foreach (var (slot, reply) in slots.Zip(_router.Run(slots.Select(slot => Call("take", slot)), _token)))
         {
-            var mark = Mark.Parse($"{reply.Items[0]}");
-            var isExact = mark.IsProof && mark.History == there[slot.First()].Place!.ReplicationId;
+            var mark = SlotMark.Parse($"{reply.Items[0]}");
+            var isExact = mark.IsValid && mark.ReplicationId == inSource[slot.First()].Position!.ReplicationId;
             foreach (var (key, answer) in slot.Zip(isExact ? reply.Items[1..].ToArray() : []))
             {
                 if (answer.Items[0].TryGetInteger(out var expiry) && _router.OwnerOf(slot.Key) is { } owner
-                    && there.GetValueOrDefault(key)?.Place == there[slot.First()].Place)
+                    && inSource.GetValueOrDefault(key)?.Position == inSource[slot.First()].Position)
                 {
                     var input = new RdbInput(new MemoryStream(answer.Items[1].Bytes.ToArray()));
                     var type = input.TakeUpTo(1) is [var code] ? KeyReader.TypesOf(owner.Info).TypeOf(code) : null;
-                    var dumped = new DumpedKey([], expiry < 0 ? null : expiry, Place: null);
-                    here[key] = KeyState.Of(dumped with { Value = type is null ? null : new(input, type.Value) }, soon);
+                    var dumped = new DumpedKey([], expiry < 0 ? null : expiry, Position: null);
+                    inTarget[key] = KeyState.Of(dumped with { Value = type is null ? null : new(input, type.Value) }, cutoff);
                 }
             }
         }
 
-        return keys.Select(key => (key, Judge(key, there, here)));
+        return keys.Select(key => (key, Compare(key, inSource, inTarget)));
 
         static (int, RedisCommand) Call(string step, IGrouping<int, string> slot) =>
             Probe.OnSlot(slot.Key, [step, .. slot.Select(Encoding.Latin1.GetBytes)]);
     }
 
     /// <returns>What differs; empty if nothing does, and null if a side could not be read.</returns>
-    static string? Judge(string key, Dictionary<string, KeyState> source, Dictionary<string, KeyState> target) =>
-        !source.TryGetValue(key, out var there) || !target.TryGetValue(key, out var here) ? null
-        : here.Type is null
-            ? there.Type is null || there.Expiry <= Ports.Now.ToUnixTimeMilliseconds() ? "" : "only in the source"
-        : there.Type is null ? "only in the cluster"
-        : there.Type != here.Type ? $"a {there.Type} in the source, and a {here.Type} in the cluster"
-        : there.Hash != here.Hash ? "another value"
-        : Math.Abs((there.Expiry ?? 0) - (here.Expiry ?? 0)) > TtlTolerance ? "another TTL"
+    static string? Compare(string key, Dictionary<string, KeyState> source, Dictionary<string, KeyState> target) =>
+        !source.TryGetValue(key, out var inSource) || !target.TryGetValue(key, out var inTarget) ? null
+        : inTarget.Type is null
+            ? inSource.Type is null || inSource.Expiry <= Platform.Now.ToUnixTimeMilliseconds() ? "" : "only in the source"
+        : inSource.Type is null ? "only in the cluster"
+        : inSource.Type != inTarget.Type ? $"a {inSource.Type} in the source, and a {inTarget.Type} in the cluster"
+        : inSource.Hash != inTarget.Hash ? "another value"
+        : Math.Abs((inSource.Expiry ?? 0) - (inTarget.Expiry ?? 0)) > TtlTolerance ? "another TTL"
         : "";
 
     /// <summary>Waits until the cluster has all writes made before now, by the follower's clock.</summary>
@@ -227,7 +227,7 @@ public sealed class Comparison : IDisposable
     bool AwaitFollower()
     {
         var key = new ReportKey(_router, _token);
-        var end = Ports.Now + CatchesUpWithin;
+        var end = Platform.Now + CatchUpTimeout;
         var first = key.Read();
         DateTimeOffset? goal = null;
         for (var report = first; report is { Phase: < FollowPhase.Decided }; report = key.Read())
@@ -239,14 +239,14 @@ public sealed class Comparison : IDisposable
             }
 
             var isScanning = report is { Phase: FollowPhase.Scanning, Problem: null }
-                && Ports.Now - report.At < FollowReport.StaleAfter && Ports.Now < end.AddHours(1);
-            if (Ports.Now >= end && !isScanning)
+                && Platform.Now - report.At < FollowReport.StaleAfter && Platform.Now < end.AddHours(1);
+            if (Platform.Now >= end && !isScanning)
             {
                 throw new TransferException(
                     Failure.Interrupted, "the follower does not catch up: see the condition Following");
             }
 
-            Ports.Sleep(TimeSpan.FromMilliseconds(100), _token);
+            Platform.Sleep(TimeSpan.FromMilliseconds(100), _token);
         }
 
         return false;

@@ -8,8 +8,8 @@ namespace Slotwise.Data.Comparing;
 /// Computes a hash of a value that does not depend on the server's encoding or element order. It is the sum of the
 /// elements' hashes, so the value is never buffered.
 /// </summary>
-/// <param name="soon">Hash fields that expire before this time are left out: one side may have dropped them.</param>
-sealed class ValueDigest(RdbInput input, long soon)
+/// <param name="expiryCutoff">Hash fields that expire before this time are left out: one side may have dropped them.</param>
+sealed class ValueDigest(RdbInput input, long expiryCutoff)
 {
     const int IdLength = 16;
 
@@ -37,14 +37,14 @@ sealed class ValueDigest(RdbInput input, long soon)
         RdbType.String => ("string", ReadString),
         RdbType.ListOfZiplists or RdbType.ListOfListpacks => ("list", () => Repeat(() => ReadListNode(type))),
         RdbType.Set => ("set", () => Repeat(() => Add(NextHash()))),
-        RdbType.SetListpack => ("set", () => Unpack(type, 1, one => Add(Hash(one[0])))),
+        RdbType.SetListpack => ("set", () => ReadCompact(type, 1, one => Add(Hash(one[0])))),
         RdbType.SetOfIntegers => ("set", ReadIntegers),
         RdbType.SortedSet => ("zset", () => Repeat(() => Add(NextHash(), NextScore()))),
         RdbType.SortedSetZiplist or RdbType.SortedSetListpack =>
-            ("zset", () => Unpack(type, 2, pair => Add(Hash(pair[0]), Score(pair[1])))),
+            ("zset", () => ReadCompact(type, 2, pair => Add(Hash(pair[0]), Score(pair[1])))),
         RdbType.Hash => ("hash", () => Repeat(() => AddField(NextHash(), NextHash(), 0))),
         RdbType.HashZiplist or RdbType.HashListpack =>
-            ("hash", () => Unpack(type, 2, pair => AddField(Hash(pair[0]), Hash(pair[1]), 0))),
+            ("hash", () => ReadCompact(type, 2, pair => AddField(Hash(pair[0]), Hash(pair[1]), 0))),
         RdbType.ValkeyHashWithTtls => ("hash", () => Repeat(() => AddField(NextHash(), NextHash(), input.ReadInt64()))),
         RdbType.HashWithTtls or RdbType.HashListpackWithTtls => ("hash", () => ReadHashWithTtls(type)),
         RdbType.Stream1 or RdbType.Stream2 or RdbType.Stream3 or RdbType.Stream4 or RdbType.Stream5 =>
@@ -56,13 +56,13 @@ sealed class ValueDigest(RdbInput input, long soon)
 
     void ReadString()
     {
-        const int CountsHeader = 16;
+        const int HllHeaderLength = 16;
         var isFirst = true;
         using var pieces = new ChunkWriter(4096, piece =>
         {
             // Skip a HyperLogLog's header, because even the read command PFCOUNT caches its result there.
             var skipped =
-                isFirst && piece.Count >= CountsHeader && piece.AsSpan().StartsWith("HYLL"u8) ? CountsHeader : 0;
+                isFirst && piece.Count >= HllHeaderLength && piece.AsSpan().StartsWith("HYLL"u8) ? HllHeaderLength : 0;
             _element.Append(piece.AsSpan(skipped));
             isFirst = false;
         });
@@ -80,7 +80,7 @@ sealed class ValueDigest(RdbInput input, long soon)
         }
         else
         {
-            Unpack(type, 1, one => Add(_index++, Hash(one[0])));
+            ReadCompact(type, 1, one => Add(_index++, Hash(one[0])));
         }
     }
 
@@ -98,7 +98,7 @@ sealed class ValueDigest(RdbInput input, long soon)
         var earliest = input.ReadInt64();
         if (type == RdbType.HashListpackWithTtls)
         {
-            Unpack(type, 3, field => AddField(Hash(field[0]), Hash(field[1]), Number(field[2])));
+            ReadCompact(type, 3, field => AddField(Hash(field[0]), Hash(field[1]), Number(field[2])));
             return;
         }
 
@@ -182,13 +182,13 @@ sealed class ValueDigest(RdbInput input, long soon)
 
     void ReadBytes(RdbType type)
     {
-        input.Echo = new Sink(_element.Append);
+        input.Echo = new SinkStream(_element.Append);
         RdbValues.Skip(input, type);
         input.Echo = null;
         Add();
     }
 
-    void Unpack(RdbType type, int width, Action<ReadOnlyMemory<byte>[]> add)
+    void ReadCompact(RdbType type, int width, Action<ReadOnlyMemory<byte>[]> add)
     {
         foreach (var one in (type < RdbType.Stream1 ? Ziplist.Entries(Next()) : Listpack.Entries(Next())).Chunk(width))
         {
@@ -198,7 +198,7 @@ sealed class ValueDigest(RdbInput input, long soon)
 
     void AddField(long name, long value, long expiry)
     {
-        if (expiry <= 0 || expiry > soon)
+        if (expiry <= 0 || expiry > expiryCutoff)
         {
             Add(name, value, Math.Max(0, expiry));
         }
@@ -229,7 +229,7 @@ sealed class ValueDigest(RdbInput input, long soon)
     long NextHash()
     {
         var hash = new XxHash3();
-        input.CopyString(new Sink(hash.Append), ulong.MaxValue);
+        input.CopyString(new SinkStream(hash.Append), ulong.MaxValue);
         return (long)hash.GetCurrentHashAsUInt64();
     }
 }

@@ -3,10 +3,10 @@ namespace Slotwise.Data.Files;
 /// <summary>Lists an archive's files without extracting them, named as if the archive were a folder.</summary>
 sealed class ArchiveIndex(string archive)
 {
-    public const int MostEntries = 10_000;
+    public const int MaxEntries = 10_000;
 
-    const long MostBytes = 1L << 40;
-    const int LongestName = 512;
+    const long MaxBytes = 1L << 40;
+    const int MaxNameLength = 512;
 
     readonly Dictionary<string, (ListedFile File, int Number)> _files = [];
     int _entries;
@@ -23,9 +23,9 @@ sealed class ArchiveIndex(string archive)
 
     public static void AssertSize(long bytes)
     {
-        if (bytes is < 0 or > MostBytes)
+        if (bytes is < 0 or > MaxBytes)
         {
-            throw Refuse($"it holds more than {ByteText.Of(MostBytes)}", "name the files one by one");
+            throw Refuse($"it holds more than {ByteText.Of(MaxBytes)}", "name the files one by one");
         }
     }
 
@@ -35,16 +35,16 @@ sealed class ArchiveIndex(string archive)
     /// <summary>Validates and adds an entry. If two have the same name, the later wins, as in extraction.</summary>
     public void Add(string name, EntryKind kind, long size, DateTimeOffset changedAt)
     {
-        const string PackAgain = "pack only the data folder";
+        const string Remedy = "pack only the data folder";
         var parts = name.Split('/', '\\').Where(part => part is not ("" or ".")).ToList();
-        if (name.Length > LongestName || name.Any(char.IsControl))
+        if (name.Length > MaxNameLength || name.Any(char.IsControl))
         {
-            throw Refuse($"the archive has a name with control characters, or of over {LongestName}", PackAgain);
+            throw Refuse($"the archive has a name with control characters, or of over {MaxNameLength}", Remedy);
         }
 
         if (parts.Contains(".."))
         {
-            throw Refuse($"the archive has .. in the name {name}", $"{PackAgain}, from inside it");
+            throw Refuse($"the archive has .. in the name {name}", $"{Remedy}, from inside it");
         }
 
         if (kind == EntryKind.Link)
@@ -52,9 +52,9 @@ sealed class ArchiveIndex(string archive)
             throw Refuse($"the archive has the link {name}", "pack the files themselves (tar -h --hard-dereference)");
         }
 
-        if (_entries == MostEntries)
+        if (_entries == MaxEntries)
         {
-            throw Refuse($"the archive has more than {MostEntries:N0} entries", PackAgain);
+            throw Refuse($"the archive has more than {MaxEntries:N0} entries", Remedy);
         }
 
         _bytes += size;

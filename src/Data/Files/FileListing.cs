@@ -5,16 +5,16 @@ namespace Slotwise.Data.Files;
 /// <summary>Lists a store's files recursively. Anything unreadable is an error, and is never skipped.</summary>
 static class FileListing
 {
-    const int Deepest = 32;
+    const int MaxDepth = 32;
 
     /// <summary>Returns a file's local path; null if the store is not a local directory.</summary>
     public static string? LocalPath(IStore store, string name) =>
-        store is DirectoryStore ? Path.Combine(store.Place, name) : null;
+        store is DirectoryStore ? Path.Combine(store.Location, name) : null;
 
     /// <param name="folder">Empty, or with a trailing slash. A missing folder has no files.</param>
-    public static IEnumerable<ListedFile> Below(IStore store, string folder, CancellationToken token) =>
+    public static IEnumerable<ListedFile> ListRecursively(IStore store, string folder, CancellationToken token) =>
         LocalPath(store, folder) is { } path
-            ? Walk(path, folder, Deepest, token)
+            ? Walk(path, folder, MaxDepth, token)
             : store.List(folder, token).Select(file => new ListedFile(file.Name, file.Size, ChangedAt: null));
 
     public static ListedFile Get(IStore store, string name, CancellationToken token) => new(
@@ -79,8 +79,8 @@ sealed record ListedFile(string Name, long Size, DateTimeOffset? ChangedAt)
 {
     public StoredFile Stored => new(Name, Size);
 
-    public string OwnName => Path.GetFileName(Name);
+    public string BaseName => Path.GetFileName(Name);
 
     /// <summary>The folder, which is empty or has a trailing slash.</summary>
-    public string Folder => Name[..^OwnName.Length];
+    public string Folder => Name[..^BaseName.Length];
 }

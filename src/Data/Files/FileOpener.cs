@@ -8,8 +8,8 @@ namespace Slotwise.Data.Files;
 sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken token)
 {
     /// <summary>How many bytes detection needs. A tar archive has its magic at bytes 257 to 261.</summary>
-    const int TellingBytes = 262;
-    const int LargestText = 4 << 20;
+    const int DetectionBytes = 262;
+    const int MaxTextBytes = 4 << 20;
 
     public enum Format
     {
@@ -22,23 +22,23 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
         Unknown,
     }
 
-    public static TransferException OnlyPart(string name) => new(
+    public static TransferException IncompleteAof(string name) => new(
         Failure.BadFile,
         $"{name} is only a part of an append-only file, and no manifest beside it lists it: name the whole "
         + "appendonlydir, or give the file a plain name such as all.aof if no other part is left");
 
     public RdbFile Open(ListedFile file) => new(store, file.Stored, key);
 
-    public Format Recognize(ListedFile file) =>
-        Open(file).Read(plain => FormatOf(new RdbInput(plain).Peek(TellingBytes)), null, token);
+    public Format DetectFormat(ListedFile file) =>
+        Open(file).Read(plain => FormatOf(new RdbInput(plain).Peek(DetectionBytes)), null, token);
 
     public T Parse<T>(ListedFile file, Func<string, T> parse) => Open(file).Read(
         plain =>
         {
             using var text = new MemoryStream();
-            plain.CopyTo(new Sink(bytes => text.Write(text.Length < LargestText
+            plain.CopyTo(new SinkStream(bytes => text.Write(text.Length < MaxTextBytes
                 ? bytes
-                : throw TransferException.Damaged($"has over {ByteText.Of(LargestText)}"))));
+                : throw TransferException.Damaged($"has over {ByteText.Of(MaxTextBytes)}"))));
             return parse(Encoding.UTF8.GetString(text.Written()).TrimStart('\ufeff'));
         },
         null,
@@ -50,7 +50,7 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
     /// <summary>Opens an RDB dump or a single-file AOF.</summary>
     public RdbFile OpenSingle(ListedFile file, Format format)
     {
-        var isNamedAof = FileNames.IsAof(file.OwnName);
+        var isNamedAof = FileNames.IsAof(file.BaseName);
         if (format is not (Format.Rdb or Format.Commands) && !(format == Format.Empty && isNamedAof))
         {
             throw new TransferException(
@@ -87,7 +87,7 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
         [(byte)'*', >= (byte)'1' and <= (byte)'9', ..] => Format.Commands,
         _ when start.StartsWith("#TS:"u8) => Format.Commands,
         [(byte)'P', (byte)'K', 3 or 5, 4 or 6, ..] => Format.Zip,
-        { Length: TellingBytes } when start.EndsWith("ustar"u8) => Format.Tar,
+        { Length: DetectionBytes } when start.EndsWith("ustar"u8) => Format.Tar,
         _ when start.StartsWith("file "u8) => Format.Manifest,
         _ => Format.Unknown,
     };
@@ -95,7 +95,7 @@ sealed class FileOpener(IStore store, EncryptionKey? key, CancellationToken toke
     Provenance DescribeAof(List<ListedFile> parts) => new()
     {
         AofParts = parts.ConvertAll(Open),
-        IsWholeServer = true,
+        IsFullDataSet = true,
         WrittenAt = parts.Max(part => part.ChangedAt),
     };
 }

@@ -15,7 +15,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
     readonly List<string> _warnings = [];
 
     /// <summary>The dumps that were named although an append-only file is next to them.</summary>
-    readonly List<(RdbFile Dump, RdbFile Aof)> _neighbours = [];
+    readonly List<(RdbFile Dump, RdbFile Aof)> _dumpsNextToAof = [];
 
     /// <summary>Adds a file, a folder, an archive, a backup, or <c>latest</c>.</summary>
     public void Add(IStore store, string name)
@@ -36,7 +36,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
         }
         else if (List(store, folder) is var files && (files.Count > 0 || Directory.Exists(path) || name == folder))
         {
-            AddFolder(store, name == "" ? store.Place : name, files);
+            AddFolder(store, name == "" ? store.Location : name, files);
         }
         else if (name == BackupCatalogue.Latest)
         {
@@ -54,19 +54,19 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
     public void Add(Stream pipe, string name)
     {
         progress.Begin($"reading {name}");
-        var store = Own(new ScratchStore(name, ScratchStore.Spool(pipe, token)));
+        var store = Track(new ScratchStore(name, ScratchStore.Spool(pipe, token)));
         AddFile(store, store.File);
     }
 
     /// <summary>Returns all inputs as RDB files, replaying append-only files one at a time.</summary>
     public IReadOnlyList<RdbFile> Finish(IReadOnlyList<IReplayHost> hosts)
     {
-        foreach (var (dump, aof) in _neighbours)
+        foreach (var (dump, aof) in _dumpsNextToAof)
         {
             if (_found.Find(file => Identify(file) == Identify(aof)) is { } named)
             {
                 _found.Remove(dump);
-                _warnings.Add(FolderSearch.LeaveOut(dump.Stored.Name, named));
+                _warnings.Add(FolderSearch.SkipDump(dump.Stored.Name, named));
             }
             else
             {
@@ -92,16 +92,16 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
         var request = new LatestRequest();
         var latest = new RestoreFinder(store, token).FindLatest(request);
         _found.AddRange(RdbFile.AllOf(store, latest.Backup!, key, token));
-        var warnings = latest.PassedOver.Describe(request.SecondsRemedy);
+        var warnings = latest.Skipped.Describe(request.SecondsRemedy);
         _warnings.AddRange(warnings.DefaultIfEmpty($"the latest backup is {latest.Backup!.Id}"));
     }
 
     List<ListedFile> List(IStore store, string folder)
     {
-        var files = FileListing.Below(store, folder, token).Take(ArchiveIndex.MostEntries + 1).ToList();
-        return files.Count <= ArchiveIndex.MostEntries ? files : throw new TransferException(
+        var files = FileListing.ListRecursively(store, folder, token).Take(ArchiveIndex.MaxEntries + 1).ToList();
+        return files.Count <= ArchiveIndex.MaxEntries ? files : throw new TransferException(
             Failure.BadFile,
-            $"{folder} in {store.Place} has more than {ArchiveIndex.MostEntries:N0} files: name the data folder");
+            $"{folder} in {store.Location} has more than {ArchiveIndex.MaxEntries:N0} files: name the data folder");
     }
 
     void AddFolder(IStore store, string name, List<ListedFile> files) =>
@@ -110,50 +110,50 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
     void AddFile(IStore store, ListedFile file)
     {
         var opener = new FileOpener(store, key, token);
-        if (file.OwnName is FileNames.NodesConf or FileNames.NodesJson)
+        if (file.BaseName is FileNames.NodesConf or FileNames.NodesJson)
         {
             Add(store, file.Folder);
             return;
         }
 
-        var format = opener.Recognize(file);
+        var format = opener.DetectFormat(file);
         if (format is Format.Tar or Format.Zip)
         {
-            var archive = Own(OpenArchive(opener.Open(file), format));
+            var archive = Track(OpenArchive(opener.Open(file), format));
             AddFolder(archive, file.Name, [.. archive.Files]);
         }
-        else if (format == Format.Manifest || FileNames.IsManifest(file.OwnName))
+        else if (format == Format.Manifest || FileNames.IsManifest(file.BaseName))
         {
             _found.Add(opener.OpenManifest(file, Find));
         }
-        else if (FindWhole() is { } whole)
+        else if (FindContainingAof() is { } containing)
         {
-            _found.Add(whole);
+            _found.Add(containing);
         }
         else
         {
-            var isPart = FileNames.ManifestOf(file.OwnName) is not null;
-            _found.Add(isPart ? throw OnlyPart(file.Name) : opener.OpenSingle(file, format));
-            if (FindNeighbour() is { } aof)
+            var isPart = FileNames.ManifestOf(file.BaseName) is not null;
+            _found.Add(isPart ? throw IncompleteAof(file.Name) : opener.OpenSingle(file, format));
+            if (FindAdjacentAof() is { } aof)
             {
-                _neighbours.Add((_found[^1], opener.Open(aof)));
+                _dumpsNextToAof.Add((_found[^1], opener.Open(aof)));
             }
         }
 
         ListedFile? Find(string name) => FileListing.Find(store, name, token);
 
         // Looks for a manifest that lists this file. After an upgrade from Redis 6, the base keeps its old name.
-        RdbFile? FindWhole()
+        RdbFile? FindContainingAof()
         {
-            var name = FileNames.ManifestOf(file.OwnName)
-                ?? (FileNames.IsAof(file.OwnName) ? file.OwnName + FileNames.ManifestEnding : null);
-            var whole = name is not null && Find(file.Folder + name) is { } manifest
+            var name = FileNames.ManifestOf(file.BaseName)
+                ?? (FileNames.IsAof(file.BaseName) ? file.BaseName + FileNames.ManifestSuffix : null);
+            var containing = name is not null && Find(file.Folder + name) is { } manifest
                 ? opener.OpenManifest(manifest, Find)
                 : null;
-            return whole?.Provenance.AofParts.Any(part => part.Stored.Name == file.Name) == true ? whole : null;
+            return containing?.Provenance.AofParts.Any(part => part.Stored.Name == file.Name) == true ? containing : null;
         }
 
-        ListedFile? FindNeighbour() => file.OwnName == "dump.rdb"
+        ListedFile? FindAdjacentAof() => file.BaseName == "dump.rdb"
             ? Find($"{file.Folder}appendonlydir/appendonly.aof.manifest") ?? Find($"{file.Folder}appendonly.aof")
             : null;
     }
@@ -183,7 +183,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
 
         progress.Begin("starting a temporary server");
         var result = server.Replay(name, Fill, token);
-        var store = Own(new ScratchStore(name, result.Dump));
+        var store = Track(new ScratchStore(name, result.Dump));
         _warnings.AddRange(result.ModuleData.Select(CheckedFiles.DescribeModuleData));
         _warnings.AddRange(result.Warnings.Select(warning => $"{name}: {warning}"));
         return new RdbFile(store, store.File.Stored, Key: null)
@@ -197,14 +197,14 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
             var commands = parts.Sum(part => part.Read(replay.Add, progress, token));
             if (commands == 0 && file.Provenance.Origin.IsAofBase)
             {
-                throw OnlyPart(name);
+                throw IncompleteAof(name);
             }
 
-            progress.Begin($"replaying {Plural.Grouped(commands, "command")}");
+            progress.Begin($"replaying {Plural.WithSeparators(commands, "command")}");
         }
     }
 
-    T Own<T>(T store)
+    T Track<T>(T store)
         where T : IStore
     {
         _opened.Add(store);

@@ -47,7 +47,7 @@ sealed class ScratchStore(string name, FileStream content) : ReadOnlyStore(name)
     public override Stream Read(StoredFile file, CancellationToken token)
     {
         var at = 0L;
-        return new Source(buffer =>
+        return new SourceStream(buffer =>
         {
             var count = RandomAccess.Read(_handle, buffer, at);
             at += count;

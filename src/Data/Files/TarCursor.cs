@@ -15,7 +15,7 @@ sealed class TarCursor : IDisposable
     public TarCursor(RdbFile archive, TransferProgress? progress, CancellationToken token)
     {
         _stored = archive.Store.Read(archive.Stored, token);
-        _plain = Packing.Unpack(new Source(ReadStored), archive.Key);
+        _plain = FileCodec.Decode(new SourceStream(ReadStored), archive.Key);
         _reader = new TarReader(_plain);
 
         int ReadStored(Span<byte> buffer)
@@ -67,7 +67,7 @@ sealed class TarCursor : IDisposable
     public void AssertNothingFollows()
     {
         var length = 0L;
-        using var rest = new Sink(bytes =>
+        using var rest = new SinkStream(bytes =>
         {
             length += bytes.Length;
             ArchiveIndex.AssertSize(length);

@@ -25,7 +25,7 @@ sealed class TarStore : ReadOnlyStore
         : base(archive.Stored.Name)
     {
         _archive = archive;
-        _index = new ArchiveIndex(Place);
+        _index = new ArchiveIndex(Location);
         _token = token;
         using var cursor = new TarCursor(archive, progress, token);
         try
@@ -41,7 +41,7 @@ sealed class TarStore : ReadOnlyStore
         }
         catch (TransferException error) when (error.Reason == Failure.BadFile)
         {
-            throw error.In(Place);
+            throw error.WithLocation(Location);
         }
     }
 

@@ -9,7 +9,7 @@ static class TopologyFiles
     /// <summary>
     /// Returns the role and slots of the server that wrote a nodes.conf; null if the file lacks them.
     /// </summary>
-    public static ShardPlace? ParseConf(string text)
+    public static ShardMembership? ParseConf(string text)
     {
         var table = ClusterNodesTable.Parse(text);
         if (table.Myself is not { } own || (own.MasterId is { } id ? table.Find(id) : own) is not { } master)
@@ -19,7 +19,7 @@ static class TopologyFiles
 
         var importing = SlotSet.Of([.. own.Importing.Select(open => open.Slot)]);
         var foreign = table.CoveredSlots.Except(master.Slots).Except(importing);
-        return new ShardPlace(master.Slots, foreign, own.IsMaster, master.ConfigEpoch);
+        return new ShardMembership(master.Slots, foreign, own.IsMaster, master.ConfigEpoch);
     }
 
     /// <summary>Returns the IDs of masters with slots in the nodes.json of <c>redis-cli --cluster backup</c>.</summary>

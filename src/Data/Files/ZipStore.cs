@@ -10,7 +10,7 @@ sealed class ZipStore : ReadOnlyStore
 {
     readonly ZipArchive _archive;
     readonly ArchiveIndex _index;
-    readonly Lock _turn = new();
+    readonly Lock _lock = new();
 
     /// <param name="copy">The temporary copy. It is disposed with this object, or if the archive is rejected.</param>
     public ZipStore(string name, FileStream copy)
@@ -75,7 +75,7 @@ sealed class ZipStore : ReadOnlyStore
     {
         try
         {
-            lock (_turn)
+            lock (_lock)
             {
                 return call();
             }

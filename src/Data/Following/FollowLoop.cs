@@ -10,9 +10,9 @@ sealed class FollowLoop(
     FollowContext context, SourceFinder source, SourceGuard guard, ReportKey key, Func<FollowOrders> orders)
 {
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan SurveysEvery = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan SurveyInterval = TimeSpan.FromSeconds(30);
 
-    readonly FollowBoard _board = context.Board;
+    readonly FollowerStatus _status = context.Status;
     (DateTimeOffset At, FollowOrders? Orders) _surveyed;
     (DateTimeOffset Until, KeyCensus? Census) _counted;
 
@@ -28,19 +28,19 @@ sealed class FollowLoop(
         try
         {
             while (!context.Token.IsCancellationRequested && !reporting.IsCompleted
-                && orders() is { IsOver: false } given)
+                && orders() is { IsPromoted: false } given)
             {
-                _board.TakeOrders(given);
+                _status.SetOrders(given);
                 var failure = TransferException.Catch(() => Step(switchover, feeds, reporter));
                 var isRecovering = switchover.State.Stage == Stage.Recovering;
                 var problem = isRecovering ? switchover.Problem ?? failure : failure ?? switchover.Problem;
-                _board.RecordProblem(problem);
-                context.Ports.Rest(problem is null || isRecovering ? Second / 4 : Second, context.Token);
+                _status.RecordProblem(problem);
+                context.Platform.Wait(problem is null || isRecovering ? Second / 4 : Second, context.Token);
             }
         }
         finally
         {
-            guard.Inherit(_board.Report.IsShared, steps.PromotedReading);
+            guard.Inherit(_status.Report.IsShared, steps.PromotedDigest);
             stop();
             reporting.Await();
         }
@@ -51,44 +51,44 @@ sealed class FollowLoop(
     void Step(Switchover switchover, FeedSet feeds, Reporter reporter)
     {
         // Runs first, so that a source that was left read-only is made writable even if the rest fails.
-        switchover.Advance(_board.Orders, mayBegin: false);
-        if (_board.Report is { Phase: FollowPhase.Promoted } done)
+        switchover.Advance(_status.Orders, mayBegin: false);
+        if (_status.Report is { Phase: FollowPhase.Promoted } done)
         {
             guard.KeepClosed(source, done.Token, done.SourceUid);
             return;
         }
 
         // Reconnect for discovery: the server being queried may be the one that is cut off from the others.
-        if (_board.Feeds.Any(feed => feed.Problem?.Reason == Failure.SourceUnreachable))
+        if (_status.Feeds.Any(feed => feed.Problem?.Reason == Failure.SourceUnreachable))
         {
             source.Dispose();
         }
 
         var shards = source.Find();
-        if (!_board.HasBegun)
+        if (!_status.HasBegun)
         {
             var census = Count(shards);
             Safeguards.AssertMayBegin(context, shards, census);
             key.RemoveMarks();
-            _board.Begin(census.LeftBehind);
+            _status.Begin(census.LeftBehind);
             reporter.Save(same => same);
         }
-        else if (_board.Choice.IsMade && _board.Report.LeftBehind is null)
+        else if (_status.Choice.IsSet && _status.Report.ExcludedKeys is null)
         {
             // spec.follow.database was set to 0 later. That selects the same keys, so only the count is missing.
             var census = Count(shards);
-            _board.Change(report => report with { LeftBehind = census.LeftBehind });
+            _status.Change(report => report with { ExcludedKeys = census.LeftBehind });
         }
 
         context.ReviewMoves();
-        feeds.Keep(shards);
+        feeds.Sync(shards);
 
         // An unresponsive master is reported by its feed, so errors are ignored here.
         TransferException.Catch(() => Survey(shards[0]));
         context.CopyFunctions();
-        if (_board.Orders.Promotes)
+        if (_status.Orders.Promotes)
         {
-            switchover.Advance(_board.Orders, mayBegin: true);
+            switchover.Advance(_status.Orders, mayBegin: true);
         }
     }
 
@@ -98,7 +98,7 @@ sealed class FollowLoop(
         var began = context.Now;
         if (began >= _counted.Until)
         {
-            var census = KeyCensus.Take(shards, context.Ports, context.Token);
+            var census = KeyCensus.Take(shards, context.Platform, context.Token);
             _counted = (context.Now + (4 * (context.Now - began)), census);
         }
 
@@ -107,19 +107,19 @@ sealed class FollowLoop(
 
     void Survey(SourceShard shard)
     {
-        if (context.Now - _surveyed.At <= SurveysEvery && _board.Orders == _surveyed.Orders)
+        if (context.Now - _surveyed.At <= SurveyInterval && _status.Orders == _surveyed.Orders)
         {
             return;
         }
 
-        _surveyed = (context.Now, _board.Orders);
+        _surveyed = (context.Now, _status.Orders);
         using var master = context.Connect(shard);
         var traits = SourceSurvey.Read(master, context.Token);
-        _board.Change(report => report with { Traits = traits });
-        var answering = _board.Feeds.Where(feed => feed.Problem is null).Select(feed => feed.Shard);
+        _status.Change(report => report with { Traits = traits });
+        var answering = _status.Feeds.Where(feed => feed.Problem is null).Select(feed => feed.Shard);
         if (SourceSurvey.HasVectorSets(master) && answering.Any(MayHideVectorChanges))
         {
-            _board.RecordHazard(Hazard.VectorChanges);
+            _status.RecordHazard(Hazard.VectorChanges);
         }
     }
 

@@ -18,9 +18,9 @@ public sealed class Follower(
 
     bool _isReplaced;
     bool _isClean;
-    (string? FoundOpen, SourceCluster? Former) _told;
+    (string? FoundOpen, SourceCluster? Former) _reported;
 
-    public required IPorts Ports { get; init; }
+    public required IPlatform Platform { get; init; }
 
     /// <summary>The database and key patterns to copy. Unlike passwords, they are never reloaded.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
@@ -31,13 +31,13 @@ public sealed class Follower(
     /// <summary>Runs the follower until the token is cancelled.</summary>
     public Task RunAsync(CancellationToken token) => Workers.Start(() =>
     {
-        using var finder = new SourceFinder(ReadSource, Ports, token);
-        var guard = new SourceGuard(ReadSource, Log, Ports, token);
-        var recreated = new RecreatedSource(finder, Ports, token);
-        var news = new News(Log);
-        for (; !token.IsCancellationRequested; Ports.Rest(Second, token))
+        using var finder = new SourceFinder(ReadSource, Platform, token);
+        var guard = new SourceGuard(ReadSource, Log, Platform, token);
+        var recreated = new RecreatedSource(finder, Platform, token);
+        var news = new DedupingLog(Log);
+        for (; !token.IsCancellationRequested; Platform.Wait(Second, token))
         {
-            news.Tell(TransferException.Catch(() => Work(finder, guard, recreated, token))?.Message);
+            news.Write(TransferException.Catch(() => Work(finder, guard, recreated, token))?.Message);
         }
     });
 
@@ -45,14 +45,14 @@ public sealed class Follower(
 
     void Work(SourceFinder finder, SourceGuard guard, RecreatedSource recreated, CancellationToken token)
     {
-        using var target = new FollowTarget(servers, ReportKey.Script, Ports, token);
+        using var target = new FollowTarget(servers, ReportKey.Script, Platform, token);
         var key = new ReportKey(target.Router, token);
-        if (!orders().IsOver && !(_isReplaced && Ports.Now - key.Read()?.At < FollowReport.StaleAfter))
+        if (!orders().IsPromoted && !(_isReplaced && Platform.Now - key.Read()?.At < FollowReport.StaleAfter))
         {
             Follow(target, finder, guard, key, token);
         }
 
-        if (orders() is not { IsOver: true } over)
+        if (orders() is not { IsPromoted: true } over)
         {
             return;
         }
@@ -69,34 +69,34 @@ public sealed class Follower(
             guard.WatchOpen(finder, target.Router);
         }
 
-        Tell(key, recreated.FoundOpen ?? guard.FoundOpen, recreated.Judged);
+        ReportPromoted(key, recreated.FoundOpen ?? guard.FoundOpen, recreated.Evaluated);
         if (failure is not null)
         {
             throw failure;
         }
     }
 
-    void Tell(ReportKey key, string? foundOpen, SourceCluster? former)
+    void ReportPromoted(ReportKey key, string? foundOpen, SourceCluster? former)
     {
-        if ((foundOpen, former) != _told)
+        if ((foundOpen, former) != _reported)
         {
-            key.Tell(new FollowReport(run) { Phase = FollowPhase.Promoted, FoundOpen = foundOpen, Former = former });
-            _told = (foundOpen, former);
+            key.WriteAfterPromotion(new FollowReport(run) { Phase = FollowPhase.Promoted, WritableSourceWarning = foundOpen, Former = former });
+            _reported = (foundOpen, former);
         }
     }
 
     void Follow(FollowTarget target, SourceFinder finder, SourceGuard guard, ReportKey key, CancellationToken token)
     {
-        var board = new FollowBoard(sourceName, key.TakeOver(run), Ports) { Choice = Choice };
+        var status = new FollowerStatus(sourceName, key.TakeOver(run), Platform) { Choice = Choice };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-        var loop = new FollowLoop(new FollowContext(Ports, target, board, stop.Token), finder, guard, key, orders);
+        var loop = new FollowLoop(new FollowContext(Platform, target, status, stop.Token), finder, guard, key, orders);
         try
         {
             _isReplaced = loop.Run(stop.Cancel, Log);
         }
         finally
         {
-            Switchover.Abandon(board.Report, key.Number, ReadSource, Ports);
+            Switchover.Abandon(status.Report, key.Number, ReadSource, Platform);
         }
     }
 

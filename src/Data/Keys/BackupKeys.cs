@@ -12,7 +12,7 @@ public static class BackupKeys
     {
         progress.Begin("reading", backup.Bytes);
         var all = new SizeTally();
-        await Workers.RunAsync(RdbFile.AllOf(store, backup, key, token), Workers.Readers, Add, token);
+        await Workers.RunAsync(RdbFile.AllOf(store, backup, key, token), Workers.MaxReaders, Add, token);
         return all;
 
         KeySum Add(RdbFile file, CancellationToken stop)
@@ -34,7 +34,7 @@ public static class BackupKeys
         {
             var start = reader.Input.Position;
             reader.SkipValue();
-            if (file.Holds(reader.Key, SlotHash.Of(reader.Key)))
+            if (file.Includes(reader.Key, SlotHash.Of(reader.Key)))
             {
                 var bytes = reader.Key.Length + Math.Max(reader.Input.Position - start, reader.Input.Sizes.Bytes);
                 tally.Add(reader.Key, bytes, reader.Times.Expiry is not null, TypeOf(reader.Value));

@@ -4,22 +4,22 @@ namespace Slotwise.Data.Keys;
 
 /// <summary>
 /// Sums key sizes by prefix, and tracks the largest keys. Lossy counting bounds its memory: a prefix is dropped if it
-/// has less than <see cref="KeptPart"/> of the bytes added since it was first seen. So no prefix is undercounted by
+/// has less than <see cref="KeptFraction"/> of the bytes added since it was first seen. So no prefix is undercounted by
 /// more than that fraction of the total.
 /// </summary>
 public sealed class SizeTally
 {
-    public const int LongestName = 256;
-    const int MostKeys = 10;
-    const int MostPrefixes = 20;
-    const int LeastTable = 30_000;
-    const double KeptPart = 0.0005;
-    const double ShownPart = 0.01;
+    public const int MaxNameLength = 256;
+    const int MaxKeys = 10;
+    const int MaxPrefixes = 20;
+    const int MinPruneSize = 30_000;
+    const double KeptFraction = 0.0005;
+    const double ShownFraction = 0.01;
 
     /// <summary>The sums by prefix. Prefixes are Latin-1 strings, so each character is one byte.</summary>
     readonly Dictionary<string, (KeySum Sum, double BytesBefore)> _prefixes = new(StringComparer.Ordinal);
     readonly List<LargeKey> _largest = [];
-    int _prunesAt = LeastTable;
+    int _prunesAt = MinPruneSize;
 
     public KeySum Total { get; private set; }
 
@@ -31,9 +31,9 @@ public sealed class SizeTally
     public void Add(ReadOnlySpan<byte> key, long bytes, bool expires, string? type = null)
     {
         var sum = new KeySum(1, bytes, expires ? 0 : 1, Variance: (double)bytes * bytes);
-        Span<char> name = stackalloc char[KeyPrefixes.Longest];
+        Span<char> name = stackalloc char[KeyPrefixes.MaxLength];
         Encoding.Latin1.GetChars(key[..Math.Min(key.Length, name.Length)], name);
-        foreach (var end in KeyPrefixes.FindEnds(key, stackalloc int[KeyPrefixes.Deepest]))
+        foreach (var end in KeyPrefixes.FindEnds(key, stackalloc int[KeyPrefixes.MaxDepth]))
         {
             AddTo(name[..end], sum);
         }
@@ -41,7 +41,7 @@ public sealed class SizeTally
         AddToTotal(sum);
         if (IsAmongLargest(bytes))
         {
-            Offer(new(key[..Math.Min(key.Length, LongestName + 1)].ToArray(), bytes, expires, type));
+            Offer(new(key[..Math.Min(key.Length, MaxNameLength + 1)].ToArray(), bytes, expires, type));
         }
     }
 
@@ -63,7 +63,7 @@ public sealed class SizeTally
         if (IsAmongLargest(key.Bytes) && !_largest.Exists(known => known.Name.AsSpan().SequenceEqual(key.Name)))
         {
             _largest.Insert(_largest.FindLastIndex(known => known.Bytes >= key.Bytes) + 1, key);
-            _largest.RemoveRange(Math.Min(MostKeys, _largest.Count), Math.Max(0, _largest.Count - MostKeys));
+            _largest.RemoveRange(Math.Min(MaxKeys, _largest.Count), Math.Max(0, _largest.Count - MaxKeys));
         }
     }
 
@@ -71,7 +71,7 @@ public sealed class SizeTally
     public List<(byte[] Prefix, KeySum Sum)> FindPrefixes()
     {
         var large = _prefixes.Select(entry => (Name: entry.Key, entry.Value.Sum))
-            .Where(one => one.Sum.Bytes >= Total.Bytes * ShownPart)
+            .Where(one => one.Sum.Bytes >= Total.Bytes * ShownFraction)
             .ToList();
         var distinct =
             from one in large
@@ -80,10 +80,10 @@ public sealed class SizeTally
                 && longer.Sum.Keys > one.Sum.Keys - 0.5)
             orderby one.Sum.Bytes descending, one.Name.Length
             select (Encoding.Latin1.GetBytes(one.Name), one.Sum);
-        return [.. distinct.Take(MostPrefixes)];
+        return [.. distinct.Take(MaxPrefixes)];
     }
 
-    bool IsAmongLargest(long bytes) => _largest.Count < MostKeys || bytes > _largest[^1].Bytes;
+    bool IsAmongLargest(long bytes) => _largest.Count < MaxKeys || bytes > _largest[^1].Bytes;
 
     void AddTo(ReadOnlySpan<char> prefix, KeySum sum)
     {
@@ -102,29 +102,29 @@ public sealed class SizeTally
 
         foreach (var (prefix, (sum, before)) in _prefixes)
         {
-            if (sum.Bytes <= (Total.Bytes - before) * KeptPart)
+            if (sum.Bytes <= (Total.Bytes - before) * KeptFraction)
             {
                 _prefixes.Remove(prefix);
             }
         }
 
-        _prunesAt = Math.Max(LeastTable, 2 * _prefixes.Count);
+        _prunesAt = Math.Max(MinPruneSize, 2 * _prefixes.Count);
     }
 }
 
-/// <param name="Lasting">The number of keys without a TTL.</param>
+/// <param name="WithoutTtl">The number of keys without a TTL.</param>
 /// <param name="Variance">The variance of the bytes, if they are estimated from a sample.</param>
-public readonly record struct KeySum(double Keys, double Bytes, double Lasting, double Variance)
+public readonly record struct KeySum(double Keys, double Bytes, double WithoutTtl, double Variance)
 {
     /// <summary>The margin of error of the bytes, at 95% confidence.</summary>
     public double Margin => 1.96 * Math.Sqrt(Variance);
 
     internal KeySum Plus(KeySum other) =>
-        new(Keys + other.Keys, Bytes + other.Bytes, Lasting + other.Lasting, Variance + other.Variance);
+        new(Keys + other.Keys, Bytes + other.Bytes, WithoutTtl + other.WithoutTtl, Variance + other.Variance);
 
     internal KeySum Scale(double? weight) =>
-        weight is { } by ? new(Keys * by, Bytes * by, Lasting * by, Variance * by * by) : this with { Variance = 0 };
+        weight is { } by ? new(Keys * by, Bytes * by, WithoutTtl * by, Variance * by * by) : this with { Variance = 0 };
 }
 
-/// <param name="Name">The key name, truncated to one byte more than <see cref="SizeTally.LongestName"/>.</param>
+/// <param name="Name">The key name, truncated to one byte more than <see cref="SizeTally.MaxNameLength"/>.</param>
 public sealed record LargeKey(byte[] Name, long Bytes, bool Expires, string? Type);

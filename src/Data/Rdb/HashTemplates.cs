@@ -13,16 +13,16 @@ sealed class HashTemplates(RdbInput input)
     const int Overhead = 64;
 
     readonly Dictionary<ulong, List<ReadOnlyMemory<byte>>> _byNumber = [];
-    long _heldBytes;
+    long _bufferedBytes;
 
     public bool AreDefined => _byNumber.Count > 0;
 
     public void ReadDefinition()
     {
         var number = input.ReadNumber();
-        var names = Hold(ReadPlainNames(), RdbInput.LongestHeld - _heldBytes);
+        var names = Buffer(ReadPlainNames(), RdbInput.MaxBuffered - _bufferedBytes);
         _byNumber[number] = names;
-        _heldBytes += Overhead + names.Sum(name => name.Length + Overhead);
+        _bufferedBytes += Overhead + names.Sum(name => name.Length + Overhead);
     }
 
     /// <returns>The fields. If a value is null, the caller must read it as the input's next string.</returns>
@@ -103,9 +103,9 @@ sealed class HashTemplates(RdbInput input)
 
     List<ReadOnlyMemory<byte>> ReadOwnNames() => input.ReadNumber() switch
     {
-        PackedNames => Hold(Listpack.Entries(ReadString()), RdbInput.LongestHeld),
-        PlainNames => Hold(ReadPlainNames(), RdbInput.LongestHeld),
-        var form => throw input.Unknown($"a hash template of the form {form}"),
+        PackedNames => Buffer(Listpack.Entries(ReadString()), RdbInput.MaxBuffered),
+        PlainNames => Buffer(ReadPlainNames(), RdbInput.MaxBuffered),
+        var form => throw input.Unsupported($"a hash template of the form {form}"),
     };
 
     IEnumerable<ReadOnlyMemory<byte>> ReadPlainNames()
@@ -116,15 +116,15 @@ sealed class HashTemplates(RdbInput input)
         }
     }
 
-    List<ReadOnlyMemory<byte>> Hold(IEnumerable<ReadOnlyMemory<byte>> names, long room)
+    List<ReadOnlyMemory<byte>> Buffer(IEnumerable<ReadOnlyMemory<byte>> names, long budget)
     {
         var held = new List<ReadOnlyMemory<byte>>();
         foreach (var name in names)
         {
-            room -= name.Length + Overhead;
-            if (room < 0)
+            budget -= name.Length + Overhead;
+            if (budget < 0)
             {
-                throw input.Unknown($"over {ByteText.Of(RdbInput.LongestHeld)} of hash templates");
+                throw input.Unsupported($"over {ByteText.Of(RdbInput.MaxBuffered)} of hash templates");
             }
 
             held.Add(name);

@@ -9,10 +9,10 @@ static class Listpack
     /// <summary>Enumerates the entries, with integers converted to text.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Entries(ReadOnlyMemory<byte> pack)
     {
-        for (var at = HeaderLength; Cut(pack, at, 1).Span[0] is not End and var first;)
+        for (var at = HeaderLength; Slice(pack, at, 1).Span[0] is not End and var first;)
         {
             var head = first switch { < 0xc0 => 1, < 0xf0 => 2, 0xf0 => 5, < 0xf4 => first - 0xee, _ => 9 };
-            var rest = Cut(pack, at + 1, head - 1).Span;
+            var rest = Slice(pack, at + 1, head - 1).Span;
             (int Length, long? Number) entry = first switch
             {
                 < 0x80 => (0, first),
@@ -23,7 +23,7 @@ static class Listpack
                 <= 0xf4 => (0, ReadSigned(rest)),
                 _ => throw Damaged(),
             };
-            yield return entry.Number is { } number ? TextOf(number) : Cut(pack, at + head, entry.Length);
+            yield return entry.Number is { } number ? TextOf(number) : Slice(pack, at + head, entry.Length);
             at += head + entry.Length;
             at += BackLengthAt(pack, at, head + entry.Length);
         }
@@ -47,8 +47,8 @@ static class Listpack
 
     /// <summary>Measures an entry's trailing length field: seven bits per byte, sometimes after a zero.</summary>
     static int BackLengthAt(ReadOnlyMemory<byte> pack, int at, int length) =>
-        (int.Log2(length) / 7) + (Cut(pack, at, 1).Span[0] == 0 ? 2 : 1);
+        (int.Log2(length) / 7) + (Slice(pack, at, 1).Span[0] == 0 ? 2 : 1);
 
-    static ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> pack, int at, int length) =>
+    static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> pack, int at, int length) =>
         length >= 0 && length <= pack.Length - at ? pack.Slice(at, length) : throw Damaged();
 }

@@ -6,7 +6,7 @@ namespace Slotwise.Data.Rdb;
 sealed class RdbInput(Stream stream)
 {
     /// <summary>The maximum size of a key, function library or listpack value that is read into memory.</summary>
-    public const int LongestHeld = 16 << 20;
+    public const int MaxBuffered = 16 << 20;
 
     public static readonly Crc64ParameterSet Crc = Crc64ParameterSet.Create(0xad93d23594c935a9, 0, 0, true);
 
@@ -78,12 +78,12 @@ sealed class RdbInput(Stream stream)
     public ReadOnlySpan<byte> ReadString(MemoryStream buffer)
     {
         buffer.SetLength(0);
-        CopyString(buffer, LongestHeld);
+        CopyString(buffer, MaxBuffered);
         return buffer.Written();
     }
 
     /// <summary>Decodes the next string to a stream, in chunks.</summary>
-    public void CopyString(Stream? to, ulong longest)
+    public void CopyString(Stream? to, ulong maxLength)
     {
         var first = ReadByte();
         if (first is >= FirstInteger and < Compressed)
@@ -96,12 +96,12 @@ sealed class RdbInput(Stream stream)
 
         var stored = first == Compressed ? ReadNumber() : ReadNumber(first);
         var length = first == Compressed ? ReadNumber() : stored;
-        if (length > longest)
+        if (length > maxLength)
         {
-            throw Unknown($"a key or packed value of {length:N0} bytes");
+            throw Unsupported($"a key or packed value of {length:N0} bytes");
         }
 
-        if (length / Lzf.BestRatio > stored)
+        if (length / Lzf.MaxRatio > stored)
         {
             throw Lzf.Damaged();
         }
@@ -109,7 +109,7 @@ sealed class RdbInput(Stream stream)
         Sizes = Sizes.With((long)length);
         if (first == Compressed && to is not null)
         {
-            Lzf.Unpack(this, (long)stored, (long)length, to);
+            Lzf.Decompress(this, (long)stored, (long)length, to);
             return;
         }
 
@@ -148,7 +148,7 @@ sealed class RdbInput(Stream stream)
     /// Creates the error for unsupported content. It first reads to the end of the file, because only the checksum
     /// distinguishes an unknown format from corruption.
     /// </summary>
-    public TransferException Unknown(string what)
+    public TransferException Unsupported(string what)
     {
         if (IsAppendOnly)
         {
@@ -177,7 +177,7 @@ sealed class RdbInput(Stream stream)
         < 0x80 => (ulong)(((first & 0x3f) << 8) | ReadByte()),
         0x80 => BinaryPrimitives.ReadUInt32BigEndian(Take(4)),
         0x81 => BinaryPrimitives.ReadUInt64BigEndian(Take(8)),
-        _ => throw Unknown($"the encoding {first}"),
+        _ => throw Unsupported($"the encoding {first}"),
     };
 
     bool TryFill(int count)

@@ -14,7 +14,7 @@ static class RdbPayloads
     }
 
     public static RdbType ChooseType(RdbType type, RdbVersion target) =>
-        target.Nearest(type) ?? throw new TransferException(Failure.UnsupportedData, type switch
+        target.NearestSupported(type) ?? throw new TransferException(Failure.UnsupportedData, type switch
         {
             RdbType.Array => "there are arrays, which these servers lack: use Redis 8.8 or later",
             RdbType.ValkeyPathHash => "there are path hashes, which these servers lack: use Valkey 9.2 or later",

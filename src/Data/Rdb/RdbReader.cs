@@ -4,7 +4,7 @@ namespace Slotwise.Data.Rdb;
 sealed class RdbReader : IDisposable
 {
     /// <summary>The length of the EOF marker that <c>redis-cli --rdb -</c> leaves after the file.</summary>
-    const int MarkLength = 40;
+    const int EofMarkLength = 40;
 
     readonly MemoryStream _key = new();
     readonly RdbVersion _version;
@@ -93,7 +93,7 @@ sealed class RdbReader : IDisposable
             return false;
         }
 
-        Type = _version.TypeOf(code) ?? throw Input.Unknown($"type {code} of RDB version {_version.Number}");
+        Type = _version.TypeOf(code) ?? throw Input.Unsupported($"type {code} of RDB version {_version.Number}");
         Input.ReadString(_key);
         Input.Sizes = default;
         Number++;
@@ -179,7 +179,7 @@ sealed class RdbReader : IDisposable
             "aof-preamble" => _origin with { IsAofPreamble = number == 1 },
             "ctime" when number is > 0 and < uint.MaxValue =>
                 _origin with { SavedAt = DateTimeOffset.FromUnixTimeSeconds(number) },
-            "repl-id" => _origin with { History = Encoding.ASCII.GetString(value) },
+            "repl-id" => _origin with { ReplicationId = Encoding.ASCII.GetString(value) },
             "repl-offset" => _origin with { Offset = number },
             _ => _origin,
         };
@@ -194,7 +194,7 @@ sealed class RdbReader : IDisposable
         }
 
         if (!Input.IsAppendOnly
-            && Input.TakeUpTo(MarkLength + 1) is not ([] or ({ Length: MarkLength } and [not (byte)'*', ..])))
+            && Input.TakeUpTo(EofMarkLength + 1) is not ([] or ({ Length: EofMarkLength } and [not (byte)'*', ..])))
         {
             throw new TransferException(
                 Failure.BadFile,
@@ -204,9 +204,9 @@ sealed class RdbReader : IDisposable
 }
 
 /// <param name="IsAofPreamble">Set by servers before 7.0, whose AOF commands follow in the same file.</param>
-/// <param name="History">The replication ID that a master shares with its replicas, or null without replicas.</param>
+/// <param name="ReplicationId">The replication ID that a master shares with its replicas, or null without replicas.</param>
 readonly record struct RdbOrigin(
-    bool IsAofBase, bool IsAofPreamble, string? History, long Offset, DateTimeOffset? SavedAt);
+    bool IsAofBase, bool IsAofPreamble, string? ReplicationId, long Offset, DateTimeOffset? SavedAt);
 
 /// <summary>A value that has not been read yet, at the input's current position.</summary>
 readonly record struct RdbValue(RdbInput Input, RdbType Type)

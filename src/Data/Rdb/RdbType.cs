@@ -52,7 +52,7 @@ readonly record struct RdbVersion(int Number)
     /// <summary>Whether this is Valkey 9's numbering, from 80. Earlier Valkey uses 11, like Redis 7.2.</summary>
     public bool IsValkey => Number >= 80;
 
-    public bool HasTemplates => Knows(RdbType.TemplateArray);
+    public bool HasTemplates => Supports(RdbType.TemplateArray);
 
     /// <summary>Parses an RDB header. Returns null if the bytes do not start with one.</summary>
     public static RdbVersion? Of(ReadOnlySpan<byte> start)
@@ -69,21 +69,21 @@ readonly record struct RdbVersion(int Number)
         (RdbType)(IsValkey && code >= 22 ? 256 + code : code) is var type && Enum.IsDefined(type) ? type : null;
 
     /// <summary>Returns the closest type that a server of this version supports, or null if there is none.</summary>
-    public RdbType? Nearest(RdbType type) => Knows(type) ? type : type switch
+    public RdbType? NearestSupported(RdbType type) => Supports(type) ? type : type switch
     {
         RdbType.SetListpack => RdbType.Set,
-        RdbType.Stream5 => Nearest(RdbType.Stream4),
-        RdbType.Stream4 => Nearest(RdbType.Stream3),
+        RdbType.Stream5 => NearestSupported(RdbType.Stream4),
+        RdbType.Stream4 => NearestSupported(RdbType.Stream3),
         RdbType.Stream3 => RdbType.Stream2,
         >= RdbType.EarlyHashWithTtls and <= RdbType.HashListpackWithTtls when IsValkey => RdbType.ValkeyHashWithTtls,
-        RdbType.ValkeyHashWithTtls when Knows(RdbType.HashWithTtls) => RdbType.HashWithTtls,
-        RdbType.TemplateListpackByNumber => Nearest(RdbType.TemplateListpack),
-        RdbType.TemplateArrayByNumber => Nearest(RdbType.TemplateArray),
+        RdbType.ValkeyHashWithTtls when Supports(RdbType.HashWithTtls) => RdbType.HashWithTtls,
+        RdbType.TemplateListpackByNumber => NearestSupported(RdbType.TemplateListpack),
+        RdbType.TemplateArrayByNumber => NearestSupported(RdbType.TemplateArray),
         RdbType.TemplateListpack or RdbType.TemplateArray => RdbType.Hash,
         _ => null,
     };
 
-    bool Knows(RdbType type) => type switch
+    bool Supports(RdbType type) => type switch
     {
         <= RdbType.Stream2 => true,
         <= RdbType.Stream3 => Number >= 11,

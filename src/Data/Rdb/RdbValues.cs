@@ -58,7 +58,7 @@ static class RdbValues
                     input.SkipString();
                     break;
                 default:
-                    throw input.Unknown($"the tag {tag} in a module's value");
+                    throw input.Unsupported($"the tag {tag} in a module's value");
             }
         }
 

@@ -10,12 +10,12 @@ static class AofCommands
         EndsTransaction,
 
         /// <summary>Changes no key.</summary>
-        Idle,
+        NoOp,
         DefinesIndex,
 
         /// <summary>Deletes the keys of slots. A server without cluster mode would ignore it.</summary>
         EmptiesSlots,
-        LiftsFieldTtls,
+        RemovesFieldTtls,
 
         /// <summary>XADD, which may name a producer. A server deduplicates those entries by its own clock.</summary>
         AddsToStream,
@@ -34,9 +34,9 @@ static class AofCommands
     {
         "MULTI" => Kind.BeginsTransaction,
         "EXEC" => Kind.EndsTransaction,
-        "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" => Kind.Idle,
+        "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" => Kind.NoOp,
         "TRIMSLOTS" or "SFLUSH" => Kind.EmptiesSlots,
-        "HPERSIST" => Kind.LiftsFieldTtls,
+        "HPERSIST" => Kind.RemovesFieldTtls,
         "XADD" => Kind.AddsToStream,
         "TS.INCRBY" or "TS.DECRBY" => Kind.AddsSample,
         "EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO" => Kind.RunsScript,
@@ -49,7 +49,7 @@ static class AofCommands
 
     public static Kind KindInCluster(ReadOnlySpan<char> subcommand) => subcommand switch
     {
-        "SETSLOT" or "SYNCSLOTS" => Kind.Idle,
+        "SETSLOT" or "SYNCSLOTS" => Kind.NoOp,
         "FLUSHSLOT" => Kind.EmptiesSlots,
         _ => Kind.Forbidden,
     };

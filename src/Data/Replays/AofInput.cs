@@ -8,15 +8,15 @@ namespace Slotwise.Data.Replays;
 /// </summary>
 sealed class AofInput(RdbInput input)
 {
-    public const int LongestWord = 64;
+    public const int MaxNameLength = 64;
 
-    const int Piece = 16 << 10;
+    const int ChunkSize = 16 << 10;
     const string Repair = "Copy it again, or drop its end: run redis-check-aof --fix on a copy";
 
     /// <summary>The file position at which the current command begins.</summary>
     public long Start { get; private set; }
 
-    public static TransferException CutShort(string inWhat, long at) =>
+    public static TransferException Truncated(string inWhat, long at) =>
         new(Failure.BadFile, $"the append-only file is cut short, in the {inWhat} at byte {at:N0}. {Repair}");
 
     /// <summary>Advances to the next command, skipping AOF annotations such as timestamps.</summary>
@@ -37,10 +37,10 @@ sealed class AofInput(RdbInput input)
     }
 
     /// <summary>Reads a command name as uppercase. It rejects a zero byte, where a server would truncate it.</summary>
-    public Span<char> ReadWord(Span<char> buffer)
+    public Span<char> ReadName(Span<char> buffer)
     {
         var length = ReadLength(RespType.BulkString);
-        var word = ToName(length <= LongestWord ? Take((int)length) : [], buffer);
+        var word = ToName(length <= MaxNameLength ? Take((int)length) : [], buffer);
         if (word.IsEmpty)
         {
             throw Damaged();
@@ -72,12 +72,12 @@ sealed class AofInput(RdbInput input)
     public byte[] ReadArgument()
     {
         var length = ReadLength(RespType.BulkString);
-        var argument = length <= RdbInput.LongestHeld
+        var argument = length <= RdbInput.MaxBuffered
             ? new byte[length]
-            : throw TransferException.Damaged($"has a key or an option of over {ByteText.Of(RdbInput.LongestHeld)}");
-        for (var at = 0; at < argument.Length; at += Piece)
+            : throw TransferException.Damaged($"has a key or an option of over {ByteText.Of(RdbInput.MaxBuffered)}");
+        for (var at = 0; at < argument.Length; at += ChunkSize)
         {
-            Take(Math.Min(argument.Length - at, Piece)).CopyTo(argument.AsSpan(at));
+            Take(Math.Min(argument.Length - at, ChunkSize)).CopyTo(argument.AsSpan(at));
         }
 
         ReadLineEnd();
@@ -90,9 +90,9 @@ sealed class AofInput(RdbInput input)
         input.Echo = to;
         for (; count > 0; count--)
         {
-            for (var left = ReadLength(RespType.BulkString); left > 0; left -= Piece)
+            for (var left = ReadLength(RespType.BulkString); left > 0; left -= ChunkSize)
             {
-                Take((int)Math.Min(left, Piece));
+                Take((int)Math.Min(left, ChunkSize));
             }
 
             ReadLineEnd();
@@ -104,7 +104,7 @@ sealed class AofInput(RdbInput input)
     /// <summary>Converts a command name to uppercase. Returns an empty span if the name is invalid.</summary>
     static Span<char> ToName(ReadOnlySpan<byte> word, Span<char> buffer)
     {
-        if (word.Length > LongestWord || word.ContainsAnyExceptInRange((byte)'!', (byte)'~'))
+        if (word.Length > MaxNameLength || word.ContainsAnyExceptInRange((byte)'!', (byte)'~'))
         {
             return [];
         }
@@ -116,7 +116,7 @@ sealed class AofInput(RdbInput input)
     /// <returns>The length of the first command, or 0 unless it is complete, valid and ordinary.</returns>
     static int MeasureOrdinary(ReadOnlySpan<byte> bytes, Span<char> buffer)
     {
-        if (!RespLine.TryRead(bytes, RespLine.LongestWithCount, out var head)
+        if (!RespLine.TryRead(bytes, RespLine.MaxHeaderLength, out var head)
             || head is not { Type: RespType.Array, Count: > 0 })
         {
             return 0;
@@ -126,7 +126,7 @@ sealed class AofInput(RdbInput input)
         var kind = AofCommands.Kind.Forbidden;
         for (var index = 0; index < head.Count; index++)
         {
-            if (!RespLine.TryRead(rest, RespLine.LongestWithCount, out var line)
+            if (!RespLine.TryRead(rest, RespLine.MaxHeaderLength, out var line)
                 || line is not { Type: RespType.BulkString, Count: >= 0 }
                 || line.Count > rest.Length - line.Length)
             {
@@ -153,10 +153,10 @@ sealed class AofInput(RdbInput input)
 
     long ReadLength(RespType type)
     {
-        var next = input.Peek(RespLine.LongestWithCount);
-        if (!RespLine.TryRead(next, RespLine.LongestWithCount, out var line))
+        var next = input.Peek(RespLine.MaxHeaderLength);
+        if (!RespLine.TryRead(next, RespLine.MaxHeaderLength, out var line))
         {
-            throw CutShort("command", Start);
+            throw Truncated("command", Start);
         }
 
         input.Take(line.Length);
@@ -172,7 +172,7 @@ sealed class AofInput(RdbInput input)
     }
 
     ReadOnlySpan<byte> Take(int count) =>
-        input.TakeUpTo(count) is var bytes && bytes.Length == count ? bytes : throw CutShort("command", Start);
+        input.TakeUpTo(count) is var bytes && bytes.Length == count ? bytes : throw Truncated("command", Start);
 
     TransferException Damaged() =>
         new(Failure.BadFile, $"the append-only file has no valid command at byte {Start:N0}. {Repair}");

@@ -10,10 +10,10 @@ namespace Slotwise.Data.Replays;
 sealed class CommandFilter(Stream to)
 {
     /// <summary>The latest expiry time that Redis accepts for a hash field.</summary>
-    const string Distant = "70368744177663";
+    const string MaxFieldExpiry = "70368744177663";
 
     /// <summary>The limit on the arguments of a traced command, because Lua cannot pass on more.</summary>
-    const int MostTraced = 7000;
+    const int MaxTracedArguments = 7000;
 
     static readonly byte[] Tracer = ReadTracer();
 
@@ -24,7 +24,7 @@ sealed class CommandFilter(Stream to)
     /// Whether the commands are a replication stream, which must not contain scripts. MULTI and EXEC are removed from
     /// it, so that an error names the command that failed.
     /// </summary>
-    public bool IsStream { get; init; }
+    public bool IsReplicationStream { get; init; }
 
     /// <summary>The commands to wrap in a script that logs the key of each failure.</summary>
     public IReadOnlyCollection<string> Traced { get; init; } = [];
@@ -43,7 +43,7 @@ sealed class CommandFilter(Stream to)
     public long Add(RdbInput input)
     {
         var commands = new AofInput(input);
-        Span<char> buffer = stackalloc char[AofInput.LongestWord];
+        Span<char> buffer = stackalloc char[AofInput.MaxNameLength];
         var count = 0L;
         for (; commands.NextCommand() is { } words; count++)
         {
@@ -51,7 +51,7 @@ sealed class CommandFilter(Stream to)
             count += Traced.Count == 0 ? commands.CopyOrdinary(to, buffer) : 0;
         }
 
-        return _transaction is { } start ? throw AofInput.CutShort("transaction", start) : count;
+        return _transaction is { } start ? throw AofInput.Truncated("transaction", start) : count;
     }
 
     static byte[] ReadTracer()
@@ -60,12 +60,12 @@ sealed class CommandFilter(Stream to)
         return Encoding.UTF8.GetBytes(script.ReadToEnd());
     }
 
-    static List<byte[]> Hold(AofInput commands, int count)
+    static List<byte[]> ReadArguments(AofInput commands, int count)
     {
         var held = new List<byte[]>();
         for (var bytes = 0L; held.Count < count; bytes += held[^1].Length + 32)
         {
-            held.Add(bytes < RdbInput.LongestHeld
+            held.Add(bytes < RdbInput.MaxBuffered
                 ? commands.ReadArgument()
                 : throw TransferException.Damaged($"has an HPERSIST or a sample of over {ByteText.Of(bytes)}"));
         }
@@ -75,11 +75,11 @@ sealed class CommandFilter(Stream to)
 
     void AddCommand(AofInput commands, int words, Span<char> buffer)
     {
-        var name = commands.ReadWord(buffer);
-        var isOfCluster = name is "CLUSTER" && words > 1;
-        name = isOfCluster ? commands.ReadWord(buffer) : name;
-        var arguments = words - (isOfCluster ? 2 : 1);
-        var kind = isOfCluster ? KindInCluster(name) : KindOf(name);
+        var name = commands.ReadName(buffer);
+        var isClusterCommand = name is "CLUSTER" && words > 1;
+        name = isClusterCommand ? commands.ReadName(buffer) : name;
+        var arguments = words - (isClusterCommand ? 2 : 1);
+        var kind = isClusterCommand ? KindInCluster(name) : KindOf(name);
         _transaction = kind switch
         {
             Kind.BeginsTransaction => commands.Start,
@@ -89,34 +89,34 @@ sealed class CommandFilter(Stream to)
         switch (kind)
         {
             case Kind.Forbidden:
-            case Kind.RunsScript when IsStream:
+            case Kind.RunsScript when IsReplicationStream:
                 throw new TransferException(
                     Failure.BadFile,
-                    $"the file has {(isOfCluster ? "CLUSTER " : "")}{name} at byte {commands.Start:N0}, which no "
+                    $"the file has {(isClusterCommand ? "CLUSTER " : "")}{name} at byte {commands.Start:N0}, which no "
                     + "server writes into an append-only file: remove that command, or use another copy");
             case Kind.DefinesIndex:
                 ModuleData.Add("search");
                 commands.CopyArguments(arguments, to: null);
                 return;
-            case Kind.Idle:
-            case Kind.BeginsTransaction or Kind.EndsTransaction when IsStream:
+            case Kind.NoOp:
+            case Kind.BeginsTransaction or Kind.EndsTransaction when IsReplicationStream:
                 commands.CopyArguments(arguments, to: null);
                 return;
-            case Kind.LiftsFieldTtls when arguments > 1:
-                AddPersist(Hold(commands, arguments));
+            case Kind.RemovesFieldTtls when arguments > 1:
+                AddPersist(ReadArguments(commands, arguments));
                 return;
             case Kind.AddsToStream when arguments > 1:
                 AddEntry(commands, arguments);
                 return;
             case Kind.AddsSample when arguments > 1:
-                AddSample($"{name}", Hold(commands, arguments));
+                AddSample($"{name}", ReadArguments(commands, arguments));
                 return;
             case Kind.EmptiesSlots:
                 OnEmptiedSlots();
                 break;
         }
 
-        if (isOfCluster)
+        if (isClusterCommand)
         {
             Begin("CLUSTER", arguments + 1);
             to.WriteName(name);
@@ -135,7 +135,7 @@ sealed class CommandFilter(Stream to)
     /// </summary>
     void AddPersist(List<byte[]> arguments)
     {
-        Write("HPEXPIREAT", [arguments[0], Encoding.ASCII.GetBytes(Distant), .. arguments.Skip(1)]);
+        Write("HPEXPIREAT", [arguments[0], Encoding.ASCII.GetBytes(MaxFieldExpiry), .. arguments.Skip(1)]);
         Write("HPERSIST", arguments);
     }
 
@@ -148,7 +148,7 @@ sealed class CommandFilter(Stream to)
         List<byte[]> head = [commands.ReadArgument()];
         var left = arguments - 1;
         var hasProducer = false;
-        while (left > 0 && head.Count < AofInput.LongestWord)
+        while (left > 0 && head.Count < AofInput.MaxNameLength)
         {
             var word = Next();
             if (NamesProducer(word) && left > 2)
@@ -213,7 +213,7 @@ sealed class CommandFilter(Stream to)
 
     void Begin(ReadOnlySpan<char> name, int arguments)
     {
-        var isTraced = Traced.Count > 0 && arguments is > 0 and < MostTraced && Traced.Contains($"{name}");
+        var isTraced = Traced.Count > 0 && arguments is > 0 and < MaxTracedArguments && Traced.Contains($"{name}");
         to.WriteCount(arguments + (isTraced ? 4 : 1));
         if (isTraced)
         {

@@ -9,9 +9,9 @@ public abstract class FolderHost : IReplayHost
 
     /// <summary>Returns a host of the same kind whose server can run in parallel with those of other lanes.</summary>
     /// <param name="lane">The zero-based lane. Hosts with the same lane share a folder.</param>
-    public abstract FolderHost For(int lane);
+    public abstract FolderHost ForLane(int lane);
 
-    public void Enter(CancellationToken token) => Folder = CreateFolder().FullName;
+    public void CreateDirectory(CancellationToken token) => Folder = CreateFolder().FullName;
 
     public void Write(string name, Action<Stream> write, CancellationToken token)
     {
@@ -21,11 +21,11 @@ public abstract class FolderHost : IReplayHost
 
     public abstract int Run(CancellationToken token);
 
-    public FileStream Take(string name, CancellationToken token) =>
+    public FileStream OpenFile(string name, CancellationToken token) =>
         new(Path.Combine(Folder, name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
 
     /// <summary>Deletes the folder. It is renamed first, because loader.sh may be creating a file in it.</summary>
-    public void Leave()
+    public void ReleaseDirectory()
     {
         var away = Path.Combine(Path.GetDirectoryName(Folder)!, $"left-{Guid.NewGuid():N}");
         Directory.Move(Folder, away);

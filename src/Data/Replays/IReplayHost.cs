@@ -16,16 +16,16 @@ public interface IReplayHost
     string Name { get; }
 
     /// <summary>Creates an empty working directory.</summary>
-    void Enter(CancellationToken token);
+    void CreateDirectory(CancellationToken token);
 
     void Write(string name, Action<Stream> write, CancellationToken token);
 
     /// <returns>The server's exit code.</returns>
     int Run(CancellationToken token);
 
-    /// <summary>Opens a file in the working directory. It stays readable after <see cref="Leave"/>.</summary>
-    FileStream Take(string name, CancellationToken token);
+    /// <summary>Opens a file in the working directory. It stays readable after <see cref="ReleaseDirectory"/>.</summary>
+    FileStream OpenFile(string name, CancellationToken token);
 
     /// <summary>Releases the working directory.</summary>
-    void Leave();
+    void ReleaseDirectory();
 }

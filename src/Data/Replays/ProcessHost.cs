@@ -23,7 +23,7 @@ public sealed class ProcessHost(string program) : FolderHost
         return paths.Where(File.Exists).DistinctBy(Path.GetFileName).Select(path => new ProcessHost(path));
     }
 
-    public override FolderHost For(int lane) => new ProcessHost(program);
+    public override FolderHost ForLane(int lane) => new ProcessHost(program);
 
     public override int Run(CancellationToken token)
     {
@@ -31,7 +31,7 @@ public sealed class ProcessHost(string program) : FolderHost
         using var server = Start();
         try
         {
-            using var ending = token.Register(() => server.Kill(entireProcessTree: true));
+            using var killOnCancel = token.Register(() => server.Kill(entireProcessTree: true));
             var errors = server.StandardError.ReadToEndAsync(token);
             server.StandardOutput.BaseStream.CopyTo(log);
             log.Write(Encoding.UTF8.GetBytes(errors.Await()));

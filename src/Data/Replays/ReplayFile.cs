@@ -52,7 +52,7 @@ sealed class ReplayFile
     }
 
     /// <summary>Makes the server save and exit while still loading, so it expires no key and never serves.</summary>
-    public void End()
+    public void SaveAndExit()
     {
         _to.WriteCommand("SAVE");
         _to.WriteCommand("SHUTDOWN", "NOSAVE", "NOW");

@@ -8,16 +8,16 @@ namespace Slotwise.Data.Replays;
 /// <summary>Tries the replay hosts in turn, because a server may be too old for a file or lack a module.</summary>
 static class ReplayHosts
 {
-    public static readonly TimeSpan EndsWithin = TimeSpan.FromHours(6);
+    public static readonly TimeSpan ReplayTimeout = TimeSpan.FromHours(6);
 
-    const int MostPorts = 3;
+    const int MaxPortAttempts = 3;
 
     /// <summary>Retries with new ports, as a port that was free here may be taken where the server starts.</summary>
     static readonly ResiliencePipeline PortRetry = new ResiliencePipelineBuilder()
         .AddRetry(new RetryStrategyOptions
         {
             ShouldHandle = new PredicateBuilder().Handle<IOException>(error => error.Message == ReplayLog.PortTaken),
-            MaxRetryAttempts = MostPorts - 1,
+            MaxRetryAttempts = MaxPortAttempts - 1,
             Delay = TimeSpan.Zero,
         })
         .Build();
@@ -32,30 +32,30 @@ static class ReplayHosts
         CancellationToken token)
         where THost : IReplayHost
     {
-        var troubles = new List<string>();
+        var failures = new List<string>();
         foreach (var host in hosts)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-            limit.CancelAfter(EndsWithin);
+            limit.CancelAfter(ReplayTimeout);
             try
             {
                 return PortRetry.Execute(() => run(host, limit.Token));
             }
             catch (OperationCanceledException) when (limit.IsCancellationRequested && !token.IsCancellationRequested)
             {
-                troubles.Add($"{host.Name} (it has not finished within {EndsWithin.TotalHours} hours)");
+                failures.Add($"{host.Name} (it has not finished within {ReplayTimeout.TotalHours} hours)");
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException
                 or TransferException { Reason: Failure.UnsupportedData })
             {
                 token.ThrowIfCancellationRequested();
-                troubles.Add($"{host.Name} ({error.Message})");
+                failures.Add($"{host.Name} ({error.Message})");
             }
         }
 
         throw new TransferException(
             Failure.ReplayFailed,
-            $"{name} cannot be replayed by {string.Join(", nor by ", troubles)}. Remove that cause, or {remedy}");
+            $"{name} cannot be replayed by {string.Join(", nor by ", failures)}. Remove that cause, or {remedy}");
     }
 
     public static int FindFreePort()

@@ -5,15 +5,15 @@ sealed class ReplayLog
 {
     public const string PortTaken = "another process has taken its port";
 
-    const string OfLoading = "AOF-loading-client: ";
-    const string OfReplica = "is sending an error to its ";
-    const string BeforeCommand = "' after processing the command '";
-    const string OfTracer = "slotwise-failed ";
-    const int LongestQuote = 200;
+    const string LoadingErrorMarker = "AOF-loading-client: ";
+    const string ReplicaErrorMarker = "is sending an error to its ";
+    const string CommandMarker = "' after processing the command '";
+    const string TracerMarker = "slotwise-failed ";
+    const int MaxQuoteLength = 200;
     const int Killed = 137;
     const int Crashed = 139;
 
-    static readonly string[] ErrorsOfKeys =
+    static readonly string[] KeyErrors =
         ["WRONGTYPE", "BUSYKEY", "BUSYGROUP", "NOGROUP", "no such key", "index out of range"];
 
     static readonly string[] Causes =
@@ -34,13 +34,13 @@ sealed class ReplayLog
         using var lines = new StreamReader(log);
         while (lines.ReadLine() is { } line)
         {
-            if (line.Split(OfTracer, 2) is [_, var traced] && traced.Split(' ') is [var command, var digits]
+            if (line.Split(TracerMarker, 2) is [_, var traced] && traced.Split(' ') is [var command, var digits]
                 && digits.Length % 2 == 0 && digits.All(char.IsAsciiHexDigit))
             {
                 OnTraced(command, Convert.FromHexString(digits));
             }
-            else if ((line.Split(OfLoading, 2).ElementAtOrDefault(1)
-                ?? line.Split(OfReplica, 2).ElementAtOrDefault(1)?.Split(": ", 2)[^1]) is { } error)
+            else if ((line.Split(LoadingErrorMarker, 2).ElementAtOrDefault(1)
+                ?? line.Split(ReplicaErrorMarker, 2).ElementAtOrDefault(1)?.Split(": ", 2)[^1]) is { } error)
             {
                 RecordFailure(error);
             }
@@ -59,15 +59,15 @@ sealed class ReplayLog
         }
     }
 
-    /// <param name="isOfModule">Identifies module commands, which a master may replicate even if they failed.</param>
+    /// <param name="isModuleCommand">Identifies module commands, which a master may replicate even if they failed.</param>
     /// <returns>A warning for each command that was skipped.</returns>
     /// <exception cref="IOException">Writes may be missing from the server's keys.</exception>
-    public List<string> Judge(Func<string, bool> isOfModule) =>
+    public List<string> CheckFailures(Func<string, bool> isModuleCommand) =>
     [
         .. from one in Failures
-           select one.Value.FirstGrave is { } grave && !isOfModule(one.Key)
-               ? throw new IOException($"it answers {grave}")
-               : $"the server skipped {Plural.Grouped(one.Value.Count, "command")}, first {one.Value.First}",
+           select one.Value.FirstFatal is { } fatal && !isModuleCommand(one.Key)
+               ? throw new IOException($"it answers {fatal}")
+               : $"the server skipped {Plural.WithSeparators(one.Value.Count, "command")}, first {one.Value.First}",
     ];
 
     /// <summary>Creates an exception that explains why the server failed.</summary>
@@ -84,26 +84,26 @@ sealed class ReplayLog
     /// Whether every released server would fail the same way: the command does not fit its key, or uses the function
     /// syntax of Redis 7.0's release candidates. Other errors may be caused by this server's version.
     /// </summary>
-    static bool IsSkippedEverywhere(string error) => HasAny(error, ErrorsOfKeys)
+    static bool IsSkippedEverywhere(string error) => HasAny(error, KeyErrors)
         || (HasAny(error, ["'function|"]) && HasAny(error, ["Pre-GA", "Unknown option", "Library not found"]));
 
     static bool HasAny(string line, string[] words) => words.Any(word => line.Contains(word, StringComparison.Ordinal));
 
     /// <summary>Shortens a log line, and removes the command arguments that Valkey adds, which are user data.</summary>
     static string Quote(string text) =>
-        string.Concat(text.Split(", with args")[0].Where(one => !char.IsControl(one)).Take(LongestQuote));
+        string.Concat(text.Split(", with args")[0].Where(one => !char.IsControl(one)).Take(MaxQuoteLength));
 
     void RecordFailure(string error)
     {
-        var command = error.Split(BeforeCommand) is [_, .., var end] ? end.Split('\'')[0].ToUpperInvariant() : "";
-        var before = Failures.GetValueOrDefault(command) ?? new FailedCommand(0, Quote(error), FirstGrave: null);
+        var command = error.Split(CommandMarker) is [_, .., var end] ? end.Split('\'')[0].ToUpperInvariant() : "";
+        var before = Failures.GetValueOrDefault(command) ?? new FailedCommand(0, Quote(error), FirstFatal: null);
         Failures[command] = before with
         {
             Count = before.Count + 1,
-            FirstGrave = before.FirstGrave ?? (IsSkippedEverywhere(error) ? null : Quote(error)),
+            FirstFatal = before.FirstFatal ?? (IsSkippedEverywhere(error) ? null : Quote(error)),
         };
     }
 }
 
-/// <param name="FirstGrave">The first error that may not have occurred on the original server.</param>
-sealed record FailedCommand(long Count, string First, string? FirstGrave);
+/// <param name="FirstFatal">The first error that may not have occurred on the original server.</param>
+sealed record FailedCommand(long Count, string First, string? FirstFatal);

@@ -10,17 +10,17 @@ namespace Slotwise.Data.Replays;
 /// </summary>
 sealed class ReplayReplica(StandInMaster master, Server control, CancellationToken token)
 {
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(10);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <returns>The module settings that this server knows, but refused to change.</returns>
     public List<string> Apply(string settings)
     {
-        var present = ReplaySettings.Ask.Read(Run(ReplaySettings.Ask));
+        var present = ReplaySettings.Query.Read(Run(ReplaySettings.Query));
         return
         [
             .. from one in ReplaySettings.Read(settings)
                where present.GetValueOrDefault(one.Name, one.Value) != one.Value
-               where Send(ServerCommands.ConfigSet(one.Name, one.Value)).IsError && ReplaySettings.IsOfModule(one.Name)
+               where Send(ServerCommands.ConfigSet(one.Name, one.Value)).IsError && ReplaySettings.IsModuleSetting(one.Name)
                select $"{one.Name} {one.Value}",
         ];
     }
@@ -45,7 +45,7 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         Await(info => info.ReplicaOffset >= master.Offset);
     }
 
-    public bool IsOfModule(string command) =>
+    public bool IsModuleCommand(string command) =>
         Run(new("COMMAND", "INFO", command)).Items is [{ Items: [_, _, var flags, ..] }]
         && flags.Items.ToArray().Any(flag => flag.AsText() == "module");
 
@@ -98,16 +98,16 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
 
     void Await(Func<RedisInfo, bool> holds)
     {
-        var question = ServerCommands.Info("replication");
-        for (var rest = TimeSpan.Zero; !holds(question.Read(Run(question))); rest = LooksEvery)
+        var query = ServerCommands.Info("replication");
+        for (var delay = TimeSpan.Zero; !holds(query.Read(Run(query))); delay = PollInterval)
         {
             master.AssertLinked();
-            SystemPorts.Instance.Sleep(rest, token);
+            SystemPlatform.Instance.Sleep(delay, token);
         }
     }
 
     RespValue Run(RedisCommand command) => control.Check(command.Name, Send(command));
 
     /// <summary>Sends a command with a long timeout, because one replayed command may block for minutes.</summary>
-    RespValue Send(RedisCommand command) => control.SendAsync([command], ReplayHosts.EndsWithin, token).Await()[0];
+    RespValue Send(RedisCommand command) => control.SendAsync([command], ReplayHosts.ReplayTimeout, token).Await()[0];
 }

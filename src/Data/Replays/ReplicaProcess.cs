@@ -26,22 +26,22 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         ignore-warnings ARM64-COW-BUG
         """;
 
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(200);
-    static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(30);
 
     ServerAddress? _address;
     int? _exitCode;
-    bool _hasOutgrown;
+    bool _exceededMemory;
 
     public bool HasClusterMode { get; init; }
 
-    /// <summary>The memory limit. Exceeding it stops the server with an <see cref="OutgrownException"/>.</summary>
-    public long? MostMemory { get; init; }
+    /// <summary>The memory limit. Exceeding it stops the server with an <see cref="MemoryLimitException"/>.</summary>
+    public long? MemoryLimit { get; init; }
 
     /// <exception cref="IOException">The server has failed.</exception>
     public T Run<T>(Func<ReplayReplica, CancellationToken, T> use, CancellationToken token)
     {
-        host.Enter(token);
+        host.CreateDirectory(token);
         try
         {
             using var master = new StandInMaster();
@@ -58,25 +58,25 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
                 or TransferException { Reason: Failure.Interrupted })
             {
                 token.ThrowIfCancellationRequested();
-                throw _hasOutgrown ? new OutgrownException() : Explain(error, running);
+                throw _exceededMemory ? new MemoryLimitException() : Explain(error, running);
             }
             finally
             {
                 stop.Cancel();
-                End(running, kill);
+                Shutdown(running, kill);
             }
         }
         finally
         {
-            host.Leave();
+            host.ReleaseDirectory();
         }
     }
 
     /// <summary>Reads what the server has logged so far.</summary>
     public void ReadLog()
     {
-        MoveLogOn();
-        MoveLogOn();
+        RotateLog();
+        RotateLog();
     }
 
     T Use<T>(
@@ -85,8 +85,8 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         // Only after the server has connected is it certain that the port belongs to it.
         master.Accept(stop.Token);
         _address = new("the temporary server", new("127.0.0.1", port), new("default", master.Password), null);
-        using var control = SystemPorts.Instance.Connect(_address, stop.Token);
-        using var watched = SystemPorts.Instance.Connect(_address, stop.Token);
+        using var control = SystemPlatform.Instance.Connect(_address, stop.Token);
+        using var watched = SystemPlatform.Instance.Connect(_address, stop.Token);
         using var done = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
         var watching = Workers.Start(() => TransferException.Catch(() => Watch(watched, stop, done.Token)));
         try
@@ -137,14 +137,14 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     {
         while (true)
         {
-            SystemPorts.Instance.Sleep(LooksEvery, done);
-            MoveLogOn();
+            SystemPlatform.Instance.Sleep(PollInterval, done);
+            RotateLog();
             var memory = ServerCommands.Info("memory");
-            if (MostMemory is { } most
-                && memory.Read(server.SendAsync([memory], ReplayHosts.EndsWithin, done).Await()[0]) is var info
-                && Math.Max(info.UsedMemory, info.ResidentMemory) > most)
+            if (MemoryLimit is { } limit
+                && memory.Read(server.SendAsync([memory], ReplayHosts.ReplayTimeout, done).Await()[0]) is var info
+                && Math.Max(info.UsedMemory, info.ResidentMemory) > limit)
             {
-                _hasOutgrown = true;
+                _exceededMemory = true;
                 stop.Cancel();
             }
         }
@@ -154,7 +154,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     /// Rotates the log, and reads the file from the previous rotation. The server reopens its log for each line, so it
     /// may still be writing one to the file that was just renamed.
     /// </summary>
-    void MoveLogOn()
+    void RotateLog()
     {
         var (current, moved) = (Path.Combine(host.Folder, "server.log"), Path.Combine(host.Folder, "moved.log"));
         lock (log)
@@ -184,25 +184,25 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         ReadLog();
         if (_exitCode is not null)
         {
-            log.Read(host.Take(IReplayHost.Log, CancellationToken.None));
+            log.Read(host.OpenFile(IReplayHost.Log, CancellationToken.None));
         }
 
-        return error is IOException { Message: not StandInMaster.HungUp } own
+        return error is IOException { Message: not StandInMaster.Disconnected } own
             ? own
             : log.Explain(_exitCode, _exitCode is null ? error.Message : null);
     }
 
-    void End(Task running, CancellationTokenSource kill)
+    void Shutdown(Task running, CancellationTokenSource kill)
     {
         if (_address is not null && !running.IsCompleted)
         {
-            using var limit = new CancellationTokenSource(EndsWithin);
+            using var limit = new CancellationTokenSource(ExitTimeout);
             TransferException.Catch(() =>
             {
-                using var server = SystemPorts.Instance.Connect(_address, limit.Token);
+                using var server = SystemPlatform.Instance.Connect(_address, limit.Token);
                 server.Send([new("SHUTDOWN", "NOSAVE", "NOW")], limit.Token);
             });
-            Task.WaitAny([running], EndsWithin);
+            Task.WaitAny([running], ExitTimeout);
         }
 
         kill.Cancel();
@@ -211,4 +211,4 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 }
 
 /// <summary>Thrown when a server that runs in parallel with others exceeds its share of the memory.</summary>
-sealed class OutgrownException : Exception;
+sealed class MemoryLimitException : Exception;

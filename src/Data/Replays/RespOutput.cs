@@ -18,7 +18,7 @@ static class RespOutput
 
     public static void WriteName(this Stream to, ReadOnlySpan<char> name)
     {
-        Span<byte> bytes = stackalloc byte[AofInput.LongestWord];
+        Span<byte> bytes = stackalloc byte[AofInput.MaxNameLength];
         to.WriteArgument(bytes[..Encoding.ASCII.GetBytes(name, bytes)]);
     }
 
@@ -31,7 +31,7 @@ static class RespOutput
 
     static void WriteLine(Stream to, char type, int count)
     {
-        Span<byte> line = stackalloc byte[RespLine.LongestWithCount];
+        Span<byte> line = stackalloc byte[RespLine.MaxHeaderLength];
         Utf8.TryWrite(line, CultureInfo.InvariantCulture, $"{type}{count}\r\n", out var length);
         to.Write(line[..length]);
     }

@@ -16,14 +16,14 @@ public sealed class SidecarHost(string volume) : FolderHost
     const string Heartbeat = "alive";
 
     /// <summary>The start timeout. It is long because the container's image may still be being pulled.</summary>
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan BeatsWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromMinutes(1);
 
     public override string Name => "a server of spec.image";
 
     int Lane { get; init; }
 
-    public override FolderHost For(int lane) => new SidecarHost(volume) { Lane = lane };
+    public override FolderHost ForLane(int lane) => new SidecarHost(volume) { Lane = lane };
 
     public override int Run(CancellationToken token)
     {
@@ -31,16 +31,16 @@ public sealed class SidecarHost(string volume) : FolderHost
         var exitCode = Path.Combine(Folder, ExitCode);
         var heartbeat = Path.Combine(Lane == 0 ? volume : Folder, Heartbeat);
         File.WriteAllText(request, "");
-        for (var silence = Stopwatch.StartNew(); !File.Exists(exitCode);)
+        for (var sinceHeartbeat = Stopwatch.StartNew(); !File.Exists(exitCode);)
         {
-            SystemPorts.Instance.Sleep(TimeSpan.FromMilliseconds(50), token);
+            SystemPlatform.Instance.Sleep(TimeSpan.FromMilliseconds(50), token);
             var hasStarted = !File.Exists(request);
             if (File.Exists(heartbeat))
             {
                 File.Delete(heartbeat);
-                silence.Restart();
+                sinceHeartbeat.Restart();
             }
-            else if (silence.Elapsed > (hasStarted ? BeatsWithin : StartsWithin))
+            else if (sinceHeartbeat.Elapsed > (hasStarted ? HeartbeatTimeout : StartTimeout))
             {
                 throw new IOException(hasStarted
                     ? "the container loader has exited: if it ran out of memory, raise "

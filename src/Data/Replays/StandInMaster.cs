@@ -10,10 +10,10 @@ namespace Slotwise.Data.Replays;
 /// </summary>
 sealed class StandInMaster : IDisposable
 {
-    public const string HungUp = "it has closed the replication link";
+    public const string Disconnected = "it has closed the replication link";
 
-    const int LongestWord = 256;
-    const int MarkLength = 40;
+    const int MaxArgumentLength = 256;
+    const int EofMarkLength = 40;
 
     readonly TcpListener _listener = Listen();
 
@@ -39,7 +39,7 @@ sealed class StandInMaster : IDisposable
         {
             _link = Call(() => _listener.AcceptSocketAsync(token).AsTask().Await());
             using var closing = token.Register(_link.Dispose);
-            if (ShakeHands())
+            if (Handshake())
             {
                 return;
             }
@@ -50,7 +50,7 @@ sealed class StandInMaster : IDisposable
 
     public void SendBase(Action<Stream> write)
     {
-        var mark = RandomNumberGenerator.GetHexString(MarkLength, lowercase: true);
+        var mark = RandomNumberGenerator.GetHexString(EofMarkLength, lowercase: true);
         Transmit(Encoding.ASCII.GetBytes($"+FULLRESYNC {mark} 0\r\n$EOF:{mark}\r\n"));
         using var chunks = new ChunkWriter(256 << 10, chunk => Transmit(chunk));
         write(chunks);
@@ -97,20 +97,20 @@ sealed class StandInMaster : IDisposable
         }
         catch (Exception error) when (error is SocketException or InvalidOperationException)
         {
-            throw Lost(error);
+            throw ConnectionError(error);
         }
     }
 
-    static IOException Lost(Exception? cause) => new(HungUp, cause);
+    static IOException ConnectionError(Exception? cause) => new(Disconnected, cause);
 
     static string[] ReadCommand(RespInput input)
     {
         var words = new string[input.ReadLine() is { Type: RespType.Array, Count: > 0 and < 32 } head ? head.Count : 0];
         for (var index = 0; index < words.Length; index++)
         {
-            var word = input.ReadLine() is { Type: RespType.BulkString, Count: >= 0 and <= LongestWord } line
+            var word = input.ReadLine() is { Type: RespType.BulkString, Count: >= 0 and <= MaxArgumentLength } line
                 ? new byte[line.Count]
-                : throw Lost(cause: null);
+                : throw ConnectionError(cause: null);
             input.ReadBlob(word.Length, word);
             words[index] = Encoding.ASCII.GetString(word);
         }
@@ -118,20 +118,20 @@ sealed class StandInMaster : IDisposable
         return words;
     }
 
-    bool ShakeHands()
+    bool Handshake()
     {
         var input = new RespInput(Receive, bufferSize: 4096);
-        var isKnown = false;
-        _link!.ReceiveTimeout = (int)Blocking.AnswerWithin.TotalMilliseconds;
+        var isAuthenticated = false;
+        _link!.ReceiveTimeout = (int)Blocking.ReplyTimeout.TotalMilliseconds;
         try
         {
             for (var words = ReadCommand(input); words is not ["PSYNC", ..]; words = ReadCommand(input))
             {
-                isKnown |= words is ["AUTH", .., var given] && given == Password;
+                isAuthenticated |= words is ["AUTH", .., var given] && given == Password;
                 Transmit(words is ["PING"] ? "+PONG\r\n"u8 : "+OK\r\n"u8);
             }
 
-            return isKnown;
+            return isAuthenticated;
         }
         catch (Exception error) when (error is IOException or RedisException)
         {
@@ -143,11 +143,11 @@ sealed class StandInMaster : IDisposable
     {
         try
         {
-            return _link!.Receive(buffer) is > 0 and var count ? count : throw Lost(cause: null);
+            return _link!.Receive(buffer) is > 0 and var count ? count : throw ConnectionError(cause: null);
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
-            throw Lost(error);
+            throw ConnectionError(error);
         }
     }
 
@@ -162,7 +162,7 @@ sealed class StandInMaster : IDisposable
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
-            throw Lost(error);
+            throw ConnectionError(error);
         }
     }
 }

@@ -50,7 +50,7 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
 
     static ReplayResult Run(IReplayHost host, RdbVersion version, Action<ReplayFile> fill, CancellationToken token)
     {
-        host.Enter(token);
+        host.CreateDirectory(token);
         try
         {
             ReplayFile file = null!;
@@ -59,16 +59,16 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
             host.Write(IReplayHost.Settings, stream => stream.Write(Encoding.ASCII.GetBytes(settings)), token);
             var exitCode = host.Run(token);
             var log = new ReplayLog();
-            log.Read(host.Take(IReplayHost.Log, token));
+            log.Read(host.OpenFile(IReplayHost.Log, token));
             List<string> warnings =
-                [.. log.Judge(isOfModule: _ => false), .. file.Uncertain.All.Select(UncertainKeys.Describe)];
+                [.. log.CheckFailures(isModuleCommand: _ => false), .. file.Uncertain.All.Select(UncertainKeys.Describe)];
             return exitCode == 0 && log.HasSaved
-                ? new ReplayResult(host.Take("dump.rdb", token), file.Checksum, [.. file.ModuleData], warnings)
+                ? new ReplayResult(host.OpenFile("dump.rdb", token), file.Checksum, [.. file.ModuleData], warnings)
                 : throw log.Explain(exitCode);
         }
         finally
         {
-            host.Leave();
+            host.ReleaseDirectory();
         }
     }
 
@@ -77,7 +77,7 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
         using var chunks = new ChunkWriter(256 << 10, chunk => stream.Write(chunk));
         var file = new ReplayFile(chunks, version);
         fill(file);
-        file.End();
+        file.SaveAndExit();
         chunks.EndChunk();
         return file;
     }

@@ -4,9 +4,9 @@ namespace Slotwise.Data.Replays;
 sealed class UncertainKeys(KeyChoice choice)
 {
     /// <summary>The maximum number of keys that are recorded per cause.</summary>
-    const int Most = 10_000;
+    const int MaxKeys = 10_000;
 
-    const int LongestName = 200;
+    const int MaxNameLength = 200;
 
     readonly SortedDictionary<string, SortedSet<string>> _byCause = new(StringComparer.Ordinal);
 
@@ -19,18 +19,18 @@ sealed class UncertainKeys(KeyChoice choice)
     [
         .. from uncertain in groups
            group uncertain.Keys by uncertain.Cause into same
-           select new UncertainKeyGroup(same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(Most)]),
+           select new UncertainKeyGroup(same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(MaxKeys)]),
     ];
 
     public static string Describe(UncertainKeyGroup uncertain)
     {
-        const int MostShown = 10;
-        const int Room = 300;
+        const int MaxShown = 10;
+        const int MaxShownLength = 300;
         var length = 0;
-        var shown = uncertain.Keys.Take(MostShown)
-            .TakeWhile((key, at) => (length += key.Length) < Room || at == 0).ToList();
-        var count = $"{(uncertain.Keys.Count == Most ? "at least " : "")}{Plural.Grouped(uncertain.Keys.Count, "key")}";
-        var names = KeyText.Aside(shown, isAll: shown.Count == uncertain.Keys.Count);
+        var shown = uncertain.Keys.Take(MaxShown)
+            .TakeWhile((key, at) => (length += key.Length) < MaxShownLength || at == 0).ToList();
+        var count = $"{(uncertain.Keys.Count == MaxKeys ? "at least " : "")}{Plural.WithSeparators(uncertain.Keys.Count, "key")}";
+        var names = KeyText.FormatNames(shown, isAll: shown.Count == uncertain.Keys.Count);
         return $"{count} {names} may differ from their original values, as {uncertain.Cause}";
     }
 
@@ -41,9 +41,9 @@ sealed class UncertainKeys(KeyChoice choice)
         if (choice.Matches(key))
         {
             _byCause.TryAdd(cause, new SortedSet<string>(StringComparer.Ordinal));
-            if (_byCause[cause].Count < Most)
+            if (_byCause[cause].Count < MaxKeys)
             {
-                _byCause[cause].Add(KeyText.Quote(key, LongestName));
+                _byCause[cause].Add(KeyText.Quote(key, MaxNameLength));
             }
         }
     }

@@ -108,7 +108,7 @@ sealed class BulkConnection : IDisposable
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            throw Server.Lost(Server.Address, error);
+            throw Server.ConnectionError(Server.Address, error);
         }
     }
 
@@ -120,7 +120,7 @@ sealed class BulkConnection : IDisposable
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
-            throw Server.Lost(Server.Address, error);
+            throw Server.ConnectionError(Server.Address, error);
         }
     }
 }

@@ -4,13 +4,13 @@ namespace Slotwise.Data.Servers;
 static class CompactionRules
 {
     /// <summary>Whether any of the keys has rules. If ACLs deny the query, a series is assumed to have some.</summary>
-    public static bool MayBeAmong(IReadOnlyList<byte[]> keys, Server server, CancellationToken token)
+    public static bool MayExistFor(IReadOnlyList<byte[]> keys, Server server, CancellationToken token)
     {
         var types = keys is [] ? [] : server.Send([.. keys.Select(key => new RedisCommand("TYPE", key))], token);
-        var questions = keys.Where((_, index) => types[index].AsText() == ModuleCommands.TimeSeriesType)
+        var queries = keys.Where((_, index) => types[index].AsText() == ModuleCommands.TimeSeriesType)
             .Select(key => ModuleCommands.HasCompactionRules(key))
             .ToArray();
-        return questions is [var first, ..] && server.Send(questions, token)
+        return queries is [var first, ..] && server.Send(queries, token)
             .Any(reply => reply.IsError ? reply.ErrorCode == "NOPERM" : first.Read(reply));
     }
 }

@@ -3,10 +3,10 @@ using System.Collections.Concurrent;
 namespace Slotwise.Data.Servers;
 
 /// <summary>Connections to a cluster in which exactly one master claims each slot.</summary>
-sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
+sealed class ConnectedCluster(IPlatform platform) : IAsyncDisposable, IDisposable
 {
     /// <summary>How long to wait for a stable cluster: enough for a failover or a batch of migrating slots.</summary>
-    static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     readonly ConcurrentBag<Server> _opened = [];
@@ -18,11 +18,11 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
     public IReadOnlyList<Server> Masters => [.. Shards.Select(shard => shard.Master)];
 
     public static async Task<ConnectedCluster> OpenAsync(
-        ServerList servers, IPorts ports, TransferProgress progress, CancellationToken token)
+        ServerList servers, IPlatform platform, TransferProgress progress, CancellationToken token)
     {
-        for (var began = ports.Now; ; await ports.DelayAsync(Second / 2, token))
+        for (var began = platform.Now; ; await platform.DelayAsync(Second / 2, token))
         {
-            var cluster = new ConnectedCluster(ports);
+            var cluster = new ConnectedCluster(platform);
             if (await cluster.FindProblemAsync(await servers(token), token) is not { } problem)
             {
                 return cluster;
@@ -35,11 +35,11 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
             }
 
             progress.Begin($"waiting, as {problem}");
-            if (ports.Now - began > SettlesWithin)
+            if (platform.Now - began > SettleTimeout)
             {
                 var remedy = cluster._failure?.Message ?? "try again when the cluster is Ready";
                 throw new TransferException(
-                    Failure.ClusterUnavailable, $"{problem}, after {SettlesWithin.TotalSeconds} s: {remedy}");
+                    Failure.ClusterUnavailable, $"{problem}, after {SettleTimeout.TotalSeconds} s: {remedy}");
             }
         }
     }
@@ -60,7 +60,7 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
     /// </summary>
     public async Task KeepAliveAsync(Task work, CancellationToken token)
     {
-        while (await Task.WhenAny(work, ports.DelayAsync(Second, CancellationToken.None)) != work)
+        while (await Task.WhenAny(work, platform.DelayAsync(Second, CancellationToken.None)) != work)
         {
             await Task.WhenAny(work, Task.WhenAll(_opened.Select(one => one.RunAsync(ServerCommands.Ping, token))));
         }
@@ -78,7 +78,7 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
 
     async Task<string?> FindProblemAsync(IReadOnlyList<ServerAddress> addresses, CancellationToken token)
     {
-        var answers = await Task.WhenAll(addresses.Select(address => TryAskAsync(address, token)));
+        var answers = await Task.WhenAll(addresses.Select(address => TryQueryAsync(address, token)));
         var members = answers.OfType<(Server Server, ClusterNode Node)>().DistinctBy(one => one.Node.Id).ToList();
         Shards =
         [
@@ -96,16 +96,16 @@ sealed class ConnectedCluster(IPorts ports) : IAsyncDisposable, IDisposable
             : null;
     }
 
-    async Task<(Server, ClusterNode)?> TryAskAsync(ServerAddress address, CancellationToken token)
+    async Task<(Server, ClusterNode)?> TryQueryAsync(ServerAddress address, CancellationToken token)
     {
         try
         {
-            var server = await Server.ConnectAsync(address, ports, token);
+            var server = await Server.ConnectAsync(address, platform, token);
             _opened.Add(server);
-            var node = (await server.AskAsync(ClusterCommands.Nodes, token)).Myself!;
+            var node = (await server.QueryAsync(ClusterCommands.Nodes, token)).Myself!;
 
             // Ignore a master whose cluster state is not ok: a partitioned or restarted one may have been replaced.
-            return node.IsMaster && !(await server.AskAsync(ClusterCommands.Info, token)).IsOk ? null : (server, node);
+            return node.IsMaster && !(await server.QueryAsync(ClusterCommands.Info, token)).IsOk ? null : (server, node);
         }
         catch (TransferException error)
         {

@@ -6,11 +6,11 @@ namespace Slotwise.Data.Servers;
 sealed class KeyReader : IDisposable
 {
     /// <summary>The byte limit per pipeline. Pending replies count against maxmemory, and could evict keys.</summary>
-    const int MostAskedBytes = 1 << 20;
-    const int LongestText = 1 << 20;
+    const int MaxBatchBytes = 1 << 20;
+    const int MaxTextLength = 1 << 20;
 
     /// <summary>The key limit between offset checks. A server runs a short pipeline without interruption.</summary>
-    const int MostBetweenPlaces = 20;
+    const int MaxKeysPerPosition = 20;
 
     readonly BulkConnection _connection;
     readonly RdbInput _input;
@@ -23,7 +23,7 @@ sealed class KeyReader : IDisposable
     bool? _hasTransactions;
 
     /// <summary>The assumed size if MEMORY USAGE is refused: close to the largest recent value.</summary>
-    long _usual = MostAskedBytes;
+    long _assumedSize = MaxBatchBytes;
 
     public KeyReader(Server server, CancellationToken token)
     {
@@ -31,17 +31,17 @@ sealed class KeyReader : IDisposable
 
         // Keep these reads from affecting LRU and LFU eviction. Servers before 7.2, and some services, refuse this.
         var touches = own.Send([new("CLIENT", "NO-TOUCH", "ON")], token)[0].IsError;
-        DisturbsEviction = touches && own.Info["maxmemory"] != "0"
+        AffectsEviction = touches && own.Info["maxmemory"] != "0"
             && own.Info["maxmemory_policy"]?.Split('-') is [_, "lru" or "lfu"];
         _token = token;
         _connection = new BulkConnection(own, 16 << 10, token);
-        _input = new RdbInput(new Source(ReadPayload));
+        _input = new RdbInput(new SourceStream(ReadPayload));
         _isRedis6 = IsRedis6(server.Info);
         _types = TypesOf(server.Info);
     }
 
     /// <summary>Whether the server evicts by LRU or LFU, and counts these reads as accesses.</summary>
-    public bool DisturbsEviction { get; }
+    public bool AffectsEviction { get; }
 
     public static bool IsRedis6(RedisInfo info) => info.RedisVersion.StartsWith("6.", StringComparison.Ordinal);
 
@@ -53,52 +53,52 @@ sealed class KeyReader : IDisposable
     /// <summary>Reads keys, omitting those whose slots are migrating or have moved.</summary>
     public void Read(IEnumerable<byte[]> keys, Action<DumpedKey> take)
     {
-        foreach (var portion in Portion(keys))
+        foreach (var batch in SplitIntoBatches(keys))
         {
-            AskTime();
-            AskValues(portion);
+            RequestTime();
+            RequestValues(batch);
             _connection.Flush();
-            ReadValues(portion, ReadTime(), place: null, take);
+            ReadValues(batch, ReadTime(), position: null, take);
         }
     }
 
     /// <summary>Reads each key with its replication offset. Small keys of one slot share an offset.</summary>
-    /// <param name="settle">
+    /// <param name="confirm">
     /// Receives whether the offset is exact for the keys since its last call; false if a write intervened.
     /// </param>
-    public void ReadWithPlaces(IEnumerable<byte[]> keys, Action<DumpedKey> take, Action<bool> settle)
+    public void ReadWithPositions(IEnumerable<byte[]> keys, Action<DumpedKey> take, Action<bool> confirm)
     {
         _hasTransactions ??= AllowsTransactions();
-        foreach (var portion in Portion(keys))
+        foreach (var batch in SplitIntoBatches(keys))
         {
-            var slots = portion.GroupBy(key => SlotHash.Of(key)).Select(slot => slot.ToArray()).ToList();
-            var left = _hasTransactions == true ? ReadInTransactions(slots, take, settle) : slots;
+            var slots = batch.GroupBy(key => SlotHash.Of(key)).Select(slot => slot.ToArray()).ToList();
+            var left = _hasTransactions == true ? ReadInTransactions(slots, take, confirm) : slots;
             if (_hasTransactions == false)
             {
-                ReadBetweenPlaces([.. left.SelectMany(slot => slot.Chunk(MostBetweenPlaces))], take, settle);
+                ReadBetweenPositions([.. left.SelectMany(slot => slot.Chunk(MaxKeysPerPosition))], take, confirm);
             }
         }
     }
 
     public void Dispose() => _connection.Dispose();
 
-    IEnumerable<byte[][]> Portion(IEnumerable<byte[]> keys)
+    IEnumerable<byte[][]> SplitIntoBatches(IEnumerable<byte[]> keys)
     {
         var all = keys.ToList();
         all.ForEach(key => _connection.WriteCommand("MEMORY", "USAGE", key));
         _connection.Flush();
         var sized = all.ConvertAll(key => (Key: key, Slot: SlotHash.Of(key), Size: ReadSize()));
-        var asked = new List<byte[]>();
+        var pending = new List<byte[]>();
         var bytes = 0L;
         foreach (var (index, (key, _, size)) in sized.OrderBy(one => (one.Slot, one.Size)).Index())
         {
-            asked.Add(key);
-            bytes += size ?? _usual;
-            if (bytes >= MostAskedBytes || index == all.Count - 1)
+            pending.Add(key);
+            bytes += size ?? _assumedSize;
+            if (bytes >= MaxBatchBytes || index == all.Count - 1)
             {
-                _usual /= 2;
-                yield return [.. asked];
-                asked.Clear();
+                _assumedSize /= 2;
+                yield return [.. pending];
+                pending.Clear();
                 bytes = 0;
             }
         }
@@ -114,14 +114,14 @@ sealed class KeyReader : IDisposable
     }
 
     /// <returns>The groups that were refused.</returns>
-    List<byte[][]> ReadInTransactions(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> settle)
+    List<byte[][]> ReadInTransactions(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> confirm)
     {
         foreach (var group in groups)
         {
-            AskTime();
+            RequestTime();
             _connection.WriteCommand("MULTI");
-            AskPlace();
-            AskValues(group);
+            RequestPosition();
+            RequestValues(group);
             _connection.WriteCommand("EXEC");
         }
 
@@ -135,7 +135,7 @@ sealed class KeyReader : IDisposable
                 ReadValues(group, now, RedisInfo.Parse(ReadText()), key =>
                 {
                     take(key);
-                    settle(true);
+                    confirm(true);
                 });
             }
             else
@@ -148,14 +148,14 @@ sealed class KeyReader : IDisposable
     }
 
     /// <summary>Reads without transactions. An equal offset before and after proves that no write intervened.</summary>
-    void ReadBetweenPlaces(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> settle)
+    void ReadBetweenPositions(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> confirm)
     {
-        AskPlace();
+        RequestPosition();
         foreach (var group in groups)
         {
-            AskTime();
-            AskValues(group);
-            AskPlace();
+            RequestTime();
+            RequestValues(group);
+            RequestPosition();
         }
 
         _connection.Flush();
@@ -164,15 +164,15 @@ sealed class KeyReader : IDisposable
         {
             ReadValues(group, ReadTime(), before, take);
             var after = RedisInfo.Parse(ReadText());
-            settle(after.MasterOffset == before.MasterOffset && after.ReplicationId == before.ReplicationId);
+            confirm(after.MasterOffset == before.MasterOffset && after.ReplicationId == before.ReplicationId);
             before = after;
         }
     }
 
-    void AskPlace() => _connection.WriteCommand("INFO", "replication");
+    void RequestPosition() => _connection.WriteCommand("INFO", "replication");
 
     /// <summary>Sends TIME on Redis 6, which lacks PEXPIRETIME, so that PTTL can be made absolute.</summary>
-    void AskTime()
+    void RequestTime()
     {
         if (_isRedis6)
         {
@@ -180,7 +180,7 @@ sealed class KeyReader : IDisposable
         }
     }
 
-    void AskValues(byte[][] keys)
+    void RequestValues(byte[][] keys)
     {
         foreach (var key in keys)
         {
@@ -191,24 +191,24 @@ sealed class KeyReader : IDisposable
 
     /// <summary>Returns the base time for the TTL replies, in Unix milliseconds.</summary>
     long ReadTime() => !_isRedis6 ? 0
-        : _connection.ReadReply().Type == RespType.Error ? _connection.Server.Ports.Now.ToUnixTimeMilliseconds()
+        : _connection.ReadReply().Type == RespType.Error ? _connection.Server.Platform.Now.ToUnixTimeMilliseconds()
         : (ReadDigits() * 1000) + (ReadDigits() / 1000);
 
-    void ReadValues(byte[][] keys, long now, RedisInfo? place, Action<DumpedKey> take)
+    void ReadValues(byte[][] keys, long now, RedisInfo? position, Action<DumpedKey> take)
     {
         foreach (var key in keys)
         {
             // -2 means that the key did not exist. If DUMP finds it, it was created between the two commands.
-            var time = ReadAnswer();
+            var time = ReadNumberOrRedirect();
             ReadValue(
-                new DumpedKey(key, time >= 0 ? time + now : null, place),
+                new DumpedKey(key, time >= 0 ? time + now : null, position),
                 time is null ? null : time == -2 ? read => take(read with { Value = null }) : take);
         }
     }
 
     void ReadValue(DumpedKey key, Action<DumpedKey>? take)
     {
-        if (ReadAnswer() is not { } length)
+        if (ReadNumberOrRedirect() is not { } length)
         {
             return;
         }
@@ -220,7 +220,7 @@ sealed class KeyReader : IDisposable
         }
 
         _left = length;
-        _usual = Math.Max(_usual, length);
+        _assumedSize = Math.Max(_assumedSize, length);
         var code = _input.ReadByte();
         var type = _types.TypeOf(code) ?? throw new TransferException(
             Failure.UnknownFormat, $"{_connection.Server} has values of type {code}: upgrade Slotwise");
@@ -235,10 +235,10 @@ sealed class KeyReader : IDisposable
     }
 
     bool HasRun(int commands) =>
-        Enumerable.Range(0, commands).Count(_ => ReadAnswer(isQueued: true) is not null) == commands;
+        Enumerable.Range(0, commands).Count(_ => ReadNumberOrRedirect(isQueued: true) is not null) == commands;
 
     /// <summary>Returns the number in the next line; -1 if it has none, and null if the key was redirected.</summary>
-    long? ReadAnswer(bool isQueued = false)
+    long? ReadNumberOrRedirect(bool isQueued = false)
     {
         var reply = _connection.ReadReply();
         if (reply.Type != RespType.Error)
@@ -273,7 +273,7 @@ sealed class KeyReader : IDisposable
             return "";
         }
 
-        var bytes = new byte[Math.Min(LongestText, length)];
+        var bytes = new byte[Math.Min(MaxTextLength, length)];
         _connection.ReadBlob(length, bytes);
         return Encoding.UTF8.GetString(bytes);
     }
@@ -287,7 +287,7 @@ sealed class KeyReader : IDisposable
 }
 
 /// <param name="Expiry">The expiry time, in Unix milliseconds.</param>
-sealed record DumpedKey(byte[] Name, long? Expiry, RedisInfo? Place)
+sealed record DumpedKey(byte[] Name, long? Expiry, RedisInfo? Position)
 {
     /// <summary>Null if there is no such key.</summary>
     public RdbValue? Value { get; init; }

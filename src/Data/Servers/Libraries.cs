@@ -8,11 +8,11 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
 {
     const string Receipt = "slotwise_promoted";
 
-    public IEnumerable<KeyValuePair<string, string>> OfUsers =>
+    public IEnumerable<KeyValuePair<string, string>> UserLibraries =>
         Codes.Where(library => !FollowKeys.IsOwnLibrary(Encoding.Latin1.GetBytes(library.Value)));
 
-    /// <summary>The id in <see cref="HalfMark.Trace"/>; null without one.</summary>
-    public string? LastRestore => Codes.GetValueOrDefault(HalfMark.Trace)?.Split('\'') is [.., var id, _] ? id : null;
+    /// <summary>The id in <see cref="PartialRestoreMarker.TraceLibrary"/>; null without one.</summary>
+    public string? LastRestore => Codes.GetValueOrDefault(PartialRestoreMarker.TraceLibrary)?.Split('\'') is [.., var id, _] ? id : null;
 
     /// <summary>
     /// Whether the server belongs to a RedisCluster. A restore or promotion adds a library there, so its follower must
@@ -26,7 +26,7 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
         var reply = server.Send([new("FUNCTION", "LIST", "WITHCODE")], token)[0];
         var hasNone = reply.ErrorCode == "ERR"
             || (reply.IsForbidden() && !MustBeListed(server.Info)
-                && server.Ask(ServerCommands.Info("memory"), token)["number_of_libraries"] == "0");
+                && server.Query(ServerCommands.Info("memory"), token)["number_of_libraries"] == "0");
         var all = hasNone ? [] : server.Check("FUNCTION LIST", reply).Items.ToArray();
         return new(all.ToDictionary(one => Text(one, "library_name"), one => Text(one, "library_code")));
 
@@ -43,7 +43,7 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     /// <summary>Gives every master of the target the libraries of all masters of the source, and no others.</summary>
     public static void Copy(IEnumerable<Libraries> sources, IEnumerable<Server> masters, CancellationToken token)
     {
-        var wanted = sources.SelectMany(source => source.OfUsers).Distinct().ToList();
+        var wanted = sources.SelectMany(source => source.UserLibraries).Distinct().ToList();
         if (wanted.CountBy(library => library.Key).FirstOrDefault(name => name.Value > 1).Key is { } name)
         {
             throw new TransferException(
@@ -53,7 +53,7 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
         foreach (var master in masters)
         {
             // Keep the operator's restore marks, which this cluster's own standbys need.
-            var present = Read(master, token).Codes.ExceptBy([HalfMark.Library, HalfMark.Trace], one => one.Key);
+            var present = Read(master, token).Codes.ExceptBy([PartialRestoreMarker.Library, PartialRestoreMarker.TraceLibrary], one => one.Key);
             foreach (var other in present.Except(wanted))
             {
                 master.Run(new("FUNCTION", "DELETE", other.Key), token);

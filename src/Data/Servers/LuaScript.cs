@@ -7,11 +7,11 @@ sealed class LuaScript
 {
     readonly RedisArgument[] _head;
 
-    /// <param name="runsWhenFull">Whether it also runs above maxmemory (the allow-oom flag).</param>
-    public LuaScript(string file, bool runsWhenFull = false)
+    /// <param name="allowsOom">Whether it also runs above maxmemory (the allow-oom flag).</param>
+    public LuaScript(string file, bool allowsOom = false)
     {
         using var reader = new StreamReader(typeof(LuaScript).Assembly.GetManifestResourceStream(file)!);
-        var text = Encoding.UTF8.GetBytes($"#!lua{(runsWhenFull ? " flags=allow-oom" : "")}\n{reader.ReadToEnd()}");
+        var text = Encoding.UTF8.GetBytes($"#!lua{(allowsOom ? " flags=allow-oom" : "")}\n{reader.ReadToEnd()}");
         Load = new RedisCommand("SCRIPT", "LOAD", text);
         _head = ["EVALSHA", Convert.ToHexStringLower(CryptographicOperations.HashData(HashAlgorithmName.SHA1, text))];
     }

@@ -18,34 +18,34 @@ public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCre
 public delegate Task<IReadOnlyList<ServerAddress>> ServerList(CancellationToken token);
 
 /// <summary>A connection to one server process. Failures throw a <see cref="TransferException"/>.</summary>
-sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports) : IAsyncDisposable, IDisposable
+sealed class Server(ServerAddress address, IBulkSession connection, IPlatform platform) : IAsyncDisposable, IDisposable
 {
     /// <summary>The reply timeout. A server responds slowly while it forks or loads a large value.</summary>
-    public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(60);
 
     const string CheckLogin = "check spec.follow.user and spec.follow.passwordSecret";
 
     public ServerAddress Address => address;
 
     /// <summary>The clock and network that the connection was opened with.</summary>
-    public IPorts Ports => ports;
+    public IPlatform Platform => platform;
 
     /// <summary>The server's INFO from when the connection was opened.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
-    public static async Task<Server> ConnectAsync(ServerAddress address, IPorts ports, CancellationToken token)
+    public static async Task<Server> ConnectAsync(ServerAddress address, IPlatform platform, CancellationToken token)
     {
         Server? server = null;
         try
         {
-            server = new(address, await ports.ConnectAsync(address.Endpoint, address.Login, token), ports);
-            server.Info = await server.AskAsync(ServerCommands.Info(), token);
+            server = new(address, await platform.ConnectAsync(address.Endpoint, address.Login, token), platform);
+            server.Info = await server.QueryAsync(ServerCommands.Info(), token);
             await server.SelectAsync(token);
             return Interlocked.Exchange(ref server, null);
         }
         catch (RedisException error)
         {
-            throw Lost(address, error);
+            throw ConnectionError(address, error);
         }
         finally
         {
@@ -53,7 +53,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
         }
     }
 
-    public static TransferException Lost(ServerAddress address, Exception error)
+    public static TransferException ConnectionError(ServerAddress address, Exception error)
     {
         var (reason, text) = (address.IsSource, error) switch
         {
@@ -72,7 +72,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
     /// <summary>Opens another connection, and throws if the server has restarted since.</summary>
     public async Task<Server> ConnectAgainAsync(CancellationToken token)
     {
-        var again = await ConnectAsync(address, ports, token);
+        var again = await ConnectAsync(address, platform, token);
         if (again.Info.RunId == Info.RunId)
         {
             return again;
@@ -82,11 +82,11 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
         throw new TransferException(Failure.Interrupted, $"{this} has restarted: try again");
     }
 
-    public async Task<T> AskAsync<T>(RedisCommand<T> command, CancellationToken token) =>
+    public async Task<T> QueryAsync<T>(RedisCommand<T> command, CancellationToken token) =>
         command.Read(await RunAsync(command, token));
 
     public async Task<RespValue> RunAsync(RedisCommand command, CancellationToken token) =>
-        Check(command.Name, (await SendAsync([command], AnswerWithin, token))[0]);
+        Check(command.Name, (await SendAsync([command], ReplyTimeout, token))[0]);
 
     /// <summary>Sends commands. Error replies are returned, not thrown.</summary>
     public async Task<IReadOnlyList<RespValue>> SendAsync(
@@ -98,7 +98,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
         }
         catch (RedisException error)
         {
-            throw Lost(address, error);
+            throw ConnectionError(address, error);
         }
     }
 
@@ -129,7 +129,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
     public Stream TakeStream()
     {
         var stream = connection.TakeStream();
-        stream.ReadTimeout = stream.WriteTimeout = (int)AnswerWithin.TotalMilliseconds;
+        stream.ReadTimeout = stream.WriteTimeout = (int)ReplyTimeout.TotalMilliseconds;
         return stream;
     }
 
@@ -147,7 +147,7 @@ sealed class Server(ServerAddress address, IBulkSession connection, IPorts ports
             return;
         }
 
-        var reply = (await SendAsync([new("SELECT", database)], AnswerWithin, token))[0];
+        var reply = (await SendAsync([new("SELECT", database)], ReplyTimeout, token))[0];
         if (reply.ErrorCode == "ERR")
         {
             throw new TransferException(

@@ -5,14 +5,14 @@ sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Repli
 {
     public static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
 
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(10);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     public static bool HasOpenSlots(ClusterNode node) => node.Migrating.Count + node.Importing.Count > 0;
 
     /// <summary>Throws if the master has lost its role or a slot, even temporarily.</summary>
     public async Task AssertUnchangedAsync(CancellationToken token)
     {
-        var now = (await Master.AskAsync(ClusterCommands.Nodes, token)).Myself!;
+        var now = (await Master.QueryAsync(ClusterCommands.Nodes, token)).Myself!;
         if (!now.IsMaster || now.Slots != Node.Slots || now.ConfigEpoch != Node.ConfigEpoch || HasOpenSlots(now))
         {
             throw new TransferException(
@@ -22,13 +22,13 @@ sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Repli
     }
 
     /// <summary>Waits until a replica reaches the master's current offset. Returns false on a timeout.</summary>
-    public async Task<bool> TryCatchUpAsync(Server replica, TimeSpan within, CancellationToken token)
+    public async Task<bool> TryCatchUpAsync(Server replica, TimeSpan timeout, CancellationToken token)
     {
-        var goal = await Master.AskAsync(Replication, token);
-        var ports = Master.Ports;
-        for (var end = ports.Now + within; ports.Now < end; await ports.DelayAsync(LooksEvery, token))
+        var goal = await Master.QueryAsync(Replication, token);
+        var platform = Master.Platform;
+        for (var deadline = platform.Now + timeout; platform.Now < deadline; await platform.DelayAsync(PollInterval, token))
         {
-            var has = await replica.AskAsync(Replication, token);
+            var has = await replica.QueryAsync(Replication, token);
             if (has.IsMasterLinkUp && has.ReplicationId == goal.ReplicationId && has.ReplicaOffset >= goal.MasterOffset)
             {
                 return true;

@@ -7,10 +7,10 @@ namespace Slotwise.Data.Servers;
 /// <param name="onRefresh">Receives the masters at each refresh, and whether a former one is unresponsive.</param>
 sealed class SlotRouter(
     ServerList servers, IReadOnlyList<LuaScript> scripts, Action<IReadOnlyList<ClusterNode>, bool>? onRefresh,
-    IPorts ports, CancellationToken lifetime) : IDisposable
+    IPlatform platform, CancellationToken lifetime) : IDisposable
 {
     /// <summary>How long commands are retried: enough for a failover.</summary>
-    static readonly TimeSpan RepeatsFor = TimeSpan.FromSeconds(25);
+    static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(25);
 
     readonly Lock _refreshing = new();
     volatile Owners _owners = new([]);
@@ -20,24 +20,24 @@ sealed class SlotRouter(
     public IReadOnlyList<Server> Masters => [.. _owners.Masters.Select(master => master.Server)];
 
     /// <summary>Identifies the masters. It changes with every failover and restart, which may lose writes.</summary>
-    public string Lineup => _owners.Lineup;
+    public string MastersId => _owners.MastersId;
 
     /// <summary>Opens dedicated connections to all servers, which no other thread can block.</summary>
     public ConnectedCluster Connect(CancellationToken token) =>
-        ConnectedCluster.OpenAsync(servers, ports, new TransferProgress(), token).Await();
+        ConnectedCluster.OpenAsync(servers, platform, new TransferProgress(), token).Await();
 
     public Server? OwnerOf(int slot) => _owners.BySlot[slot];
 
-    /// <param name="lineup">The required lineup of masters; null to accept any.</param>
+    /// <param name="mastersId">The required lineup of masters; null to accept any.</param>
     public RespValue[] Run(
-        IEnumerable<(int Slot, RedisCommand Command)> commands, CancellationToken token, string? lineup = null)
+        IEnumerable<(int Slot, RedisCommand Command)> commands, CancellationToken token, string? mastersId = null)
     {
         var left = commands.Select((one, index) => new Call(index, one.Slot, one.Command)).ToList();
         var replies = new RespValue[left.Count];
-        for (var began = ports.Now; ; Refresh(unlessWithin: TimeSpan.FromMilliseconds(20)))
+        for (var began = platform.Now; ; Refresh(minInterval: TimeSpan.FromMilliseconds(20)))
         {
             var owners = _owners;
-            if (lineup is not null && lineup != owners.Lineup)
+            if (mastersId is not null && mastersId != owners.MastersId)
             {
                 throw new TransferException(Failure.Interrupted, "the cluster's masters have changed during a copy");
             }
@@ -50,42 +50,42 @@ sealed class SlotRouter(
                 return replies;
             }
 
-            var waited = ports.Now - began;
-            if (waited >= RepeatsFor)
+            var waited = platform.Now - began;
+            if (waited >= RetryTimeout)
             {
                 throw new TransferException(
                     Failure.ClusterUnavailable, $"slot {left[0].Slot} is not served: {_failure?.Message}");
             }
 
-            ports.Sleep(TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 5, 10, 250)), token);
+            platform.Sleep(TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 5, 10, 250)), token);
         }
     }
 
     /// <summary>
     /// Rereads slot ownership from the known masters, and from other servers only if slots are missing.
     /// </summary>
-    public void Refresh(TimeSpan unlessWithin = default)
+    public void Refresh(TimeSpan minInterval = default)
     {
         lock (_refreshing)
         {
-            if (ports.Now - _refreshedAt < unlessWithin)
+            if (platform.Now - _refreshedAt < minInterval)
             {
                 return;
             }
 
-            var known = Task.WhenAll(Masters.Select(server => AskAsync(server.Address, server))).Await();
+            var known = Task.WhenAll(Masters.Select(server => QueryAsync(server.Address, server))).Await();
             var masters = known.OfType<Master>().Where(master => master.Serves).ToList();
             if (masters.Sum(master => master.Node.Slots.Count) != SlotSet.SlotCount)
             {
                 var names = masters.Select(master => master.Server.Address.Name);
                 var others = servers(lifetime).Await().ExceptBy(names, address => address.Name);
-                var found = Task.WhenAll(others.Select(address => AskAsync(address, server: null))).Await();
+                var found = Task.WhenAll(others.Select(address => QueryAsync(address, server: null))).Await();
                 masters.AddRange(found.OfType<Master>().Where(master => master.Serves));
             }
 
             onRefresh?.Invoke([.. masters.Select(master => master.Node)], known.Contains(null));
             _owners = new Owners(masters);
-            _refreshedAt = ports.Now;
+            _refreshedAt = platform.Now;
         }
     }
 
@@ -101,7 +101,7 @@ sealed class SlotRouter(
             // Not cancellable by the caller, because cancelling would close a connection that others share.
             var answers = owner is null
                 ? []
-                : await owner.SendAsync([.. calls.Select(call => call.Command)], Blocking.AnswerWithin, lifetime);
+                : await owner.SendAsync([.. calls.Select(call => call.Command)], Blocking.ReplyTimeout, lifetime);
             foreach (var (call, answer) in calls.Zip(answers))
             {
                 replies[call.Index] = answer;
@@ -129,15 +129,15 @@ sealed class SlotRouter(
     Task<RespValue[]> LoadScriptsAsync(Server server) =>
         Task.WhenAll(scripts.Select(script => server.RunAsync(script.Load, lifetime)));
 
-    async Task<Master?> AskAsync(ServerAddress address, Server? server)
+    async Task<Master?> QueryAsync(ServerAddress address, Server? server)
     {
         Master? master = null;
         try
         {
             var isNew = server is null;
-            server ??= await Server.ConnectAsync(address, ports, lifetime);
-            RedisCommand[] questions = [ClusterCommands.Nodes, ClusterCommands.Info, Shard.Replication];
-            var replies = await server.SendAsync(questions, Blocking.AnswerWithin, lifetime);
+            server ??= await Server.ConnectAsync(address, platform, lifetime);
+            RedisCommand[] queries = [ClusterCommands.Nodes, ClusterCommands.Info, Shard.Replication];
+            var replies = await server.SendAsync(queries, Blocking.ReplyTimeout, lifetime);
             replies = [.. replies.Select(reply => server.Check("a status query", reply))];
             var node = ClusterCommands.Nodes.Read(replies[0]).Myself!;
             var serves = node is { IsMaster: true, Slots.IsEmpty: false } && ClusterCommands.Info.Read(replies[1]).IsOk;
@@ -146,8 +146,8 @@ sealed class SlotRouter(
                 await LoadScriptsAsync(server);
             }
 
-            var reign = server.Info.RunId + Shard.Replication.Read(replies[2])["master_replid2"];
-            master = new Master(server, node, reign, serves);
+            var termId = server.Info.RunId + Shard.Replication.Read(replies[2])["master_replid2"];
+            master = new Master(server, node, termId, serves);
         }
         catch (TransferException error)
         {
@@ -164,14 +164,14 @@ sealed class SlotRouter(
 
     readonly record struct Call(int Index, int Slot, RedisCommand Command);
 
-    sealed record Master(Server Server, ClusterNode Node, string Reign, bool Serves);
+    sealed record Master(Server Server, ClusterNode Node, string TermId, bool Serves);
 
     sealed class Owners
     {
         public Owners(List<Master> masters)
         {
             Masters = masters;
-            Lineup = string.Join(' ', masters.Select(master => master.Reign).Order(StringComparer.Ordinal));
+            MastersId = string.Join(' ', masters.Select(master => master.TermId).Order(StringComparer.Ordinal));
             foreach (var master in masters.OrderBy(master => master.Node.ConfigEpoch))
             {
                 foreach (var slot in master.Node.Slots)
@@ -183,7 +183,7 @@ sealed class SlotRouter(
 
         public List<Master> Masters { get; }
 
-        public string Lineup { get; }
+        public string MastersId { get; }
 
         public Server?[] BySlot { get; } = new Server?[SlotSet.SlotCount];
     }

@@ -19,9 +19,9 @@ static class WriteDigest
         return $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(string.Join('\n', counters))):x16}";
     }
 
-    public static async Task<string> AskAsync(ConnectedCluster cluster, CancellationToken token)
+    public static async Task<string> QueryAsync(ConnectedCluster cluster, CancellationToken token)
     {
         var owners = cluster.Shards.Where(shard => !shard.Node.Slots.IsEmpty);
-        return Of(await Task.WhenAll(owners.Select(shard => shard.Master.AskAsync(Counters, token))));
+        return Of(await Task.WhenAll(owners.Select(shard => shard.Master.QueryAsync(Counters, token))));
     }
 }

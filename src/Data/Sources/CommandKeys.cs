@@ -4,8 +4,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Sources;
 
 /// <summary>Finds the keys of commands. It asks the source for their positions, which also covers modules.</summary>
-/// <param name="askOther">Queries another server with the same commands, if the source forbids COMMAND.</param>
-sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, CancellationToken token)
+/// <param name="queryOther">Queries another server with the same commands, if the source forbids COMMAND.</param>
+sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther, CancellationToken token)
 {
     /// <summary>Commands that are never looked up, as the source may be gone when its last commands are read.</summary>
     static readonly FrozenSet<string> WithoutKeys =
@@ -25,27 +25,27 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, 
 
         if (!_described.TryGetValue(command.Name, out var description))
         {
-            description = Ask(command.Name);
+            description = QueryInfo(command.Name);
             _described[command.Name] = description;
         }
 
-        return new LogEntry(command, FindKeys(command, description.Places), description.IsOnHash);
+        return new LogEntry(command, FindKeys(command, description.Positions), description.IsOnHash);
     }
 
     static bool Lists(RespValue list, string word) => list.Items.ToArray().Any(item => item.AsText() == word);
 
-    byte[][]? FindKeys(StreamCommand command, (long First, long Last, long Step)? places)
+    byte[][]? FindKeys(StreamCommand command, (long First, long Last, long Step)? positions)
     {
         var keys = new List<byte[]?>();
         if (command.Name is "ZUNIONSTORE" or "ZINTERSTORE" or "ZDIFFSTORE")
         {
             keys.Add(command.Arguments[1]);
-            places = (3, 2 + command.Number(2) ?? 0, 1);
+            positions = (3, 2 + command.Number(2) ?? 0, 1);
         }
 
-        if (places is not var (first, last, step))
+        if (positions is not var (first, last, step))
         {
-            return command.IsWhole ? AskKeys(command) : null;
+            return command.IsComplete ? QueryKeys(command) : null;
         }
 
         last += last < 0 ? command.Count : 0;
@@ -57,7 +57,7 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, 
         return last >= command.Arguments.Count || keys.Contains(null) ? null : [.. keys.OfType<byte[]>()];
     }
 
-    Description Ask(string name)
+    Description QueryInfo(string name)
     {
         var reply = source.Check("COMMAND INFO", Send(new("COMMAND", "INFO", name)));
         var fields = reply.Items is [var one] ? one.Items : [];
@@ -68,24 +68,24 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> askOther, 
             && fields[4].TryGetInteger(out var last)
             && fields[5].TryGetInteger(out var step)
                 ? new((first, last, step), isOnHash)
-                : new(Places: null, isOnHash);
+                : new(Positions: null, isOnHash);
     }
 
-    byte[][] AskKeys(StreamCommand command)
+    byte[][] QueryKeys(StreamCommand command)
     {
-        var question = new RedisCommand(["COMMAND", "GETKEYS", .. command.Arguments.OfType<byte[]>()]);
-        var reply = Send(question);
+        var query = new RedisCommand(["COMMAND", "GETKEYS", .. command.Arguments.OfType<byte[]>()]);
+        var reply = Send(query);
         return reply.ErrorCode == "ERR"
             ? []
-            : [.. source.Check(question.Name, reply).Items.ToArray().Select(key => key.Bytes.ToArray())];
+            : [.. source.Check(query.Name, reply).Items.ToArray().Select(key => key.Bytes.ToArray())];
     }
 
-    RespValue Send(RedisCommand question)
+    RespValue Send(RedisCommand query)
     {
-        var reply = source.Send([question], token)[0];
-        return reply.IsForbidden() ? askOther(question) : reply;
+        var reply = source.Send([query], token)[0];
+        return reply.IsForbidden() ? queryOther(query) : reply;
     }
 
-    /// <param name="Places">The key positions, or null if they depend on the arguments.</param>
-    sealed record Description((long First, long Last, long Step)? Places, bool IsOnHash);
+    /// <param name="Positions">The key positions, or null if they depend on the arguments.</param>
+    sealed record Description((long First, long Last, long Step)? Positions, bool IsOnHash);
 }

@@ -5,9 +5,9 @@ namespace Slotwise.Data.Sources;
 sealed class CommandReader(ReplicationLink link, long offset)
 {
     /// <summary>Beyond this many bytes of a command, only arguments that may be keys are kept in memory.</summary>
-    const int LongestWhole = 1 << 20;
+    const int MaxCompleteBytes = 1 << 20;
     const int LongestKey = 1 << 10;
-    const int MostHeld = 4 << 20;
+    const int MaxBufferedBytes = 4 << 20;
     const int BytesPerArgument = 32;
 
     /// <summary>A sanity limit: no server sends a length of more than ten terabytes.</summary>
@@ -29,11 +29,11 @@ sealed class CommandReader(ReplicationLink link, long offset)
         {
             var length = ReadCount(RespType.BulkString);
             var isValue = index % 2 == 0 && arguments is [{ } first, ..] && Ascii.EqualsIgnoreCase(first, "MSET"u8);
-            var isHeld = held + length <= (length <= LongestKey && !isValue ? MostHeld : LongestWhole);
+            var isHeld = held + length <= (length <= LongestKey && !isValue ? MaxBufferedBytes : MaxCompleteBytes);
             var argument = isHeld ? new byte[length] : null;
             _input.ReadBlob(length, argument);
             held += (argument?.Length ?? 0) + BytesPerArgument;
-            if (held <= MostHeld)
+            if (held <= MaxBufferedBytes)
             {
                 arguments.Add(argument);
             }
@@ -46,8 +46,8 @@ sealed class CommandReader(ReplicationLink link, long offset)
 
     TransferException Broken()
     {
-        link.Break(new(Failure.SourceRefused, "the source's stream is invalid: deny PSYNC to its user"));
-        return link.End!;
+        link.Abort(new(Failure.SourceRefused, "the source's stream is invalid: deny PSYNC to its user"));
+        return link.CloseReason!;
     }
 
     long ReadCount(RespType type)
@@ -62,7 +62,7 @@ sealed class CommandReader(ReplicationLink link, long offset)
 /// <param name="Offset">The replication offset at the end of the command.</param>
 sealed record StreamCommand(string Name, List<byte[]?> Arguments, long Count, long Offset)
 {
-    public bool IsWhole => Arguments.Count == Count && !Arguments.Contains(null);
+    public bool IsComplete => Arguments.Count == Count && !Arguments.Contains(null);
 
     public string Word(int index) =>
         Encoding.ASCII.GetString(Arguments.ElementAtOrDefault(index) ?? []).ToUpperInvariant();

@@ -11,17 +11,17 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
     public long Chosen { get; private set; }
 
     /// <summary>The number of keys that are not migrated, or null if the user made no selection.</summary>
-    public long? LeftBehind { get; private set; } = choice.IsMade ? 0 : null;
+    public long? LeftBehind { get; private set; } = choice.IsSet ? 0 : null;
 
     /// <summary>The memory of the selected keys. If others stay behind, this is a low estimate.</summary>
     public long Bytes { get; private set; }
 
-    public static KeyCensus Take(IReadOnlyList<SourceShard> shards, IPorts ports, CancellationToken token)
+    public static KeyCensus Take(IReadOnlyList<SourceShard> shards, IPlatform platform, CancellationToken token)
     {
         var census = new KeyCensus(shards[0].Master.Choice, token);
         foreach (var shard in shards)
         {
-            using var master = SourceMaster.Connect(shard, ports, token);
+            using var master = SourceMaster.Connect(shard, platform, token);
             census.Add(master);
         }
 

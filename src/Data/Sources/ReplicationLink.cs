@@ -24,10 +24,10 @@ sealed class ReplicationLink : IDisposable
         _ = WatchAsync(token);
     }
 
-    public string History => _snapshot.Place.ReplicationId!;
+    public string ReplicationId => _snapshot.Position.ReplicationId!;
 
     /// <summary>The offset after which the stream begins.</summary>
-    public long Start => _snapshot.Place.Offset;
+    public long Start => _snapshot.Position.Offset;
 
     /// <summary>The offset up to which the stream has arrived.</summary>
     public long Received => Start + Math.Max(0, _spool.Written - _copyLength);
@@ -36,12 +36,12 @@ sealed class ReplicationLink : IDisposable
 
     public bool IsFull => _spool.IsFull;
 
-    public TransferException? End => _spool.End;
+    public TransferException? CloseReason => _spool.CloseReason;
 
     /// <param name="after">The replication ID and offset to resume at, or null for a full sync.</param>
     /// <returns>Null if the server cannot resume at that offset.</returns>
     public static ReplicationLink? Open(
-        Server server, (string History, long Offset)? after, long capacity, CancellationToken token)
+        Server server, (string ReplicationId, long Offset)? after, long capacity, CancellationToken token)
     {
         var reading = server.ConnectAgainAsync(token).Await();
         ReplicationLink? link = null;
@@ -49,12 +49,12 @@ sealed class ReplicationLink : IDisposable
         try
         {
             snapshot = Snapshot.PrepareAsync(reading, token, wantsStream: true).Await();
-            if (after is not var (history, offset))
+            if (after is not var (replicationId, offset))
             {
                 snapshot.Request();
                 snapshot.AwaitFork();
             }
-            else if (!snapshot.TryContinue(history, offset))
+            else if (!snapshot.TryContinue(replicationId, offset))
             {
                 return null;
             }
@@ -79,7 +79,7 @@ sealed class ReplicationLink : IDisposable
     public bool TrySeek(long offset) =>
         _copyLength != Unknown && offset >= Start && _spool.TrySeek(_copyLength + offset - Start);
 
-    public void Break(TransferException why)
+    public void Abort(TransferException why)
     {
         _spool.Close(why);
         _snapshot.Dispose();
@@ -88,17 +88,17 @@ sealed class ReplicationLink : IDisposable
 
     public void Dispose()
     {
-        Break(Ended("is no longer followed"));
+        Abort(Interrupted("is no longer followed"));
         _receiving.Await();
         _spool.Dispose();
     }
 
-    TransferException Ended(string why) => new(Failure.Interrupted, $"{_watched} {why}");
+    TransferException Interrupted(string why) => new(Failure.Interrupted, $"{_watched} {why}");
 
     /// <summary>Diagnoses a broken link. A server drops a replica without notice, so it seems to be down.</summary>
     TransferException? Explain(Exception error)
     {
-        if (End is not null || error is not TransferException { Reason: Failure.SourceUnreachable } lost)
+        if (CloseReason is not null || error is not TransferException { Reason: Failure.SourceUnreachable } lost)
         {
             return error as TransferException;
         }
@@ -106,7 +106,7 @@ sealed class ReplicationLink : IDisposable
         try
         {
             using var limit = new CancellationTokenSource();
-            _watched.Ports.CancelAfter(TimeSpan.FromSeconds(1), limit);
+            _watched.Platform.CancelAfter(TimeSpan.FromSeconds(1), limit);
             using var again = _watched.ConnectAgainAsync(limit.Token).Await();
             const string Overflows = "client_output_buffer_limit_disconnections";
             const string Remedy = "raise client-output-buffer-limit for replicas on the source";
@@ -139,7 +139,7 @@ sealed class ReplicationLink : IDisposable
         }
         catch (Exception error) when (error is TransferException or IOException)
         {
-            Break(Explain(error) ?? Ended($"cannot be buffered ({error.Message}): free the node's disk"));
+            Abort(Explain(error) ?? Interrupted($"cannot be buffered ({error.Message}): free the node's disk"));
         }
     }
 
@@ -148,14 +148,14 @@ sealed class ReplicationLink : IDisposable
     {
         try
         {
-            for (; End is null; await _watched.Ports.DelayAsync(TimeSpan.FromMilliseconds(250), token))
+            for (; CloseReason is null; await _watched.Platform.DelayAsync(TimeSpan.FromMilliseconds(250), token))
             {
-                var reply = (await _watched.SendAsync([ServerCommands.Info()], Blocking.AnswerWithin, token))[0];
+                var reply = (await _watched.SendAsync([ServerCommands.Info()], Blocking.ReplyTimeout, token))[0];
                 var info = RedisInfo.Parse($"{reply}");
                 if (info["shutdown_in_milliseconds"] is not null
                     || (_copyLength == Unknown && info.Replicas.Any(one => one is { Port: > 0, State: "wait_bgsave" })))
                 {
-                    Break(Ended("is shutting down, or has to sync a replica first"));
+                    Abort(Interrupted("is shutting down, or has to sync a replica first"));
                 }
                 else if (_copyLength != Unknown)
                 {
@@ -165,7 +165,7 @@ sealed class ReplicationLink : IDisposable
         }
         catch (Exception error) when (error is TransferException or OperationCanceledException)
         {
-            Break(Explain(error) ?? Ended("is no longer followed"));
+            Abort(Explain(error) ?? Interrupted("is no longer followed"));
         }
     }
 }

@@ -6,19 +6,19 @@ namespace Slotwise.Data.Sources;
 sealed record SlotListing(long Offset, IReadOnlyDictionary<int, byte[][]> Keys)
 {
     /// <summary>A slot with this many keys is not listed, because that would block the server.</summary>
-    public const int MostKeys = 20_000;
+    public const int MaxKeys = 20_000;
 
-    const int MostSlots = 512;
+    const int MaxSlots = 512;
 
     /// <summary>Lists the keys of the first batch of these slots, skipping slots that are migrating.</summary>
     /// <returns>Null if a slot has too many keys.</returns>
     public static SlotListing? Read(SourceMaster master, SlotSet slots, CancellationToken token)
     {
         var chosen = Choose(master.Server, slots, token);
-        var lists = chosen.Select(slot => ClusterCommands.GetKeysInSlot(slot, MostKeys));
+        var lists = chosen.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeys));
         RedisCommand[] transaction = [new("MULTI"), Shard.Replication, ClusterCommands.Nodes, .. lists, new("EXEC")];
         var replies = master.Server.Send(transaction, token)[^1].Items.ToArray();
-        if (replies is [] || replies.Any(list => list.IsError || list.Items.Length == MostKeys))
+        if (replies is [] || replies.Any(list => list.IsError || list.Items.Length == MaxKeys))
         {
             return null;
         }
@@ -34,13 +34,13 @@ sealed record SlotListing(long Offset, IReadOnlyDictionary<int, byte[][]> Keys)
 
     static List<int> Choose(Server server, SlotSet slots, CancellationToken token)
     {
-        var counts = server.Send([.. slots.Take(MostSlots).Select(ClusterCommands.CountKeysInSlot)], token);
+        var counts = server.Send([.. slots.Take(MaxSlots).Select(ClusterCommands.CountKeysInSlot)], token);
         var chosen = new List<int>();
         var keys = 0L;
-        foreach (var (slot, reply) in slots.Zip(counts).TakeWhile(_ => keys < MostKeys))
+        foreach (var (slot, reply) in slots.Zip(counts).TakeWhile(_ => keys < MaxKeys))
         {
             chosen.Add(slot);
-            keys += reply.TryGetInteger(out var count) ? count : MostKeys;
+            keys += reply.TryGetInteger(out var count) ? count : MaxKeys;
         }
 
         return chosen;

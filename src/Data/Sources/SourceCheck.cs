@@ -24,11 +24,11 @@ public static class SourceCheck
 
     const int Sample = 300;
 
-    public static SourceFacts Run(SourceAddress address, IPorts ports, CancellationToken token)
+    public static SourceFacts Run(SourceAddress address, IPlatform platform, CancellationToken token)
     {
-        using var finder = new SourceFinder(() => address, ports, token);
+        using var finder = new SourceFinder(() => address, platform, token);
         var shards = finder.Find();
-        var census = KeyCensus.Take(shards, ports, token);
+        var census = KeyCensus.Take(shards, platform, token);
         census.AssertFindsKeys();
         var product = "";
         var keys = 0L;
@@ -39,7 +39,7 @@ public static class SourceCheck
         SourceTraits? traits = null;
         foreach (var shard in shards)
         {
-            using var master = SourceMaster.Connect(shard, ports, token);
+            using var master = SourceMaster.Connect(shard, platform, token);
             var server = master.Server;
             var info = master.Info;
             product = info.IsValkey ? $"Valkey {info.ValkeyVersion}" : $"Redis {info.RedisVersion}";
@@ -80,12 +80,12 @@ public static class SourceCheck
 
         var isShared = address.Choice.HasPatterns || census.LeftBehind > 0;
         var chosen = census.LeftBehind is { } left
-            ? $"; {Plural.Grouped(census.Chosen, "key moves", "keys move")}, and "
-                + $"{Plural.Grouped(left, "stays", "stay")} behind"
+            ? $"; {Plural.WithSeparators(census.Chosen, "key moves", "keys move")}, and "
+                + $"{Plural.WithSeparators(left, "stays", "stay")} behind"
             : "";
         return new SourceFacts(
             $"{address.Endpoint} is {product} ({finder.Mode}, masters: {shards.Count}), "
-            + $"with {Plural.Grouped(keys, "key")} in "
+            + $"with {Plural.WithSeparators(keys, "key")} in "
             + $"{ByteText.Of(bytes)}{(types.Count > 0 ? $"; a sample has {string.Join(", ", types)}" : "")}{chosen}",
             census.Bytes,
             [.. warnings.Distinct()])
@@ -94,16 +94,16 @@ public static class SourceCheck
             IsShared = isShared,
 
             // The source counts the writes of all its applications together.
-            HasWriters = staysOpen && !isShared && HasWriters(shards, ports, token),
+            HasWriters = staysOpen && !isShared && HasWriters(shards, platform, token),
         };
     }
 
-    static bool HasWriters(IReadOnlyList<SourceShard> shards, IPorts ports, CancellationToken token)
+    static bool HasWriters(IReadOnlyList<SourceShard> shards, IPlatform platform, CancellationToken token)
     {
-        var counters = new WriteCounters(ports, token);
-        counters.Look(shards);
-        ports.Sleep(WriteCounters.QuietFor, token);
-        return counters.Look(shards) == SourceWrites.Seen;
+        var counters = new WriteCounters(platform, token);
+        counters.Poll(shards);
+        platform.Sleep(WriteCounters.QuietPeriod, token);
+        return counters.Poll(shards) == SourceWrites.Seen;
     }
 
     static List<string> FindTypes(SourceMaster master, bool hasStream, List<string> warnings, CancellationToken token)
@@ -134,7 +134,7 @@ public static class SourceCheck
     {
         using var reader = new KeyReader(server, token);
         reader.Read([Guid.NewGuid().ToByteArray()], _ => { });
-        if (!hasStream && reader.DisturbsEviction)
+        if (!hasStream && reader.AffectsEviction)
         {
             warnings.Add(DisturbedEviction);
         }

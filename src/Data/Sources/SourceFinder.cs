@@ -22,9 +22,9 @@ sealed record SourceShard(string Id, ServerAddress Master, IReadOnlyList<ServerA
 
 /// <summary>Discovers a source's masters and replicas.</summary>
 /// <param name="read">Returns the address. It is called each time, as passwords and certificates rotate.</param>
-sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationToken token) : IDisposable
+sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, CancellationToken token) : IDisposable
 {
-    Server? _asked;
+    Server? _server;
 
     /// <summary>The last known shards of a cluster, used if the server that the user named is unreachable.</summary>
     IReadOnlyList<SourceShard> _known = [];
@@ -36,7 +36,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
     public string? Mode { get; private set; }
 
     /// <summary>The UID of the RedisCluster whose server last replied, or null for any other source.</summary>
-    public string? Uid => _asked is { } server ? SourceGate.UidOf(server.Info) : null;
+    public string? Uid => _server is { } server ? SourceGate.UidOf(server.Info) : null;
 
     /// <summary>Whether to stay with the known cluster while it runs, if the address now leads to another.</summary>
     public bool KeepsToKnownCluster { get; init; }
@@ -48,22 +48,22 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         try
         {
             var source = read();
-            if (_asked is null)
+            if (_server is null)
             {
-                _asked = Connect(source);
-                if (KeepsToKnownCluster && IsOfAnotherCluster(_asked) && ReturnToKnownCluster() is { } known)
+                _server = Connect(source);
+                if (KeepsToKnownCluster && IsOfAnotherCluster(_server) && ReturnToKnownCluster() is { } known)
                 {
-                    _asked.Dispose();
-                    _asked = known;
+                    _server.Dispose();
+                    _server = known;
                 }
             }
 
-            Mode = _asked.Info["redis_mode"] ?? _asked.Info["server_mode"];
+            Mode = _server.Info["redis_mode"] ?? _server.Info["server_mode"];
             return Mode switch
             {
-                "cluster" => _known = QueryCluster(source, _asked),
-                "sentinel" => [AskSentinel(source, _asked)],
-                _ => [AskServer(source, _asked)],
+                "cluster" => _known = QueryCluster(source, _server),
+                "sentinel" => [QuerySentinel(source, _server)],
+                _ => [QueryStandalone(source, _server)],
             };
         }
         catch (TransferException)
@@ -74,7 +74,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
     }
 
     /// <summary>Closes the connection. The next lookup connects to the user's address again.</summary>
-    public void Dispose() => Interlocked.Exchange(ref _asked, null)?.Dispose();
+    public void Dispose() => Interlocked.Exchange(ref _server, null)?.Dispose();
 
     /// <summary>
     /// Builds a server's address. Certificates rarely list IP addresses, so a server that is reached by IP is verified
@@ -98,7 +98,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         var named = AddressOf(source, source.Endpoint.Host, source.Endpoint.Port);
         try
         {
-            return ports.Connect(named with { Login = source.SentinelLogin ?? source.Login }, token);
+            return platform.Connect(named with { Login = source.SentinelLogin ?? source.Login }, token);
         }
         catch (TransferException error)
         {
@@ -136,14 +136,14 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         shards.Select(TryMaster).FirstOrDefault(server => server is not null);
 
     Server? TryMaster(SourceShard shard) =>
-        TryConnect(shard.Master, server => $"{server.Ask(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
+        TryConnect(shard.Master, server => $"{server.Query(ClusterCommands.Nodes, token).Myself?.Id}" == shard.Id);
 
     Server? TryConnect(ServerAddress address, Func<Server, bool> isRight)
     {
         Server? server = null;
         try
         {
-            server = ports.Connect(address, token);
+            server = platform.Connect(address, token);
             return isRight(server) ? Interlocked.Exchange(ref server, null) : null;
         }
         catch (TransferException)
@@ -158,7 +158,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
 
     SourceShard[] QueryCluster(SourceAddress source, Server server)
     {
-        var table = server.Ask(ClusterCommands.Nodes, token);
+        var table = server.Query(ClusterCommands.Nodes, token);
         var usesNames = table.Nodes.Any(node => node.Hostname != "")
             && (source.Endpoint.Tls is not null || (_usesNames ?? ChooseNames(source, server, table)));
         SourceShard[] shards =
@@ -167,7 +167,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
                where master is { IsMaster: true, Slots.IsEmpty: false }
                orderby master.Slots.First()
                let replicas = table.Nodes.Where(node => node.MasterId == master.Id && !node.HasFailed && node.Port > 0)
-               select new SourceShard($"{master.Id}", Reach(master), [.. replicas.Select(Reach)], master.Slots),
+               select new SourceShard($"{master.Id}", AddressFor(master), [.. replicas.Select(AddressFor)], master.Slots),
         ];
         return table.CoveredSlots.IsFull
             ? shards
@@ -176,7 +176,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
                 $"{server} knows no master for {Plural.Of(table.CoveredSlots.Complement().Count, "slot")}: "
                 + "repair the source");
 
-        ServerAddress Reach(ClusterNode node) =>
+        ServerAddress AddressFor(ClusterNode node) =>
             node is { IsMyself: true, Ip: "" } ? server.Address
             : AddressOf(source, node.Hostname != "" && usesNames ? node.Hostname : node.Ip, node.Port);
     }
@@ -190,12 +190,12 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         var prefersNames = table.Nodes.Select(node => node.Hostname).Where(name => name != "").Intersect(hosts).Any();
         if (table.Myself is { Hostname: not "", Ip: not "" } own)
         {
-            _usesNames = Leads(own, prefersNames) ? prefersNames : Leads(own, !prefersNames) ? !prefersNames : null;
+            _usesNames = ReachesServer(own, prefersNames) ? prefersNames : ReachesServer(own, !prefersNames) ? !prefersNames : null;
         }
 
         return _usesNames ?? prefersNames;
 
-        bool Leads(ClusterNode node, bool byName)
+        bool ReachesServer(ClusterNode node, bool byName)
         {
             var address = AddressOf(source, byName ? node.Hostname : node.Ip, node.Port);
             using var same = TryConnect(address, found => found.Info.RunId == server.Info.RunId);
@@ -203,7 +203,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         }
     }
 
-    SourceShard AskSentinel(SourceAddress source, Server sentinel)
+    SourceShard QuerySentinel(SourceAddress source, Server sentinel)
     {
         var all = sentinel.Run(new("SENTINEL", "MASTERS"), token).Items.ToArray().Select(one => Text(one, "name"));
         if (all.Where(one => one == (source.MasterName ?? one)).ToList() is not [var name])
@@ -214,27 +214,27 @@ sealed class SourceFinder(Func<SourceAddress> read, IPorts ports, CancellationTo
         }
 
         var named = sentinel.Run(new("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), token).Items;
-        var master = Reach($"{named[0]}", $"{named[1]}");
+        var master = AddressFor($"{named[0]}", $"{named[1]}");
         var replicas =
             from replica in sentinel.Run(new("SENTINEL", "REPLICAS", name), token).Items.ToArray()
             where !Text(replica, "flags").Contains("s_down", StringComparison.Ordinal) && Text(replica, "port") != "0"
-            select Reach(Text(replica, "ip"), Text(replica, "port"));
+            select AddressFor(Text(replica, "ip"), Text(replica, "port"));
         return new SourceShard(master.Name, master, [.. replicas], SlotSet.Full);
 
         static string Text(RespValue map, string key) => map.TryGetEntry(key, out var value) ? $"{value}" : "";
 
-        ServerAddress Reach(string host, string port) =>
+        ServerAddress AddressFor(string host, string port) =>
             AddressOf(source, host, int.Parse(port, CultureInfo.InvariantCulture));
     }
 
-    SourceShard AskServer(SourceAddress source, Server server)
+    SourceShard QueryStandalone(SourceAddress source, Server server)
     {
-        var info = server.Ask(Shard.Replication, token);
+        var info = server.Query(Shard.Replication, token);
         var address = AddressOf(source, server.Address.Endpoint.Host, server.Address.Endpoint.Port);
         if (info.MasterHost is { } host)
         {
             address = AddressOf(source, host, (int)info.MasterPort!);
-            using var master = ports.Connect(address, token);
+            using var master = platform.Connect(address, token);
             info = master.Info;
         }
 

@@ -21,21 +21,21 @@ sealed class SourceGate : IDisposable
     readonly CancellationToken _token;
 
     /// <param name="name">The connection name, or null for a gate that only closes the source permanently.</param>
-    public SourceGate(IReadOnlyList<SourceShard> shards, GateName? name, IPorts ports, CancellationToken token)
-        : this(shards.SelectMany(shard => shard.Servers), name, ports, token)
+    public SourceGate(IReadOnlyList<SourceShard> shards, GateClientName? name, IPlatform platform, CancellationToken token)
+        : this(shards.SelectMany(shard => shard.Servers), name, platform, token)
     {
     }
 
-    public SourceGate(IEnumerable<ServerAddress> servers, GateName? name, IPorts ports, CancellationToken token)
+    public SourceGate(IEnumerable<ServerAddress> servers, GateClientName? name, IPlatform platform, CancellationToken token)
     {
         _token = token;
-        Task.WhenAll(servers.Select(address => ConnectAsync(address, name, ports))).Await();
+        Task.WhenAll(servers.Select(address => ConnectAsync(address, name, platform))).Await();
     }
 
     /// <summary>The error for a server that could not be connected, or null if all were.</summary>
-    public TransferException? Missing { get; private set; }
+    public TransferException? ConnectError { get; private set; }
 
-    /// <summary>See <see cref="FollowReport.FoundOpen"/>; null if <see cref="CloseForGood"/> has found none.</summary>
+    /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>; null if <see cref="ClosePermanently"/> has found none.</summary>
     public string? FoundOpen { get; private set; }
 
     /// <summary>
@@ -57,13 +57,13 @@ sealed class SourceGate : IDisposable
 
     /// <summary>Returns the source's UID and bus port, or null if it is not a RedisCluster.</summary>
     public SourceCluster? IdentifyCluster() =>
-        Uid is { } uid ? new(uid, string.Concat(_servers[0].Server.Ask(BusPort, _token).Values)) : null;
+        Uid is { } uid ? new(uid, string.Concat(_servers[0].Server.Query(BusPort, _token).Values)) : null;
 
     public void AssertComplete()
     {
-        if (Missing is not null)
+        if (ConnectError is not null)
         {
-            throw Missing;
+            throw ConnectError;
         }
     }
 
@@ -71,27 +71,27 @@ sealed class SourceGate : IDisposable
     /// Reads the users' ACL commands on Redis 6 servers. Scripts there ignore min-replicas-to-write, so closing must
     /// also revoke EVAL.
     /// </summary>
-    public SortedDictionary<string, string> ReadRights()
+    public SortedDictionary<string, string> ReadPermissions()
     {
-        var rights = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var permissions = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var server in Servers.Where(one => KeyReader.IsRedis6(one.Info)))
         {
             foreach (var user in server.Run(new("ACL", "USERS"), _token).Items)
             {
                 server.Run(new("ACL", "GETUSER", user.AsMemory()), _token).TryGetEntry("commands", out var commands);
-                rights[$"{server.Info.RunId} {user}"] = $"{commands}";
+                permissions[$"{server.Info.RunId} {user}"] = $"{commands}";
             }
         }
 
-        return rights;
+        return permissions;
     }
 
     /// <summary>Tests the permissions by setting the current values, so that all servers are closed or none.</summary>
-    public void AssertMayClose(IReadOnlyDictionary<string, string> rights)
+    public void AssertMayClose(IReadOnlyDictionary<string, string> permissions)
     {
         // Do not set min-replicas-to-write itself: a delayed request would reopen a server that was closed meanwhile.
-        Change((server, _, lag) => [ServerCommands.ConfigSet(MaxLag, lag), .. SetRights(server, rights, _ => "")]);
-        if (IsSlotwise && !AnyLists(new("CLIENT", "LIST", "TYPE", "normal"), $" name={ReadOnlyMarker.OperatorClientName} "))
+        Change((server, _, lag) => [ServerCommands.ConfigSet(MaxLag, lag), .. SetPermissions(server, permissions, _ => "")]);
+        if (IsSlotwise && !AnyReplyContains(new("CLIENT", "LIST", "TYPE", "normal"), $" name={ReadOnlyMarker.OperatorClientName} "))
         {
             throw new TransferException(
                 Failure.SourceRefused, "no operator would keep the source read-only: upgrade or start the one there");
@@ -117,12 +117,12 @@ sealed class SourceGate : IDisposable
     /// <summary>Closes the servers tentatively, so that they can still be reopened.</summary>
     /// <param name="follower">Encoded in the setting, so that an earlier follower cannot reopen the servers.</param>
     /// <returns>The run IDs of servers that another cluster's follower closed a moment earlier.</returns>
-    public string[] Close(IReadOnlyDictionary<string, string> rights, long follower)
+    public string[] Close(IReadOnlyDictionary<string, string> permissions, long follower)
     {
         var found = Change((server, value, lag) =>
         {
             var marker = (Rank(follower) * ReadOnlyMarker.Tentative) + (lag != "0" ? value % ReadOnlyMarker.Tentative : 0);
-            return Closing(server, Math.Max(value, marker), lag, rights);
+            return CloseCommands(server, Math.Max(value, marker), lag, permissions);
         });
 
         // A lower value is a fence, which the source's operator may set and remove at any time.
@@ -137,8 +137,8 @@ sealed class SourceGate : IDisposable
     public void Open(FollowReport report, long follower, bool hasSentinel)
     {
         var found = Change((server, value, _) =>
-            MayLift(value, follower) && report.ClosedServers!.Contains(server.Info.RunId)
-                ? [.. SetRights(server, report.SourceRights!, commands => commands), SetMarker(value % ReadOnlyMarker.Tentative)]
+            MayReopen(value, follower) && report.ClosedServers!.Contains(server.Info.RunId)
+                ? [.. SetPermissions(server, report.SourcePermissions!, commands => commands), SetMarker(value % ReadOnlyMarker.Tentative)]
                 : []);
         var opened = _servers.Where((one, index) => found[index] is not null && !IsInCluster(one.Server));
         foreach (var (server, _, _) in opened.Where(one => hasSentinel || MayRewrite(one.Server)))
@@ -151,7 +151,7 @@ sealed class SourceGate : IDisposable
     public List<string> FindClosedBy(long follower) =>
     [
         .. from server in Servers
-           where MayLift(ReadOnlyMarker.Read(GetMarker.Read(server.Run(GetMarker, _token))), follower)
+           where MayReopen(ReadOnlyMarker.Read(GetMarker.Read(server.Run(GetMarker, _token))), follower)
            select server.Info.RunId,
     ];
 
@@ -160,14 +160,14 @@ sealed class SourceGate : IDisposable
     /// right at startup. Throws if such a server has restarted or was reopened since it was closed. A failure to save
     /// does not abort the switchover, because neither side accepts writes at this point.
     /// </summary>
-    /// <returns>See <see cref="FollowReport.Unsaved"/>.</returns>
+    /// <returns>See <see cref="FollowReport.UnsavedConfigWarning"/>.</returns>
     public string? Seal(int token)
     {
         var sealing = Servers.Where(server => !IsSlotwise && !IsInCluster(server));
         var failures = Task.WhenAll(sealing.Select(async server =>
         {
             RedisCommand[] rewriting = MayRewrite(server) ? [ConfigRewrite.Command] : [];
-            var replies = await server.SendAsync([GetMarker, SetMarker(token), .. rewriting], Blocking.AnswerWithin, _token);
+            var replies = await server.SendAsync([GetMarker, SetMarker(token), .. rewriting], Blocking.ReplyTimeout, _token);
             AssertReadOnly(server, replies[0]);
             server.Check("CONFIG SET", replies[1]);
             return ConfigRewrite.DescribeFailure(server, replies[^1].ErrorText);
@@ -191,7 +191,7 @@ sealed class SourceGate : IDisposable
     /// <param name="wasClosed">Whether a run ID was seen closed. If it is open now, the user reopened it.</param>
     /// <param name="uid">The UID of the RedisCluster that this process has closed, if any.</param>
     /// <returns>False for a RedisCluster that this follower does not need to close.</returns>
-    public bool CloseForGood(int token, Func<string, bool> wasClosed, string? uid)
+    public bool ClosePermanently(int token, Func<string, bool> wasClosed, string? uid)
     {
         // If no server is closed, the source's address may already lead to the promoted cluster.
         var mayBeAnotherCluster = Uid != uid && !HasMarker;
@@ -200,7 +200,7 @@ sealed class SourceGate : IDisposable
             return false;
         }
 
-        var rights = ReadRights();
+        var permissions = ReadPermissions();
         var due = _servers.Where(one => one.Value < ReadOnlyMarker.FirstToken && !wasClosed(one.Server.Info.RunId))
             .Select(one => one.Server)
             .ToList();
@@ -213,7 +213,7 @@ sealed class SourceGate : IDisposable
         // A server that was open may have accepted writes, so it must not get the switchover's own token.
         Change((server, value, lag) =>
             due.Contains(server)
-                ? Closing(server, value < ReadOnlyMarker.Tentative ? token + 1 : token, lag, rights) : []);
+                ? CloseCommands(server, value < ReadOnlyMarker.Tentative ? token + 1 : token, lag, permissions) : []);
 
         // Killing its connection makes an operator reconcile at once. Rewrites may fail, so errors are ignored.
         foreach (var server in IsSlotwise ? due.Take(1) : due.Where(MayRewrite))
@@ -229,7 +229,7 @@ sealed class SourceGate : IDisposable
     /// <remarks>During a Sentinel failover, two masters accept writes for a few seconds.</remarks>
     public Task AssertClosedAsync(string?[] masters) => Task.WhenAll(_servers.Select(async one =>
     {
-        var replies = await one.Server.SendAsync([GetMarker, Shard.Replication], Blocking.AnswerWithin, _token);
+        var replies = await one.Server.SendAsync([GetMarker, Shard.Replication], Blocking.ReplyTimeout, _token);
         var role = Shard.Replication.Read(one.Server.Check("INFO", replies[1]));
         if (role.IsMaster != masters.Contains(one.Server.Info.RunId) || masters.Except(RunIds).Any())
         {
@@ -246,18 +246,18 @@ sealed class SourceGate : IDisposable
             .Where(server => IsInCluster(server) && server.Info.IsMaster)
             .Select(async server =>
             {
-                var reply = (await server.SendAsync([ClusterCommands.Info], Blocking.AnswerWithin, _token))[0];
+                var reply = (await server.SendAsync([ClusterCommands.Info], Blocking.ReplyTimeout, _token))[0];
                 return ClusterCommands.Info.Read(server.Check("CLUSTER INFO", reply)).HasSlotTasks ? server : null;
             });
         return [.. Task.WhenAll(answers).Await().OfType<Server>()];
     }
 
     /// <summary>Whether the source's own operator now keeps it read-only, without min-replicas-to-write.</summary>
-    public bool IsKeptClosed() => IsSlotwise && UsersHave(ReadOnlyMarker.HandedOverSelector);
+    public bool IsKeptClosed() => IsSlotwise && AclContains(ReadOnlyMarker.HandedOverSelector);
 
-    public bool UsersHave(string text) => AnyLists(ServerCommands.AclList, text);
+    public bool AclContains(string text) => AnyReplyContains(ServerCommands.AclList, text);
 
-    public bool KnowsAny(IEnumerable<string> nodes) => nodes.Any(id => AnyLists(ClusterCommands.Nodes, id));
+    public bool KnowsAny(IEnumerable<string> nodes) => nodes.Any(id => AnyReplyContains(ClusterCommands.Nodes, id));
 
     public void Ping() => _servers.ForEach(one => one.Server.Send([new("PING")], _token));
 
@@ -273,38 +273,38 @@ sealed class SourceGate : IDisposable
     }
 
     static string DescribeOpen(Server server) => $"{server} had restarted, and was open for up to "
-        + $"{server.Info.Uptime.TotalSeconds + 1} s until {server.Ports.Now:yyyy-MM-dd HH:mm:ss} UTC";
+        + $"{server.Info.Uptime.TotalSeconds + 1} s until {server.Platform.Now:yyyy-MM-dd HH:mm:ss} UTC";
 
     static bool IsInCluster(Server server) => server.Info["cluster_enabled"] == "1";
 
     static bool MayRewrite(Server server) => ConfigRewrite.FindObstacle(server) is null;
 
-    static bool MayLift(int marker, long follower) =>
+    static bool MayReopen(int marker, long follower) =>
         marker >= ReadOnlyMarker.Tentative && marker / ReadOnlyMarker.Tentative <= Rank(follower);
 
     static int Rank(long follower) => (int)Math.Min(follower, (ReadOnlyMarker.FirstToken / ReadOnlyMarker.Tentative) - 1);
 
     static RedisCommand<string> SetMarker(int value) => ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{value}");
 
-    static RedisCommand[] Closing(Server server, int marker, string lag, IReadOnlyDictionary<string, string> rights) =>
+    static RedisCommand[] CloseCommands(Server server, int marker, string lag, IReadOnlyDictionary<string, string> permissions) =>
     [
         SetMarker(marker),
         .. lag != "0" ? Array.Empty<RedisCommand>() : [ServerCommands.ConfigSet(MaxLag, "10")],
-        .. SetRights(server, rights, _ => "-eval -evalsha"),
+        .. SetPermissions(server, permissions, _ => "-eval -evalsha"),
     ];
 
-    static IEnumerable<RedisCommand> SetRights(
-        Server server, IReadOnlyDictionary<string, string> rights, Func<string, string> change) =>
-        from right in rights
-        let words = right.Key.Split(' ', 2)
+    static IEnumerable<RedisCommand> SetPermissions(
+        Server server, IReadOnlyDictionary<string, string> permissions, Func<string, string> change) =>
+        from permission in permissions
+        let words = permission.Key.Split(' ', 2)
         where words[0] == server.Info.RunId
-        select ServerCommands.AclSetUser(words[1], change(right.Value).Split(' ').Where(rule => rule != ""));
+        select ServerCommands.AclSetUser(words[1], change(permission.Value).Split(' ').Where(rule => rule != ""));
 
     /// <summary>Whether a cluster master has just started, and still rejects clients.</summary>
     bool IsStarting(Server server) => IsInCluster(server) && server.Info.Uptime.TotalSeconds < 5
         && $"{server.Send([ClusterCommands.Info], _token)[0]}".Contains("cluster_state:fail", StringComparison.Ordinal);
 
-    bool AnyLists(RedisCommand list, string text) =>
+    bool AnyReplyContains(RedisCommand list, string text) =>
         _servers.Exists(one => $"{one.Server.Run(list, _token)}".Contains(text, StringComparison.Ordinal));
 
     /// <summary>
@@ -323,7 +323,7 @@ sealed class SourceGate : IDisposable
             return null;
         }
 
-        var replies = await server.SendAsync([GetMarker, .. commands], Blocking.AnswerWithin, _token);
+        var replies = await server.SendAsync([GetMarker, .. commands], Blocking.ReplyTimeout, _token);
         foreach (var reply in replies)
         {
             server.Check("CONFIG SET or ACL SETUSER", reply);
@@ -339,14 +339,14 @@ sealed class SourceGate : IDisposable
         return found;
     }
 
-    async Task ConnectAsync(ServerAddress address, GateName? name, IPorts ports)
+    async Task ConnectAsync(ServerAddress address, GateClientName? name, IPlatform platform)
     {
         Server? server = null;
         try
         {
-            server = await Server.ConnectAsync(address, ports, _token);
+            server = await Server.ConnectAsync(address, platform, _token);
             RedisCommand[] commands = name is null ? [GetMarker] : [name.Command, GetMarker];
-            var replies = await server.SendAsync(commands, Server.AnswerWithin, _token);
+            var replies = await server.SendAsync(commands, Server.ReplyTimeout, _token);
             var directives = GetMarker.Read(server.Check(GetMarker.Name, replies[^1]));
             lock (_servers)
             {
@@ -355,7 +355,7 @@ sealed class SourceGate : IDisposable
         }
         catch (TransferException error)
         {
-            Missing = error;
+            ConnectError = error;
             await (server?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
     }

@@ -1,21 +1,21 @@
 namespace Slotwise.Data.Sources;
 
 /// <summary>Reads one master's replicated commands after an offset, and tracks up to which time it has read.</summary>
-sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, CommandKeys keys, IPorts ports)
+sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, CommandKeys keys, IPlatform platform)
 {
-    const int MostBytes = 512 << 10;
-    const int MostBytesOfTransaction = 4 << 20;
-    const int MostLooks = 10_000;
+    const int MaxBatchBytes = 512 << 10;
+    const int MaxTransactionBytes = 4 << 20;
+    const int MaxPolls = 10_000;
 
     /// <summary>The stall timeout. A replica that has lost its master still replies, but sends no stream.</summary>
-    static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(5);
 
     readonly CommandReader _reader = new(link, start);
 
     /// <summary>The master's offset at each poll, with the time, because the stream has no timestamps.</summary>
-    readonly Queue<(DateTimeOffset At, long Offset)> _looks = [];
+    readonly Queue<(DateTimeOffset At, long Offset)> _polls = [];
 
-    (DateTimeOffset At, long Offset) _heard = (ports.Now, 0);
+    (DateTimeOffset At, long Offset) _progress = (platform.Now, 0);
 
     /// <summary>The replication offset at the end of the last command that was read.</summary>
     public long Offset => _reader.Offset;
@@ -27,9 +27,9 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
     public TransferException? Lost { get; private set; }
 
     /// <summary>Why no more data will arrive, or null while the stream is live.</summary>
-    public TransferException? End => Lost ?? link.End;
+    public TransferException? CloseReason => Lost ?? link.CloseReason;
 
-    public bool IsOver => End is not null && !_reader.HasMore;
+    public bool IsOver => CloseReason is not null && !_reader.HasMore;
 
     /// <summary>All writes from before this time have been read.</summary>
     public DateTimeOffset ReadUntil { get; private set; }
@@ -41,8 +41,8 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
         var first = Offset;
         var isInTransaction = false;
         while (isInTransaction
-            ? Offset - first < MostBytesOfTransaction
-            : _reader.HasMore && Offset - first < MostBytes)
+            ? Offset - first < MaxTransactionBytes
+            : _reader.HasMore && Offset - first < MaxBatchBytes)
         {
             var command = _reader.Read();
             isInTransaction = command.Name == "MULTI" || (isInTransaction && command.Name != "EXEC");
@@ -55,7 +55,7 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
 
     /// <summary>Polls the master for its offset and its slots.</summary>
     /// <returns>False if the master is lost.</returns>
-    public bool TryLook()
+    public bool TryPoll()
     {
         Lost ??= FindLoss();
         if (Lost is not null)
@@ -63,13 +63,13 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
             return false;
         }
 
-        if (_looks.Count < MostLooks)
+        if (_polls.Count < MaxPolls)
         {
-            _looks.Enqueue((master.AskedAt, master.Info.MasterOffset));
+            _polls.Enqueue((master.PolledAt, master.Info.MasterOffset));
         }
 
         AdvanceTime();
-        BreakIfSilent();
+        AbortIfStalled();
         return true;
     }
 
@@ -77,8 +77,8 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
     {
         try
         {
-            master.Look();
-            return master.History == link.History ? null : master.FailedOver();
+            master.Poll();
+            return master.ReplicationId == link.ReplicationId ? null : master.FailedOver();
         }
         catch (TransferException error)
         {
@@ -88,21 +88,21 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
 
     void AdvanceTime()
     {
-        while (_looks.TryPeek(out var look) && look.Offset <= Offset)
+        while (_polls.TryPeek(out var poll) && poll.Offset <= Offset)
         {
-            ReadUntil = _looks.Dequeue().At;
+            ReadUntil = _polls.Dequeue().At;
         }
     }
 
-    void BreakIfSilent()
+    void AbortIfStalled()
     {
-        if (link.Received != _heard.Offset || link.Received >= master.Info.MasterOffset || link.IsFull)
+        if (link.Received != _progress.Offset || link.Received >= master.Info.MasterOffset || link.IsFull)
         {
-            _heard = (ports.Now, link.Received);
+            _progress = (platform.Now, link.Received);
         }
-        else if (ports.Now - _heard.At > SilentFor)
+        else if (platform.Now - _progress.At > StallTimeout)
         {
-            link.Break(new(Failure.Interrupted, $"the stream of {master.Server} has stalled"));
+            link.Abort(new(Failure.Interrupted, $"the stream of {master.Server} has stalled"));
         }
     }
 }

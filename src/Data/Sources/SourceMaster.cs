@@ -33,7 +33,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     public RedisInfo Info { get; private set; } = server.Info;
 
     /// <summary>The time of the last poll. The offset in <see cref="Info"/> covers all writes before it.</summary>
-    public DateTimeOffset AskedAt { get; private set; }
+    public DateTimeOffset PolledAt { get; private set; }
 
     /// <summary>The slots that it owns, except those that are migrating.</summary>
     public SlotSet Slots { get; private set; } = SlotSet.Full;
@@ -44,7 +44,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     public bool IsInCluster { get; } = server.Info["cluster_enabled"] == "1";
 
     /// <summary>The replication ID. Only offsets with the same ID can be compared.</summary>
-    public string History => Info.ReplicationId ?? Info.RunId;
+    public string ReplicationId => Info.ReplicationId ?? Info.RunId;
 
     /// <summary>The memory used by its keys and their tables, excluding buffers.</summary>
     public long KeyMemory => Math.Max(0, Info.UsedMemory - Overheads.Sum(name => Info.Number(name)));
@@ -52,12 +52,12 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     public static SlotSet SettledSlots(ClusterNode node) =>
         node.Slots.Except(SlotSet.Of([.. node.Migrating.Select(open => open.Slot)]));
 
-    public static SourceMaster Connect(SourceShard shard, IPorts ports, CancellationToken token)
+    public static SourceMaster Connect(SourceShard shard, IPlatform platform, CancellationToken token)
     {
-        var master = new SourceMaster(ports.Connect(shard.Master, token), shard, token);
+        var master = new SourceMaster(platform.Connect(shard.Master, token), shard, token);
         try
         {
-            master.Look();
+            master.Poll();
             return master.MissingChoice is { } problem ? throw problem : master;
         }
         catch (TransferException)
@@ -68,12 +68,12 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     }
 
     /// <summary>Polls the server, and throws unless it is still a serving master.</summary>
-    public void Look()
+    public void Poll()
     {
         // Read the slots after the offset, so that any migration that deleted a key before that offset is seen.
-        RedisCommand[] questions = IsInCluster ? [AllInfo, ClusterCommands.Nodes, ClusterCommands.Info] : [AllInfo];
-        var at = server.Ports.Now;
-        var replies = server.Send(questions, token).Zip(questions, (one, to) => server.Check(to.Name, one)).ToList();
+        RedisCommand[] commands = IsInCluster ? [AllInfo, ClusterCommands.Nodes, ClusterCommands.Info] : [AllInfo];
+        var at = server.Platform.Now;
+        var replies = server.Send(commands, token).Zip(commands, (one, to) => server.Check(to.Name, one)).ToList();
         var info = AllInfo.Read(replies[0]);
         var node = IsInCluster ? ClusterCommands.Nodes.Read(replies[1]).Myself : null;
         if (!info.IsMaster || info.IsLoading
@@ -85,20 +85,20 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
 
         Info = info;
         OtherDatabase = info.KeysByDatabase.Keys.Where(one => one != Choice.SourceDatabase).Min(one => (int?)one);
-        AskedAt = at;
+        PolledAt = at;
         OpenSlot = node?.Migrating is [var open, ..] ? open.Slot : null;
         Slots = node is null ? Slots : SettledSlots(node);
     }
 
     /// <summary>Returns this master's last offset under a replication ID, or null for an unknown ID.</summary>
-    public long? EndOf(string history) =>
-        history == History ? Info.MasterOffset
-        : history == Info["master_replid2"] ? Info.Number("second_repl_offset") - 1
+    public long? LastOffsetOf(string replicationId) =>
+        replicationId == ReplicationId ? Info.MasterOffset
+        : replicationId == Info["master_replid2"] ? Info.Number("second_repl_offset") - 1
         : null;
 
     /// <summary>Returns the offset in an INFO reply of this server. Throws if it has failed over.</summary>
     public long OffsetOf(RedisInfo place) =>
-        place.IsMaster && place.ReplicationId == History ? place.MasterOffset : throw FailedOver();
+        place.IsMaster && place.ReplicationId == ReplicationId ? place.MasterOffset : throw FailedOver();
 
     public TransferException FailedOver() => new(Failure.Interrupted, $"{server} has failed over");
 
@@ -107,7 +107,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         replicas.Select(TryReplica).FirstOrDefault(replica => replica is not null);
 
     /// <summary>Whether it uses min-replicas-to-write, for which it would count a follower as a replica.</summary>
-    public bool CountsReplicas() =>
+    public bool RequiresReplicas() =>
         Info["min_slaves_good_slaves"] is not null
         && !(server.Send([ServerCommands.ConfigGet(ReadOnlyMarker.Directive)], token)[0].Items is [_, var value]
             && value.TryGetInteger(out var least) && least >= ReadOnlyMarker.Tentative);
@@ -135,11 +135,11 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         Server? replica = null;
         try
         {
-            replica = server.Ports.Connect(address, token);
-            var suits = CopySources.IsExactCopy(replica.Info, Info) && replica.Info.ReplicationId == History;
-            for (var tries = 0; suits && tries < 50; tries++, server.Ports.Sleep(TimeSpan.FromMilliseconds(20), token))
+            replica = server.Platform.Connect(address, token);
+            var suits = SnapshotSources.IsUsableReplica(replica.Info, Info) && replica.Info.ReplicationId == ReplicationId;
+            for (var tries = 0; suits && tries < 50; tries++, server.Platform.Sleep(TimeSpan.FromMilliseconds(20), token))
             {
-                if (replica.Ask(Shard.Replication, token).ReplicaOffset >= Info.MasterOffset)
+                if (replica.Query(Shard.Replication, token).ReplicaOffset >= Info.MasterOffset)
                 {
                     return Interlocked.Exchange(ref replica, null);
                 }

@@ -3,7 +3,7 @@ namespace Slotwise.Data.Sources;
 /// <summary>Reads the <see cref="SourceTraits"/> from one master, for both a plan and the follower.</summary>
 static class SourceSurvey
 {
-    const int MostUsers = 100;
+    const int MaxUsers = 100;
 
     /// <summary>
     /// Multi-key commands to find in commandstats. The replication stream shows neither keys that are only read, even
@@ -32,19 +32,19 @@ static class SourceSurvey
         var users = replies[1];
         var indexes = replies[2];
         var calls = RedisInfo.Parse($"{replies[3]}");
-        var names = users.Items.ToArray().Select(user => Word($"{user}"))
+        var names = users.Items.ToArray().Select(user => Sanitize($"{user}"))
             .Where(name => name != "default" && !name.StartsWith("slotwise-", StringComparison.Ordinal));
         var unseen = WithSeveralKeys.Where(name => calls[$"cmdstat_{name}"] is not null)
             .Select(name => name.ToUpperInvariant());
         return new SourceTraits
         {
             EvictionPolicy = info["maxmemory"] == "0" ? "noeviction"
-                : info["maxmemory_policy"] is { } policy ? Word(policy)
+                : info["maxmemory_policy"] is { } policy ? Sanitize(policy)
                 : null,
             HasPassword = server.Address.Login is null ? null : true,
             HasTls = server.Address.Endpoint.Tls is null ? null : true,
-            KeyspaceEvents = events.Items is [_, var flags] ? Word($"{flags}") : null,
-            Users = users.IsError ? null : [.. names.Take(MostUsers)],
+            KeyspaceEvents = events.Items is [_, var flags] ? Sanitize($"{flags}") : null,
+            Users = users.IsError ? null : [.. names.Take(MaxUsers)],
             SearchIndexes = indexes.IsError && info.Modules.Contains("search") ? null : indexes.Items.Length,
 
             // The source's MULTI count includes Slotwise's own transactions, so it is not usable.
@@ -65,6 +65,6 @@ static class SourceSurvey
         && !figures.StartsWith("calls=0,", StringComparison.Ordinal);
 
     /// <summary>Sanitizes text from the source, because it is written to the status and into YAML.</summary>
-    static string Word(string text) =>
+    static string Sanitize(string text) =>
         string.Concat(text.Take(64).Select(one => one is > ' ' and <= '~' and not ('"' or '\\') ? one : '?'));
 }

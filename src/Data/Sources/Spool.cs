@@ -17,13 +17,13 @@ sealed class Spool(long capacity) : IDisposable
     public bool IsFull { get; private set; }
 
     /// <summary>Why no more data will be written, or null while the spool is open.</summary>
-    public TransferException? End { get; private set; }
+    public TransferException? CloseReason { get; private set; }
 
     public void Close(TransferException why)
     {
         lock (_gate)
         {
-            End ??= why;
+            CloseReason ??= why;
             Monitor.PulseAll(_gate);
         }
     }
@@ -33,7 +33,7 @@ sealed class Spool(long capacity) : IDisposable
         lock (_gate)
         {
             // An eighth of the capacity is reserved for seeking back.
-            while (End is null && Written + bytes.Length - _read > capacity * 7 / 8)
+            while (CloseReason is null && Written + bytes.Length - _read > capacity * 7 / 8)
             {
                 IsFull = true;
                 Monitor.Wait(_gate);
@@ -90,9 +90,9 @@ sealed class Spool(long capacity) : IDisposable
 
     void AssertOpen()
     {
-        if (End is not null)
+        if (CloseReason is not null)
         {
-            throw End;
+            throw CloseReason;
         }
     }
 }

@@ -6,13 +6,13 @@ namespace Slotwise.Data.Sources;
 /// Detects client writes to a source from INFO, without needing its replication stream. It uses the count of changes
 /// since the last save, which excludes expiry and eviction. Across a save, it uses the calls of write commands.
 /// </summary>
-sealed class WriteCounters(IPorts ports, CancellationToken token)
+sealed class WriteCounters(IPlatform platform, CancellationToken token)
 {
     /// <summary>
     /// How long to watch for writes. It is short, as neither side is writable meanwhile, so a less frequent writer is
     /// only detected later.
     /// </summary>
-    public static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(2);
 
     const string Changes = "rdb_changes_since_last_save";
 
@@ -22,7 +22,7 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
     public bool HasSeenOtherDatabase => _last.Exists(one => one.OtherDatabase is not null);
 
     /// <summary>Checks for writes since the last poll. Returns null if a save or restart reset a counter.</summary>
-    public SourceWrites? Look(IEnumerable<SourceShard> shards)
+    public SourceWrites? Poll(IEnumerable<SourceShard> shards)
     {
         var before = _last;
         _last = [.. shards.Select(Read)];
@@ -63,7 +63,7 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
 
     Reading Read(SourceShard shard)
     {
-        using var master = SourceMaster.Connect(shard, ports, token);
+        using var master = SourceMaster.Connect(shard, platform, token);
         return new Reading(master.Info, CountWriteCalls(master.Server), master.OtherDatabase);
     }
 
@@ -76,8 +76,8 @@ sealed class WriteCounters(IPorts ports, CancellationToken token)
             .Select(line => line[Prefix.Length..].Split(':', '=', ','))
             .Select(words => (Name: words[0], Count: long.TryParse(words.ElementAtOrDefault(2), out var n) ? n : 0))
             .ToList();
-        var question = new RedisCommand(["COMMAND", "INFO", .. calls.Select(call => call.Name)]);
-        var commands = calls is [] ? [] : server.Send([question], token)[0].Items.ToArray();
+        var query = new RedisCommand(["COMMAND", "INFO", .. calls.Select(call => call.Name)]);
+        var commands = calls is [] ? [] : server.Send([query], token)[0].Items.ToArray();
         return commands is [] ? null : calls.Zip(commands).Where(one => Writes(one.Second)).Sum(one => one.First.Count);
 
         static bool Writes(RespValue command) =>

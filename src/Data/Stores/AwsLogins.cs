@@ -4,8 +4,8 @@ using Amazon.SecurityToken.Model;
 
 namespace Slotwise.Data.Stores;
 
-/// <param name="Giver">The provider of the credentials; null for static keys.</param>
-sealed record AwsLogin(AWSCredentials Credentials, StoreLogin? Giver = null);
+/// <param name="Provider">The provider of the credentials; null for static keys.</param>
+sealed record AwsLogin(AWSCredentials Credentials, StoreLogin? Provider = null);
 
 /// <summary>
 /// Resolves credentials in the same order as the AWS tools. The SDK's own chain would fall back to the instance
@@ -19,7 +19,7 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
         (address.Profile is null ? FromVariables() ?? FromWebVariables(profile) : null)
         ?? FromProfile(profile, visited: [])
         ?? FromAgent()
-        ?? throw Refuse($"there are no credentials for {address.Place}: give AWS_ACCESS_KEY_ID and "
+        ?? throw Refuse($"there are no credentials for {address.Location}: give AWS_ACCESS_KEY_ID and "
             + "AWS_SECRET_ACCESS_KEY (s3.credentialsSecret), a profile (AWS_PROFILE), or a service account with a "
             + "role");
 
@@ -50,14 +50,14 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
     }
 
     AwsLogin? FromVariables() => FromKeys(
-        address.Find("AWS_ACCESS_KEY_ID"), address.Find("AWS_SECRET_ACCESS_KEY"), address.Find("AWS_SESSION_TOKEN"));
+        address.GetVariable("AWS_ACCESS_KEY_ID"), address.GetVariable("AWS_SECRET_ACCESS_KEY"), address.GetVariable("AWS_SESSION_TOKEN"));
 
     AwsLogin? FromWebVariables(AwsProfile profile) =>
-        profile["role_arn"] is null && address.Find("AWS_WEB_IDENTITY_TOKEN_FILE") is { } file
-            ? FromWebIdentity(address.Find("AWS_ROLE_ARN"), file, address.Find("AWS_ROLE_SESSION_NAME"))
+        profile["role_arn"] is null && address.GetVariable("AWS_WEB_IDENTITY_TOKEN_FILE") is { } file
+            ? FromWebIdentity(address.GetVariable("AWS_ROLE_ARN"), file, address.GetVariable("AWS_ROLE_SESSION_NAME"))
             : null;
 
-    AwsLogin? FromAgent() => address.Find("AWS_CONTAINER_CREDENTIALS_FULL_URI") is null ? null : From(
+    AwsLogin? FromAgent() => address.GetVariable("AWS_CONTAINER_CREDENTIALS_FULL_URI") is null ? null : From(
         "the Pod Identity agent",
         "check the agent, the service account's association and the role's trust policy",
         new GenericContainerCredentials());
@@ -120,11 +120,11 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
             using var client = connect(source.Credentials);
             return (await client.AssumeRoleAsync(request)).Credentials;
         });
-        var giver = new StoreLogin(
+        var provider = new StoreLogin(
             $"STS, for role {role}",
-            $"check the role's trust policy, and {source.Giver?.Source ?? "the keys that assume it"}",
+            $"check the role's trust policy, and {source.Provider?.Source ?? "the keys that assume it"}",
             _ => credentials.GetCredentialsAsync());
-        return new(credentials, giver with { IsProgram = source.Giver?.IsProgram == true });
+        return new(credentials, provider with { IsProgram = source.Provider?.IsProgram == true });
     }
 
     AwsLogin FromWebIdentity(string? role, string tokenFile, string? session) => From(

@@ -13,8 +13,8 @@ sealed class AwsProfile
     {
         _address = address;
         Name = name ?? "default";
-        var config = Expand(address.Find("AWS_CONFIG_FILE") ?? "~/.aws/config");
-        var credentials = Expand(address.Find("AWS_SHARED_CREDENTIALS_FILE") ?? "~/.aws/credentials");
+        var config = Expand(address.GetVariable("AWS_CONFIG_FILE") ?? "~/.aws/config");
+        var credentials = Expand(address.GetVariable("AWS_SHARED_CREDENTIALS_FILE") ?? "~/.aws/credentials");
         var exists = Name == "default" && ReadSection(config, Name);
         exists |= ReadSection(config, $"profile {Name}");
         exists |= ReadSection(credentials, Name);
@@ -38,7 +38,7 @@ sealed class AwsProfile
     public string? this[string setting] => _settings.GetValueOrDefault(setting);
 
     public static AwsProfile ChosenBy(StoreAddress address) =>
-        new(address, address.Profile ?? address.Find("AWS_PROFILE") ?? address.Find("AWS_DEFAULT_PROFILE"));
+        new(address, address.Profile ?? address.GetVariable("AWS_PROFILE") ?? address.GetVariable("AWS_DEFAULT_PROFILE"));
 
     static string[] ReadLines(string file)
     {
@@ -54,7 +54,7 @@ sealed class AwsProfile
     }
 
     string Expand(string path) =>
-        path is ['~', '/', ..] && (_address.Find("HOME") ?? _address.Find("USERPROFILE")) is { } home
+        path is ['~', '/', ..] && (_address.GetVariable("HOME") ?? _address.GetVariable("USERPROFILE")) is { } home
             ? home + path[1..]
             : path;
 

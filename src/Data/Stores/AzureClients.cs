@@ -14,7 +14,7 @@ static class AzureClients
         // Pin the API version: the SDK's newest reaches some regions and emulators only months later.
         var options =
             new BlobClientOptions(BlobClientOptions.ServiceVersion.V2023_11_03) { Retry = { MaxRetries = 0 } };
-        var connection = address.Find("AZURE_STORAGE_CONNECTION_STRING");
+        var connection = address.GetVariable("AZURE_STORAGE_CONNECTION_STRING");
         if (connection is null && FindUrl(address, "AZURE_STORAGE_SERVICE_ENDPOINT") is { } endpoint)
         {
             var identity = FindIdentity(address);
@@ -33,7 +33,7 @@ static class AzureClients
         catch (Exception error) when (error is FormatException or ArgumentException)
         {
             throw Refuse(
-                $"AZURE_STORAGE_CONNECTION_STRING is missing or malformed, for {address.Place}: give the storage "
+                $"AZURE_STORAGE_CONNECTION_STRING is missing or malformed, for {address.Location}: give the storage "
                 + "account's connection string (azure.credentialsSecret), or its URL for a workload identity "
                 + "(azure.endpoint, or AZURE_STORAGE_SERVICE_ENDPOINT)");
         }
@@ -59,12 +59,12 @@ static class AzureClients
             throw Refuse($"AZURE_TENANT_ID {Get("AZURE_TENANT_ID")} is malformed: give the id of the tenant");
         }
 
-        string Get(string variable) => address.Find(variable) ?? throw Refuse(
-            $"there is no workload identity for {address.Place}, as {variable} is not set: switch workload identity on "
+        string Get(string variable) => address.GetVariable(variable) ?? throw Refuse(
+            $"there is no workload identity for {address.Location}, as {variable} is not set: switch workload identity on "
             + "in Kubernetes, and give job.serviceAccountName the annotation azure.workload.identity/client-id");
     }
 
-    static Uri? FindUrl(StoreAddress address, string variable) => address.Find(variable) is not { } text ? null
+    static Uri? FindUrl(StoreAddress address, string variable) => address.GetVariable(variable) is not { } text ? null
         : Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme == "https" ? url
         : throw Refuse($"{variable} is no URL with TLS: write it as https://HOST");
 

@@ -15,17 +15,17 @@ sealed class AzureStore : IRangeStore
 
     public AzureStore(StoreAddress address, string container, string prefix)
     {
-        Place = address.Place;
+        Location = address.Location;
         _prefix = prefix;
         (_client, var login) = AzureClients.Create(address, container);
-        _calls = new RemoteCalls(Place, Describe) { Login = login };
+        _calls = new RemoteCalls(Location, Describe) { Login = login };
     }
 
-    public string Place { get; }
+    public string Location { get; }
 
     public bool ListsByName => true;
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token)
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token)
     {
         string? next = null;
         do
@@ -40,7 +40,7 @@ sealed class AzureStore : IRangeStore
         while (!string.IsNullOrEmpty(next));
 
         async Task<Page<BlobItem>> ReadPageAsync(CancellationToken limit) => await _client
-            .GetBlobsAsync(BlobTraits.None, BlobStates.None, _prefix + start, limit)
+            .GetBlobsAsync(BlobTraits.None, BlobStates.None, _prefix + prefix, limit)
             .AsPages(next, 1000).FirstAsync(limit);
     }
 
@@ -58,12 +58,12 @@ sealed class AzureStore : IRangeStore
             (await Blob(name).DownloadStreamingAsync(new() { Range = new(at, range.Length) }, limit)).Value.Content;
     }
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token)
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token)
     {
         var blob = Blob(name);
         var what = $"write {name} to";
-        var ids = PartUpload.Run(PartBuffers.Shared, PartUpload.PartSize(largestSize), write, Stage, token);
-        _calls.CallPatiently(
+        var ids = PartUpload.Run(PartBuffers.Shared, PartUpload.PartSize(maxSize), write, Stage, token);
+        _calls.CallLongRunning(
             what, limit => blob.CommitBlockListAsync(ids, new CommitBlockListOptions(), limit), token);
 
         string Stage(int index, ArraySegment<byte> block, CancellationToken stop)

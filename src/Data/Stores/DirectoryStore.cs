@@ -6,14 +6,14 @@ namespace Slotwise.Data.Stores;
 /// <summary>A store in a local directory or on a mounted volume.</summary>
 sealed class DirectoryStore(string root) : IRangeStore
 {
-    public string Place => root;
+    public string Location => root;
 
     public bool ListsByName => true;
 
     /// <summary>Lists lazily, folder by folder in name order, as a year of history has six million files.</summary>
-    public IEnumerable<StoredFile> List(string start, CancellationToken token) =>
-        Call(() => ListFolders(start)).Order(StringComparer.Ordinal)
-            .SelectMany(folder => Call(() => FilesIn(folder, start)));
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token) =>
+        Call(() => ListFolders(prefix)).Order(StringComparer.Ordinal)
+            .SelectMany(folder => Call(() => FilesIn(folder, prefix)));
 
     public long SizeOf(string name, CancellationToken token) => Call(() =>
     {
@@ -31,7 +31,7 @@ sealed class DirectoryStore(string root) : IRangeStore
         return true;
     });
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) => Call(() =>
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) => Call(() =>
     {
         var path = Path.Combine(root, name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -101,7 +101,7 @@ sealed class DirectoryStore(string root) : IRangeStore
         error);
 
     /// <summary>Lists matching folders. A missing directory counts as empty, as the first backup creates it.</summary>
-    List<string> ListFolders(string start)
+    List<string> ListFolders(string prefix)
     {
         try
         {
@@ -109,8 +109,8 @@ sealed class DirectoryStore(string root) : IRangeStore
             [
                 .. from path in Directory.EnumerateDirectories(root)
                    let name = Path.GetFileName(path)
-                   where $"{name}/".StartsWith(start, StringComparison.Ordinal)
-                       || start.StartsWith($"{name}/", StringComparison.Ordinal)
+                   where $"{name}/".StartsWith(prefix, StringComparison.Ordinal)
+                       || prefix.StartsWith($"{name}/", StringComparison.Ordinal)
                    select name,
             ];
         }
@@ -121,7 +121,7 @@ sealed class DirectoryStore(string root) : IRangeStore
     }
 
     /// <summary>Lists a folder. It tolerates lost+found, and a folder that another cluster is deleting.</summary>
-    List<StoredFile> FilesIn(string folder, string start)
+    List<StoredFile> FilesIn(string folder, string prefix)
     {
         try
         {
@@ -129,26 +129,26 @@ sealed class DirectoryStore(string root) : IRangeStore
             [
                 .. from path in Directory.EnumerateFiles(Path.Combine(root, folder))
                    let name = $"{folder}/{Path.GetFileName(path)}"
-                   where name.StartsWith(start, StringComparison.Ordinal)
+                   where name.StartsWith(prefix, StringComparison.Ordinal)
                    let file = new FileInfo(path)
-                   where IsThere(file)
+                   where StillExists(file)
                    select new StoredFile(name, file.Length),
             ];
         }
         catch (Exception error) when (error is DirectoryNotFoundException
-            || (error is UnauthorizedAccessException && IsForeign(folder, start)))
+            || (error is UnauthorizedAccessException && IsForeign(folder, prefix)))
         {
             return [];
         }
 
         // FileInfo.Exists would also be false if access is denied.
-        static bool IsThere(FileInfo file) => (int)file.Attributes != -1;
+        static bool StillExists(FileInfo file) => (int)file.Attributes != -1;
     }
 
     /// <summary>Whether a folder is unrelated to the listing, such as a backup of orders-eu for "orders-".</summary>
-    static bool IsForeign(string folder, string start) => BackupId.Parse(folder) is { } id
-        ? start.EndsWith('-') && start != $"{id.Owner.Name}-"
-        : !start.StartsWith(HistoryNames.Start, StringComparison.Ordinal);
+    static bool IsForeign(string folder, string prefix) => BackupId.Parse(folder) is { } id
+        ? prefix.EndsWith('-') && prefix != $"{id.Owner.Name}-"
+        : !prefix.StartsWith(HistoryNames.Prefix, StringComparison.Ordinal);
 
     IEnumerable<ReadOnlyMemory<byte>> ReadChunks(string name)
     {

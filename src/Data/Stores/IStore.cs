@@ -6,27 +6,27 @@ namespace Slotwise.Data.Stores;
 public interface IStore : IDisposable
 {
     /// <summary>The store's location, for messages.</summary>
-    string Place { get; }
+    string Location { get; }
 
     /// <summary>The endpoint of a bucket, which is empty for Amazon's default. Null for other stores.</summary>
-    string? Server => null;
+    string? Endpoint => null;
 
     /// <summary>Whether a deletion has shown that the store keeps deleted files as versions.</summary>
-    bool KeepsDeleted => false;
+    bool KeepsDeletedVersions => false;
 
     /// <summary>Whether listings are sorted by folder, and files outside the prefix add no cost.</summary>
     bool ListsByName => false;
 
     /// <summary>Lists the files with a name prefix. An unreadable store throws, and never appears empty.</summary>
-    IEnumerable<StoredFile> List(string start, CancellationToken token);
+    IEnumerable<StoredFile> List(string prefix, CancellationToken token);
 
     long SizeOf(string name, CancellationToken token);
 
     Stream Read(StoredFile file, CancellationToken token);
 
     /// <summary>Writes a file, which appears under its name only once it is complete and durable.</summary>
-    /// <param name="largestSize">An upper bound on the size, which determines the upload's part size.</param>
-    void Write(string name, long largestSize, Action<Stream> write, CancellationToken token);
+    /// <param name="maxSize">An upper bound on the size, which determines the upload's part size.</param>
+    void Write(string name, long maxSize, Action<Stream> write, CancellationToken token);
 
     /// <summary>Writes a small file with one request.</summary>
     void Put(string name, ArraySegment<byte> content, CancellationToken token) =>

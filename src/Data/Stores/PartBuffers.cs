@@ -7,7 +7,7 @@ namespace Slotwise.Data.Stores;
 /// <param name="budget">In bytes.</param>
 sealed class PartBuffers(long budget)
 {
-    const long LargestBudget = 256 << 20;
+    const long MaxBudget = 256 << 20;
 
     readonly Lock _lock = new();
     readonly Stack<byte[]> _free = [];
@@ -18,7 +18,7 @@ sealed class PartBuffers(long budget)
     /// The shared pool. It uses up to half of the heap limit. That limit is 75% of a container's memory limit.
     /// </summary>
     public static PartBuffers Shared { get; } =
-        new(Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, LargestBudget));
+        new(Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, MaxBudget));
 
     public void Join()
     {
@@ -63,7 +63,7 @@ sealed class PartBuffers(long budget)
         }
     }
 
-    public void GiveBack(byte[] buffer)
+    public void Return(byte[] buffer)
     {
         lock (_lock)
         {

@@ -15,23 +15,23 @@ delegate string PartSender(int index, ArraySegment<byte> part, CancellationToken
 sealed class PartUpload : OneWayStream
 {
     /// <summary>The limit on bytes in flight: enough for 200 MB/s at 200 ms per part.</summary>
-    const int MostBytes = 40 << 20;
+    const int MaxBytesInFlight = 40 << 20;
 
     /// <summary>
     /// The target time for the parts in flight. A slow link gets fewer at once, so each stays well within its timeout.
     /// </summary>
-    static readonly TimeSpan AllArriveWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan TargetDuration = TimeSpan.FromSeconds(5);
 
     readonly PartBuffers _buffers;
     readonly int _size;
     readonly PartSender _send;
     readonly CancellationTokenSource _stop;
-    readonly List<Task> _underWay = [];
+    readonly List<Task> _inFlight = [];
     readonly List<Task<string>> _parts = [];
     ExceptionDispatchInfo? _failure;
     byte[]? _filling;
     int _filled;
-    volatile int _atOnce = 1;
+    volatile int _parallelism = 1;
 
     PartUpload(PartBuffers buffers, int size, PartSender send, CancellationToken token)
         : base(FileAccess.Write)
@@ -47,8 +47,8 @@ sealed class PartUpload : OneWayStream
     /// Chooses a part size. S3 allows at most 10,000 parts, of at least 5 MiB. Rounding up to full MiB lets shards of
     /// similar size share buffers.
     /// </summary>
-    public static int PartSize(long largestSize) =>
-        (int)Math.Clamp(Math.Ceiling(largestSize / 10_000.0 / (1 << 20)), 5, 1024) << 20;
+    public static int PartSize(long maxSize) =>
+        (int)Math.Clamp(Math.Ceiling(maxSize / 10_000.0 / (1 << 20)), 5, 1024) << 20;
 
     /// <summary>Uploads a file. The first failure cancels the other parts, and none is in flight afterwards.</summary>
     /// <returns>The IDs of the parts, in order.</returns>
@@ -89,14 +89,14 @@ sealed class PartUpload : OneWayStream
     {
         while (true)
         {
-            _underWay.RemoveAll(part => part.IsCompleted);
+            _inFlight.RemoveAll(part => part.IsCompleted);
             ThrowIfStopped();
-            if (_underWay.Count < _atOnce && _buffers.TryTake(_size, _underWay.Count) is { } buffer)
+            if (_inFlight.Count < _parallelism && _buffers.TryTake(_size, _inFlight.Count) is { } buffer)
             {
                 return buffer;
             }
 
-            Task.WaitAny([.. _underWay]);
+            Task.WaitAny([.. _inFlight]);
         }
     }
 
@@ -108,7 +108,7 @@ sealed class PartUpload : OneWayStream
         _filled = 0;
         _parts.Add(Task.Factory.StartNew(
             () => Send(index, part), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
-        _underWay.Add(_parts[^1]);
+        _inFlight.Add(_parts[^1]);
     }
 
     string Send(int index, ArraySegment<byte> part)
@@ -117,7 +117,7 @@ sealed class PartUpload : OneWayStream
         {
             var took = Stopwatch.StartNew();
             var name = _send(index, part, _stop.Token);
-            _atOnce = (int)Math.Clamp(AllArriveWithin / took.Elapsed, 1, Math.Max(2, MostBytes / _size));
+            _parallelism = (int)Math.Clamp(TargetDuration / took.Elapsed, 1, Math.Max(2, MaxBytesInFlight / _size));
             return name;
         }
         catch (Exception error)
@@ -128,7 +128,7 @@ sealed class PartUpload : OneWayStream
         }
         finally
         {
-            _buffers.GiveBack(part.Array!);
+            _buffers.Return(part.Array!);
         }
     }
 
@@ -151,14 +151,14 @@ sealed class PartUpload : OneWayStream
         _stop.Dispose();
         if (_filling is not null)
         {
-            _buffers.GiveBack(_filling);
+            _buffers.Return(_filling);
         }
 
         _buffers.Leave();
     }
 
     void AwaitParts() =>
-        Task.WhenAll(_underWay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+        Task.WhenAll(_inFlight).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
 
     void ThrowIfStopped()
     {

@@ -18,12 +18,12 @@ static class RelayFrames
         await stream.WriteAsync(frame.GetBuffer().AsMemory(0, (int)frame.Length), token);
     }
 
-    public static async Task<BinaryReader> ReadAsync(Stream stream, int longest, CancellationToken token)
+    public static async Task<BinaryReader> ReadAsync(Stream stream, int maxLength, CancellationToken token)
     {
         var header = new byte[sizeof(int)];
         await stream.ReadExactlyAsync(header.AsMemory(), token);
         var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
-        var frame = length <= longest ? new byte[length] : throw new IOException("a message is too long");
+        var frame = length <= maxLength ? new byte[length] : throw new IOException("a message is too long");
         await stream.ReadExactlyAsync(frame.AsMemory(), token);
         return new BinaryReader(new MemoryStream(frame));
     }

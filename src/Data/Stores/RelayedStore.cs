@@ -3,40 +3,40 @@ using System.Collections.Concurrent;
 namespace Slotwise.Data.Stores;
 
 /// <summary>The store behind a <see cref="StoreRelay"/>. It cannot be written to.</summary>
-public sealed class RelayedStore(string place, string password, Func<CancellationToken, Task<Stream>> connect)
+public sealed class RelayedStore(string location, string password, Func<CancellationToken, Task<Stream>> connect)
     : IRangeStore
 {
-    const int LongestAnswer = 256 << 20;
+    const int MaxResponseBytes = 256 << 20;
 
-    readonly RemoteCalls _calls = new(place, _ => null);
+    readonly RemoteCalls _calls = new(location, _ => null);
     readonly ConcurrentBag<Stream> _free = [];
 
-    public string Place => place;
+    public string Location => location;
 
-    public bool KeepsDeleted { get; private set; }
+    public bool KeepsDeletedVersions { get; private set; }
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token)
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token)
     {
-        using var answer = Ask(RelayVerb.List, start, 0, 0, token);
+        using var answer = Request(RelayVerb.List, prefix, 0, 0, token);
         while (answer.BaseStream.Position < answer.BaseStream.Length)
         {
             yield return new StoredFile(answer.ReadString(), answer.ReadInt64());
         }
     }
 
-    public long SizeOf(string name, CancellationToken token) => Ask(RelayVerb.Size, name, 0, 0, token).ReadInt64();
+    public long SizeOf(string name, CancellationToken token) => Request(RelayVerb.Size, name, 0, 0, token).ReadInt64();
 
     public Stream Read(StoredFile file, CancellationToken token) =>
         new ChunkReader(RemoteCalls.Read(this, file, token));
 
     public void ReadRange(string name, long at, Memory<byte> range, CancellationToken token) =>
-        Ask(RelayVerb.Read, name, at, range.Length, token).BaseStream.ReadExactly(range.Span);
+        Request(RelayVerb.Read, name, at, range.Length, token).BaseStream.ReadExactly(range.Span);
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
         throw new NotSupportedException();
 
     public void Delete(string name, CancellationToken token) =>
-        KeepsDeleted = Ask(RelayVerb.Delete, name, 0, 0, token).ReadBoolean();
+        KeepsDeletedVersions = Request(RelayVerb.Delete, name, 0, 0, token).ReadBoolean();
 
     public void Dispose()
     {
@@ -46,9 +46,9 @@ public sealed class RelayedStore(string place, string password, Func<Cancellatio
         }
     }
 
-    BinaryReader Ask(RelayVerb verb, string name, long at, int length, CancellationToken token)
+    BinaryReader Request(RelayVerb verb, string name, long at, int length, CancellationToken token)
     {
-        var answer = _calls.CallPatiently("reach the pod that reads", limit => SendAsync(WriteRequest, limit), token);
+        var answer = _calls.CallLongRunning("reach the pod that reads", limit => SendAsync(WriteRequest, limit), token);
         var failure = answer.ReadString();
         var reason = failure == nameof(Failure.StoreUnavailable) ? Failure.StoreUnavailable : Failure.StoreRefused;
         return failure.Length == 0
@@ -71,7 +71,7 @@ public sealed class RelayedStore(string place, string password, Func<Cancellatio
         try
         {
             await RelayFrames.WriteAsync(stream, request, limit);
-            var answer = await RelayFrames.ReadAsync(stream, LongestAnswer, limit);
+            var answer = await RelayFrames.ReadAsync(stream, MaxResponseBytes, limit);
             _free.Add(stream);
             return answer;
         }

@@ -10,17 +10,17 @@ namespace Slotwise.Data.Stores;
 /// Runs the requests of remote stores, each with its own timeout and retries, and turns failures into messages.
 /// </summary>
 /// <param name="describe">Extracts the HTTP status and error code from an SDK exception; null for others.</param>
-sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code)?> describe)
+sealed class RemoteCalls(string location, Func<Exception, (int Status, string? Code)?> describe)
 {
     const int RangeSize = 4 << 20;
 
-    const int Attempts = 5;
+    const int MaxAttempts = 5;
 
     /// <summary>The request timeout. A Redis server drops a snapshot reader that stalls for a minute.</summary>
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(50);
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(50);
 
     /// <summary>The first attempt's timeout: short, to leave time for a retry. It grows if the store is slow.</summary>
-    double _firstSeconds = 15;
+    double _firstTimeoutSeconds = 15;
 
     public StoreLogin? Login { get; init; }
 
@@ -41,11 +41,11 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
 
     /// <param name="call">The request. It may be retried, so it must build a new request each time.</param>
     public T Call<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
-        Repeat(what, call, TimeSpan.FromSeconds(_firstSeconds), AnswerWithin, token);
+        Retry(what, call, TimeSpan.FromSeconds(_firstTimeoutSeconds), RequestTimeout, token);
 
     /// <summary>Runs a request that may take minutes, and that no Redis server is waiting for.</summary>
-    public T CallPatiently<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
-        Repeat(what, call, AnswerWithin, TimeSpan.FromMinutes(10), token);
+    public T CallLongRunning<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
+        Retry(what, call, RequestTimeout, TimeSpan.FromMinutes(10), token);
 
     public void ReadRange(
         string name, Memory<byte> range, Func<CancellationToken, Task<Stream>> open, CancellationToken token)
@@ -60,7 +60,7 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
         }
     }
 
-    T Repeat<T>(
+    T Retry<T>(
         string what, Func<CancellationToken, Task<T>> call, TimeSpan first, TimeSpan longest, CancellationToken token)
     {
         var started = Time.GetTimestamp();
@@ -69,7 +69,7 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
             {
                 ShouldHandle = new PredicateBuilder()
                     .Handle<TransferException>(error => error.IsTransient && Time.GetElapsedTime(started) < longest),
-                MaxRetryAttempts = Attempts - 1,
+                MaxRetryAttempts = MaxAttempts - 1,
                 DelayGenerator = retry => new(TimeSpan.FromMilliseconds(100 * Math.Pow(retry.AttemptNumber + 1, 2))),
             })
             .Build();
@@ -94,35 +94,35 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
 
         try
         {
-            Task.Run(() => login.Fetch(token), token).WaitAsync(AnswerWithin, token).Await();
+            Task.Run(() => login.Fetch(token), token).WaitAsync(RequestTimeout, token).Await();
         }
         catch (Exception error) when (error is not TransferException)
         {
             token.ThrowIfCancellationRequested();
-            var cause = DescribeCause(error, error is TimeoutException ? AnswerWithin : null);
+            var cause = DescribeCause(error, error is TimeoutException ? RequestTimeout : null);
             throw new TransferException(
                 login.IsProgram ? Failure.StoreRefused : ReasonOf(error),
-                $"cannot get credentials for {place} from {login.Source} ({cause}): {login.Remedy}");
+                $"cannot get credentials for {location} from {login.Source} ({cause}): {login.Remedy}");
         }
     }
 
-    T Attempt<T>(string what, Func<CancellationToken, Task<T>> call, TimeSpan patience, CancellationToken token)
+    T Attempt<T>(string what, Func<CancellationToken, Task<T>> call, TimeSpan timeout, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         var took = Stopwatch.StartNew();
         try
         {
             var answer = call(limit.Token).WaitAsync(limit.Token).Await();
-            _firstSeconds = Math.Clamp(3 * took.Elapsed.TotalSeconds, _firstSeconds, AnswerWithin.TotalSeconds);
+            _firstTimeoutSeconds = Math.Clamp(3 * took.Elapsed.TotalSeconds, _firstTimeoutSeconds, RequestTimeout.TotalSeconds);
             return answer;
         }
         catch (Exception error) when (error is not TransferException)
         {
             token.ThrowIfCancellationRequested();
             var (status, code) = describe(error) ?? default;
-            var cause = DescribeCause(error, limit.IsCancellationRequested ? patience : null);
-            throw new TransferException(ReasonOf(error), $"cannot {what} {place} ({cause}): {RemedyOf(status, code)}")
+            var cause = DescribeCause(error, limit.IsCancellationRequested ? timeout : null);
+            throw new TransferException(ReasonOf(error), $"cannot {what} {location} ({cause}): {RemedyOf(status, code)}")
             {
                 IsArchived = MeansArchived(code),
             };
@@ -132,9 +132,9 @@ sealed class RemoteCalls(string place, Func<Exception, (int Status, string? Code
     /// <summary>
     /// Describes an error by the store's code. Its text is omitted, because it may quote a credential.
     /// </summary>
-    string DescribeCause(Exception error, TimeSpan? silence) =>
+    string DescribeCause(Exception error, TimeSpan? timeout) =>
         describe(error) is ( > 0 and var status, var code) ? $"{status} {code}".TrimEnd()
-        : silence is { } time ? $"no answer within {time.TotalSeconds:0} s"
+        : timeout is { } time ? $"no answer within {time.TotalSeconds:0} s"
         : error.GetBaseException() is SocketException or IOException or AuthenticationException
             ? error.GetBaseException().Message
         : "no valid answer";

@@ -13,22 +13,22 @@ public sealed class ReopeningStore(Func<IStore> open, Func<string?> readLogin) :
     /// </summary>
     IStore? _former;
 
-    public string Place => _store.Place;
+    public string Location => _store.Location;
 
-    public string? Server => _store.Server;
+    public string? Endpoint => _store.Endpoint;
 
-    public bool KeepsDeleted => _store.KeepsDeleted;
+    public bool KeepsDeletedVersions => _store.KeepsDeletedVersions;
 
     public bool ListsByName => _store.ListsByName;
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token) => GetCurrent().List(start, token);
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token) => GetCurrent().List(prefix, token);
 
     public long SizeOf(string name, CancellationToken token) => GetCurrent().SizeOf(name, token);
 
     public Stream Read(StoredFile file, CancellationToken token) => GetCurrent().Read(file, token);
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
-        GetCurrent().Write(name, largestSize, write, token);
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
+        GetCurrent().Write(name, maxSize, write, token);
 
     public void Put(string name, ArraySegment<byte> content, CancellationToken token) =>
         GetCurrent().Put(name, content, token);

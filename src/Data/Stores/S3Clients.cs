@@ -23,7 +23,7 @@ sealed class S3Clients
 
     public AwsLogin Login { get; }
 
-    public string Server => EndpointOf("s3")?.AbsoluteUri ?? "";
+    public string Endpoint => EndpointOf("s3")?.AbsoluteUri ?? "";
 
     public AmazonS3Client Create(bool isDirectoryBucket)
     {
@@ -105,7 +105,7 @@ sealed class S3Clients
 
     Uri? EndpointOf(string service)
     {
-        var text = _address.Find($"AWS_ENDPOINT_URL_{service.ToUpperInvariant()}") ?? _address.Find("AWS_ENDPOINT_URL")
+        var text = _address.GetVariable($"AWS_ENDPOINT_URL_{service.ToUpperInvariant()}") ?? _address.GetVariable("AWS_ENDPOINT_URL")
             ?? _profile[$"{service}.endpoint_url"] ?? _profile["endpoint_url"];
         return text is null ? null
             : Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" ? uri
@@ -116,7 +116,7 @@ sealed class S3Clients
         where T : ClientConfig
     {
         var region =
-            _address.Find("AWS_REGION") ?? _address.Find("AWS_DEFAULT_REGION") ?? _profile["region"] ?? "us-east-1";
+            _address.GetVariable("AWS_REGION") ?? _address.GetVariable("AWS_DEFAULT_REGION") ?? _profile["region"] ?? "us-east-1";
         config.IgnoreConfiguredEndpointUrls = true;
         config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         if (endpoint is not null)
@@ -127,7 +127,7 @@ sealed class S3Clients
 
         // RemoteCalls does the retrying. The SDK needs one retry of its own to correct clock skew.
         config.MaxErrorRetry = 1;
-        var roots = (_address.Find("AWS_CA_BUNDLE") ?? _profile["ca_bundle"]) is { } file ? ReadRoots(file) : null;
+        var roots = (_address.GetVariable("AWS_CA_BUNDLE") ?? _profile["ca_bundle"]) is { } file ? ReadRoots(file) : null;
         if (roots is not null && endpoint != EndpointOf("s3"))
         {
             // Also trust public roots: a separate STS has a public certificate, unless a proxy intercepts TLS.

@@ -22,32 +22,32 @@ sealed class S3Store : IRangeStore
         _address = address;
         _bucket = bucket;
         _prefix = prefix;
-        _calls = new RemoteCalls(address.Place, Describe) { Login = clients.Login.Giver };
+        _calls = new RemoteCalls(address.Location, Describe) { Login = clients.Login.Provider };
         _forStoreUrl = clients.Create(IsDirectoryBucket(bucket));
         _forBucketUrl = clients.CreateForBucketUrl(bucket);
-        Server = clients.Server;
+        Endpoint = clients.Endpoint;
     }
 
-    public string Place => _address.Place;
+    public string Location => _address.Location;
 
-    public string Server { get; }
+    public string Endpoint { get; }
 
-    public bool KeepsDeleted { get; private set; }
+    public bool KeepsDeletedVersions { get; private set; }
 
     public bool ListsByName => !IsDirectoryBucket(_bucket);
 
     /// <summary>Whether it is an S3 Express bucket, which lists only by folder prefix and accepts no MD5.</summary>
     public static bool IsDirectoryBucket(string bucket) => bucket.EndsWith("--x-s3", StringComparison.Ordinal);
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token)
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token)
     {
         var client = Connect(token);
-        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = ListablePrefix(start) };
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = ListablePrefix(prefix) };
         do
         {
             var page = _calls.Call("list", ReadPageAsync, token);
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-            foreach (var file in page.S3Objects?.Where(one => Begins(one.Key, start) && !one.Key.EndsWith('/')) ?? [])
+            foreach (var file in page.S3Objects?.Where(one => HasPrefix(one.Key, prefix) && !one.Key.EndsWith('/')) ?? [])
             {
                 yield return new StoredFile(file.Key[_prefix.Length..], file.Size ?? 0);
             }
@@ -85,13 +85,13 @@ sealed class S3Store : IRangeStore
             name, range, async limit => (await client.GetObjectAsync(request, limit)).ResponseStream, token);
     }
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token)
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token)
     {
         var upload = NewUpload(name, token);
         upload.Begin(_address, token);
         try
         {
-            var size = PartUpload.PartSize(largestSize);
+            var size = PartUpload.PartSize(maxSize);
             upload.Complete(PartUpload.Run(PartBuffers.Shared, size, write, upload.Send, token), token);
         }
         catch
@@ -107,7 +107,7 @@ sealed class S3Store : IRangeStore
     public void Delete(string name, CancellationToken token)
     {
         var client = Connect(token);
-        KeepsDeleted |= _calls.Call($"delete {name} in", LeavesVersionAsync, token);
+        KeepsDeletedVersions |= _calls.Call($"delete {name} in", LeavesVersionAsync, token);
 
         async Task<bool> LeavesVersionAsync(CancellationToken limit)
         {
@@ -132,7 +132,7 @@ sealed class S3Store : IRangeStore
         var uploads = _calls.Call(What, limit => ListAsync(ListablePrefix(start), limit), token)
             ?? _calls.Call(What, limit => ListAsync(prefix: null, limit), token)
             ?? [];
-        foreach (var upload in uploads.Where(one => Begins(one.Key, start) && isAbandoned(one.Key[_prefix.Length..])))
+        foreach (var upload in uploads.Where(one => HasPrefix(one.Key, start) && isAbandoned(one.Key[_prefix.Length..])))
         {
             _calls.Call(
                 "abort an upload to",
@@ -171,7 +171,7 @@ sealed class S3Store : IRangeStore
     S3Upload NewUpload(string name, CancellationToken token) =>
         new(Connect(token), _calls, _bucket, _prefix + name, $"write {name} to");
 
-    bool Begins(string key, string start) => key.StartsWith(_prefix + start, StringComparison.Ordinal);
+    bool HasPrefix(string key, string start) => key.StartsWith(_prefix + start, StringComparison.Ordinal);
 
     string ListablePrefix(string start) =>
         _prefix + (IsDirectoryBucket(_bucket) ? start[..(start.LastIndexOf('/') + 1)] : start);

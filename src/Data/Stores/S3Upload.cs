@@ -8,7 +8,7 @@ namespace Slotwise.Data.Stores;
 /// <summary>Uploads one file to S3, in parts or with a single request.</summary>
 sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, string key, string what)
 {
-    static readonly TimeSpan AbortsWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(5);
 
     string? _id;
     long _size;
@@ -94,7 +94,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
     public void Complete(List<string> tags, CancellationToken token)
     {
         List<PartETag> parts = [.. tags.Select((tag, index) => new PartETag(index + 1, tag))];
-        calls.CallPatiently(what, limit => CompleteAsync(parts, limit), token);
+        calls.CallLongRunning(what, limit => CompleteAsync(parts, limit), token);
     }
 
     /// <summary>
@@ -102,7 +102,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
     /// </summary>
     public void TryAbort()
     {
-        using var end = new CancellationTokenSource(AbortsWithin);
+        using var end = new CancellationTokenSource(AbortTimeout);
         TransferException.Catch(
             () => calls.Call(what, limit => client.AbortMultipartUploadAsync(bucket, key, _id, limit), end.Token));
     }
@@ -118,7 +118,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
 
     TransferException Denied(StoreAddress address) => new(
         Failure.StoreRefused,
-        $"cannot {what} {address.Place} (403 AccessDenied): check the credentials, their permissions for "
+        $"cannot {what} {address.Location} (403 AccessDenied): check the credentials, their permissions for "
         + "the bucket and its KMS key, and which encryption the bucket's policy demands "
         + "(s3.serverSideEncryption and s3.kmsKeyId, or --sse and --sse-kms-key-id)");
 
@@ -132,7 +132,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchUpload")
         {
             // An earlier attempt may have completed it, with its response lost.
-            if (!await IsWholeAsync(limit))
+            if (!await IsCompleteAsync(limit))
             {
                 throw;
             }
@@ -141,7 +141,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         return true;
     }
 
-    async Task<bool> IsWholeAsync(CancellationToken limit)
+    async Task<bool> IsCompleteAsync(CancellationToken limit)
     {
         try
         {

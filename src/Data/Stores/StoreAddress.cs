@@ -1,8 +1,8 @@
 namespace Slotwise.Data.Stores;
 
 /// <summary>The location of a store. Its credentials come from the usual environment variables.</summary>
-/// <param name="Place">A directory, <c>s3://BUCKET/PREFIX</c> or <c>azure://CONTAINER/PREFIX</c>.</param>
-public sealed record StoreAddress(string Place)
+/// <param name="Location">A directory, <c>s3://BUCKET/PREFIX</c> or <c>azure://CONTAINER/PREFIX</c>.</param>
+public sealed record StoreAddress(string Location)
 {
     /// <summary>Whether S3 uses path-style addressing. The default is true with a custom endpoint.</summary>
     public bool? IsPathStyle { get; init; }
@@ -21,15 +21,15 @@ public sealed record StoreAddress(string Place)
 
     internal IRangeStore OpenForRanges()
     {
-        if (Place.Split("://", 2) is not [var scheme, var rest])
+        if (Location.Split("://", 2) is not [var scheme, var rest])
         {
-            return Place.Length > 0 ? new DirectoryStore(Place) : throw Refuse("the location is empty");
+            return Location.Length > 0 ? new DirectoryStore(Location) : throw Refuse("the location is empty");
         }
 
         var parts = rest.Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (parts.Length == 0 || parts.Any(part => part is "." or ".."))
         {
-            throw Refuse($"{Place} lacks a bucket, or has . or .. in its prefix");
+            throw Refuse($"{Location} lacks a bucket, or has . or .. in its prefix");
         }
 
         var prefix = string.Concat(parts.Skip(1).Select(part => $"{part}/"));
@@ -42,7 +42,7 @@ public sealed record StoreAddress(string Place)
     }
 
     /// <summary>Reads an environment variable without the newline that editors add; null if it is empty.</summary>
-    internal string? Find(string variable) => Environment(variable)?.Trim() is { Length: > 0 } value ? value : null;
+    internal string? GetVariable(string variable) => Environment(variable)?.Trim() is { Length: > 0 } value ? value : null;
 
     static TransferException Refuse(string cause) =>
         new(Failure.StoreRefused, $"{cause}: name a directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX");

@@ -6,12 +6,12 @@ namespace Slotwise.Data.Stores;
 /// <summary>Proxies a store that only a pod can reach to the CLI process that knows the password.</summary>
 public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDisposable
 {
-    const int LongestRequest = 16 << 10;
+    const int MaxRequestBytes = 16 << 10;
 
     /// <summary>The idle time after which the relay exits, because a killed CLI cannot delete its pod.</summary>
-    static readonly TimeSpan EndsUnusedAfter = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(10);
 
-    readonly CancellationTokenSource _unused = new(EndsUnusedAfter);
+    readonly CancellationTokenSource _idle = new(IdleTimeout);
 
     /// <summary>The store. It is opened at the first request, so that the CLI receives any failure.</summary>
     readonly Lazy<IRangeStore> _store = new(address.OpenForRanges);
@@ -22,7 +22,7 @@ public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDis
     /// <summary>Serves until it throws an <see cref="OperationCanceledException"/>.</summary>
     public async Task ServeAsync(TcpListener listener, CancellationToken token)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token, _unused.Token);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(token, _idle.Token);
         while (true)
         {
             _ = ServeAsync(await listener.AcceptSocketAsync(end.Token), end.Token);
@@ -31,7 +31,7 @@ public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDis
 
     public void Dispose()
     {
-        _unused.Dispose();
+        _idle.Dispose();
         if (_store.IsValueCreated)
         {
             _store.Value.Dispose();
@@ -46,13 +46,13 @@ public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDis
         await Task.Yield();
         while (true)
         {
-            using var request = await RelayFrames.ReadAsync(stream, LongestRequest, token);
+            using var request = await RelayFrames.ReadAsync(stream, MaxRequestBytes, token);
             if (HashOf(request.ReadString()) != passwordHash)
             {
                 return;
             }
 
-            _unused.CancelAfter(EndsUnusedAfter);
+            _idle.CancelAfter(IdleTimeout);
             try
             {
                 await RelayFrames.WriteAsync(stream, answer => Answer(request, answer, token), token);
@@ -98,7 +98,7 @@ public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDis
                 break;
             case RelayVerb.Delete:
                 store.Delete(name, token);
-                answer.Write(store.KeepsDeleted);
+                answer.Write(store.KeepsDeletedVersions);
                 break;
             default:
                 throw new TransferException(Failure.StoreRefused, "the pod's image is too old: use a newer one");

@@ -8,25 +8,25 @@ static class Lz4Frames
     const int HeaderLength = 7;
     const byte Version = 1;
     const byte Lz4 = 1;
-    const byte OfRdb = 1;
+    const byte RdbContent = 1;
 
     public static ReadOnlySpan<byte> Magic => "VCS"u8;
 
-    public static Stream Open(Stream packed)
+    public static Stream Open(Stream compressed)
     {
         var header = new byte[HeaderLength];
-        packed.ReadAtLeast(header, HeaderLength, throwOnEndOfStream: false);
-        return header is [_, _, _, Version, Lz4, 0, OfRdb]
-            ? new ChunkReader(Decode(packed))
+        compressed.ReadAtLeast(header, HeaderLength, throwOnEndOfStream: false);
+        return header is [_, _, _, Version, Lz4, 0, RdbContent]
+            ? new ChunkReader(Decode(compressed))
             : throw new TransferException(
                 Failure.BadFile,
                 $"the file has Valkey's header {Convert.ToHexString(header)}, which is not that of lz4: save it with "
                 + "rdbcompression yes or lz4");
     }
 
-    static IEnumerable<ReadOnlyMemory<byte>> Decode(Stream packed)
+    static IEnumerable<ReadOnlyMemory<byte>> Decode(Stream compressed)
     {
-        using var plain = LZ4Stream.Decode(packed);
+        using var plain = LZ4Stream.Decode(compressed);
         var chunk = new byte[64 << 10];
         for (int count; (count = Read(plain, chunk)) > 0;)
         {

@@ -33,13 +33,13 @@ public abstract class OneWayStream(FileAccess direction) : Stream
 }
 
 /// <summary>A write-only stream that passes its data to a delegate.</summary>
-sealed class Sink(Action<ReadOnlySpan<byte>> write) : OneWayStream(FileAccess.Write)
+sealed class SinkStream(Action<ReadOnlySpan<byte>> write) : OneWayStream(FileAccess.Write)
 {
     public override void Write(ReadOnlySpan<byte> buffer) => write(buffer);
 }
 
 /// <summary>A read-only stream that gets its data from a delegate.</summary>
-sealed class Source(Func<Span<byte>, int> read) : OneWayStream(FileAccess.Read)
+sealed class SourceStream(Func<Span<byte>, int> read) : OneWayStream(FileAccess.Read)
 {
     public override int Read(Span<byte> buffer) => buffer.IsEmpty ? 0 : read(buffer);
 }

@@ -10,7 +10,7 @@ public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string
     /// <summary>The Slotwise release that generated a CRD.</summary>
     public static readonly Annotation<Version> Release = new(
         "slotwise.dev/version",
-        Carrier.Definition,
+        StoredOn.Crd,
         Lasts.WithObject,
         Codecs.Of(text => System.Version.TryParse(text, out var version) ? version : null));
 
@@ -62,7 +62,7 @@ public sealed record ResourceKind(KubernetesKind Kind, JsonTypeInfo Json, string
 
     public IReadOnlyList<ValidationRule> Rules { get; init; } = [];
 
-    public (string Wanted, string Present, string Selector)? Scale { get; init; }
+    public (string SpecPath, string StatusPath, string Selector)? Scale { get; init; }
 
     public IReadOnlyList<(string Name, string Type, string Path)> Columns { get; init; } = [];
 

@@ -10,46 +10,46 @@ public static class RedisClusterAnnotations
     /// </summary>
     public static readonly Annotation<bool> AllowEviction = new(
         "slotwise.dev/allow-eviction",
-        Carrier.RedisCluster,
+        StoredOn.RedisCluster,
         Lasts.UntilUserRemoves,
         new(text => text == "true", isAllowed => isAllowed ? "true" : null));
 
     /// <summary>With <c>rebalance.mode: Manual</c>, the ID of the one plan that the user approves.</summary>
     public static readonly Annotation<string> ApproveRebalance =
-        new("slotwise.dev/approve-rebalance", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
+        new("slotwise.dev/approve-rebalance", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
     /// <summary>Lets the follower replace the cluster's keys once. The condition Following gives the value.</summary>
     public static readonly Annotation<string> ReplaceKeys =
-        new("slotwise.dev/replace-keys", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
+        new("slotwise.dev/replace-keys", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
     /// <summary>Opens a partly restored cluster to clients. The HalfRestored message gives the value.</summary>
     public static readonly Annotation<string> AcceptHalfRestore =
-        new("slotwise.dev/accept-half-restore", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
+        new("slotwise.dev/accept-half-restore", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
     /// <summary>The comma-separated IDs of held backups that retention may now delete.</summary>
     public static readonly Annotation<IReadOnlyList<string>> ReleaseBackups = new(
         "slotwise.dev/release-backups",
-        Carrier.RedisCluster,
+        StoredOn.RedisCluster,
         Lasts.UntilUserRemoves,
         Codecs.List<string>(",", new(id => id.Trim(), id => id)));
 
     /// <summary>Makes the archiver take a new base of each shard whose base is older than this time.</summary>
     public static readonly Annotation<DateTimeOffset?> BasesAfter =
-        new("slotwise.dev/bases-after", Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.RoundedTime);
+        new("slotwise.dev/bases-after", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.RoundedTime);
 
     /// <summary>Makes a cluster writable again after a switchover. The condition ReadOnly gives the value.</summary>
     public static readonly Annotation<int?> Reopen = new(
         "slotwise.dev/reopen",
-        Carrier.RedisCluster,
+        StoredOn.RedisCluster,
         Lasts.UntilUserRemoves,
-        new(ParseConsent, token => $"yes-{token}"));
+        new(ParseConfirmation, token => $"yes-{token}"));
 
     /// <summary>
     /// Any new value replaces all pods, one shard at a time: <c>kubectl annotate rediscluster.redis.slotwise.dev orders
     /// --overwrite slotwise.dev/restart="$(date)"</c>.
     /// </summary>
     public static readonly Annotation<string> Restart =
-        new("slotwise.dev/restart", Carrier.RedisCluster | Carrier.PodTemplate, Lasts.UntilUserRemoves, Codecs.Text);
+        new("slotwise.dev/restart", StoredOn.RedisCluster | StoredOn.PodTemplate, Lasts.UntilUserRemoves, Codecs.Text);
 
-    static int? ParseConsent(string text) => text.Split('-') is ["yes", var token] ? Codecs.Count.Parse(token) : null;
+    static int? ParseConfirmation(string text) => text.Split('-') is ["yes", var token] ? Codecs.Count.Parse(token) : null;
 }

@@ -13,7 +13,7 @@ namespace Slotwise.Entities;
 public sealed record RedisRestore : KubernetesObject<RedisRestore>, IKubernetesObject<RedisRestore>
 {
     public static readonly Annotation<string> Approve =
-        new("slotwise.dev/approve-restore", Carrier.RedisRestore, Lasts.UntilUserRemoves, Codecs.Text);
+        new("slotwise.dev/approve-restore", StoredOn.RedisRestore, Lasts.UntilUserRemoves, Codecs.Text);
 
     public static JsonTypeInfo<RedisRestore> JsonTypeInfo => RedisClusterJson.Default.RedisRestore;
 

@@ -23,11 +23,11 @@ public interface IKubernetesApi
         where T : class, IKubernetesObject<T>;
 
     /// <summary>Trims each object with keep. Over HTTP that happens while reading, which saves memory.</summary>
-    async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> keep, CancellationToken cancellationToken)
+    async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> trim, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var page = await ListAsync<T>(ns, options, cancellationToken);
-        return page with { Items = [.. page.Items.Select(keep)] };
+        return page with { Items = [.. page.Items.Select(trim)] };
     }
 
     /// <summary>Streams changes until the server closes the watch.</summary>
@@ -39,7 +39,7 @@ public interface IKubernetesApi
     /// trims objects immediately. Other implementations leave that to the caller.
     /// </summary>
     IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
-        string? ns, WatchOptions options, Func<T, T> keep, CancellationToken cancellationToken)
+        string? ns, WatchOptions options, Func<T, T> trim, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => WatchAsync<T>(ns, options, cancellationToken);
 
     Task<T> CreateAsync<T>(T obj, CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
     public bool IsNotFound => Code == HttpStatusCode.NotFound;
 
     /// <summary>Another client changed the object first, owns a field of it, or replaced it.</summary>
-    public bool IsConflict => (Code == HttpStatusCode.Conflict && Reason != "AlreadyExists") || IsOfAnother;
+    public bool IsConflict => (Code == HttpStatusCode.Conflict && Reason != "AlreadyExists") || IsUidMismatch;
 
     public bool IsAlreadyExists => Code == HttpStatusCode.Conflict && Reason == "AlreadyExists";
 
@@ -42,14 +42,14 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
 
     /// <summary>Whether the object itself is invalid, so a retry would fail again.</summary>
     public bool IsInvalid =>
-        ((Code is HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest) && !IsOfAnother) || IsUndeclared;
+        ((Code is HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest) && !IsUidMismatch) || IsUndeclaredField;
 
     // Applying a field that is not in the schema returns 500, although the request is at fault.
-    public bool IsUndeclared => Code == HttpStatusCode.InternalServerError
+    public bool IsUndeclaredField => Code == HttpStatusCode.InternalServerError
         && Message.Contains("field not declared in schema", StringComparison.Ordinal);
 
     // A patch with a mismatched UID returns 422, whereas a PUT or DELETE returns 409 (seen on 1.36).
-    bool IsOfAnother =>
+    bool IsUidMismatch =>
         Code == HttpStatusCode.UnprocessableEntity && Status.Details?.Causes is [{ Field: "metadata.uid" }];
 
     bool HasCause(string reason) => Status.Details?.Causes?.Any(cause => cause.Reason == reason) == true;

@@ -26,47 +26,47 @@ public static class DesiredState
     static readonly SortedSet<string> Rules = new(StringComparer.Ordinal) { "ingress", "egress" };
 
     /// <summary>Whether the live object has every desired value. Other fields are ignored.</summary>
-    public static bool IsSatisfiedBy(JsonNode? desired, JsonNode? live) => IsSatisfied(desired, live, new Place("", IsQuantity: false, IsRule: false));
+    public static bool IsSatisfiedBy(JsonNode? desired, JsonNode? live) => IsSatisfied(desired, live, new FieldContext("", IsQuantity: false, IsRule: false));
 
-    static bool IsSatisfied(JsonNode? desired, JsonNode? live, Place place) => desired switch
+    static bool IsSatisfied(JsonNode? desired, JsonNode? live, FieldContext context) => desired switch
     {
         null => true,
-        JsonObject fields => IsObjectSatisfied(fields, live, place),
-        JsonArray elements => IsListSatisfied(elements, live, place),
-        _ => IsValueSatisfied(desired, live, place),
+        JsonObject fields => IsObjectSatisfied(fields, live, context),
+        JsonArray elements => IsListSatisfied(elements, live, context),
+        _ => IsValueSatisfied(desired, live, context),
     };
 
-    static bool IsObjectSatisfied(JsonObject desired, JsonNode? live, Place place) => live is JsonObject current
-        ? desired.All(field => IsSatisfied(field.Value, current[field.Key], place.Of(field.Key)))
-        : live is null && desired.Count == 0 && OmittedWhenEmpty.Contains(place.Field);
+    static bool IsObjectSatisfied(JsonObject desired, JsonNode? live, FieldContext context) => live is JsonObject current
+        ? desired.All(field => IsSatisfied(field.Value, current[field.Key], context.Of(field.Key)))
+        : live is null && desired.Count == 0 && OmittedWhenEmpty.Contains(context.Field);
 
-    static bool IsListSatisfied(JsonArray desired, JsonNode? live, Place place)
+    static bool IsListSatisfied(JsonArray desired, JsonNode? live, FieldContext context)
     {
         if (live is not JsonArray current)
         {
             return live is null && desired.Count == 0;
         }
 
-        var key = place.IsRule ? null : ElementKeys.FirstOrDefault(key => TellsApart(desired, key) && TellsApart(current, key));
+        var key = context.IsRule ? null : ElementKeys.FirstOrDefault(key => IsUniqueKey(desired, key) && IsUniqueKey(current, key));
         return key is null
-            ? desired.Count == current.Count && desired.Zip(current).All(pair => IsSatisfied(pair.First, pair.Second, place.OfElement))
-            : desired.All(wanted => current.Any(element => JsonNode.DeepEquals(element![key], wanted![key]) && IsSatisfied(wanted, element, place.OfElement)));
+            ? desired.Count == current.Count && desired.Zip(current).All(pair => IsSatisfied(pair.First, pair.Second, context.OfElement))
+            : desired.All(wanted => current.Any(element => JsonNode.DeepEquals(element![key], wanted![key]) && IsSatisfied(wanted, element, context.OfElement)));
     }
 
-    static bool TellsApart(JsonArray elements, string key)
+    static bool IsUniqueKey(JsonArray elements, string key)
     {
         var seen = new SortedSet<string>(StringComparer.Ordinal);
         return elements.Count > 0 && elements.All(element => element is JsonObject fields && fields[key] is JsonValue value && seen.Add(value.ToJsonString()));
     }
 
-    static bool IsValueSatisfied(JsonNode desired, JsonNode? live, Place place)
+    static bool IsValueSatisfied(JsonNode desired, JsonNode? live, FieldContext context)
     {
         if (live is not JsonValue)
         {
             return live is null && desired.GetValueKind() == JsonValueKind.String && desired.GetValue<string>().Length == 0; // omitted when empty
         }
 
-        if (place.IsQuantity && Quantity.TryParse(desired.ToString(), out var wanted) && Quantity.TryParse(live.ToString(), out var given))
+        if (context.IsQuantity && Quantity.TryParse(desired.ToString(), out var wanted) && Quantity.TryParse(live.ToString(), out var given))
         {
             return wanted == given;
         }
@@ -74,10 +74,10 @@ public static class DesiredState
         return JsonNode.DeepEquals(desired, live);
     }
 
-    readonly record struct Place(string Field, bool IsQuantity, bool IsRule)
+    readonly record struct FieldContext(string Field, bool IsQuantity, bool IsRule)
     {
-        public Place OfElement => this with { Field = "" };
+        public FieldContext OfElement => this with { Field = "" };
 
-        public Place Of(string field) => new(field, QuantityMaps.Contains(Field) || QuantityFields.Contains(field), IsRule || Rules.Contains(field));
+        public FieldContext Of(string field) => new(field, QuantityMaps.Contains(Field) || QuantityFields.Contains(field), IsRule || Rules.Contains(field));
     }
 }

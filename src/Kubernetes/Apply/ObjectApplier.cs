@@ -11,7 +11,7 @@ public sealed class ObjectApplier(IKubernetesApi api)
 
     /// <summary>A hash of the last applied object. It reveals when a field is no longer desired.</summary>
     public static readonly Annotation<string> StampAnnotation =
-        new("slotwise.dev/applied", Carrier.AppliedObject, Lasts.WithObject, Codecs.Text);
+        new("slotwise.dev/applied", StoredOn.AppliedObject, Lasts.WithObject, Codecs.Text);
 
     /// <summary>
     /// Applies the desired object if needed. It must have only its name and the fields to own, without resourceVersion
@@ -43,14 +43,14 @@ public sealed class ObjectApplier(IKubernetesApi api)
     }
 
     /// <summary>Whether the live object was last applied from this desired one, ignoring later changes.</summary>
-    public static bool IsMadeFrom<T>(T desired, T live)
+    public static bool WasAppliedFrom<T>(T desired, T live)
         where T : class, IKubernetesObject<T> =>
         StampAnnotation.Read(live) is { } stamp && stamp == StampOf(desired);
 
     /// <summary>Whether an apply would neither change a field nor remove one that was desired earlier.</summary>
     public static bool IsApplied<T>(T desired, T? live)
         where T : class, IKubernetesObject<T> =>
-        live is not null && IsMadeFrom(desired, live) && DesiredState.IsSatisfiedBy(ToJson(desired), ToJson(live));
+        live is not null && WasAppliedFrom(desired, live) && DesiredState.IsSatisfiedBy(ToJson(desired), ToJson(live));
 
     /// <summary>Returns the object with its hash annotation, as it is sent.</summary>
     public static T Stamp<T>(T desired)

@@ -11,7 +11,7 @@ public interface IInformer
     bool HasSynced { get; }
 
     /// <summary>Why the cache is out of date; null if it is healthy.</summary>
-    string? Trouble { get; }
+    string? LastError { get; }
 
     /// <summary>Lists and watches until cancelled, and retries after errors.</summary>
     Task RunAsync(CancellationToken cancellationToken);
@@ -51,13 +51,13 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
     readonly List<Action<T?, T?>> _handlers = [];
     readonly Signal _synced = new();
     string _resourceVersion = "";
-    volatile string? _trouble = "not started";
+    volatile string? _lastError = "not started";
 
     public string Name { get; } = KubernetesKind.Of<T>().Plural + (options.Namespace is null ? "" : $" in {options.Namespace}");
 
     public bool HasSynced => _synced.IsSet;
 
-    public string? Trouble => _trouble;
+    public string? LastError => _lastError;
 
     public NamespacedName? OwnerOf(T obj) => options.OwnerOf?.Invoke(obj);
 
@@ -83,7 +83,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
             try
             {
                 await ListAsync(listFrom, cancellationToken);
-                await FollowAsync(cancellationToken);
+                await WatchLoopAsync(cancellationToken);
                 listFrom = _resourceVersion;
             }
             catch (KubernetesApiException refusal) when (refusal.IsExpired && listFrom is not null)
@@ -124,10 +124,10 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         _resourceVersion = list.ResourceVersion;
         foreach (var (old, current) in _store.Replace(objects))
         {
-            Deliver(old, current);
+            Notify(old, current);
         }
 
-        _trouble = null;
+        _lastError = null;
         _synced.Set();
     }
 
@@ -151,32 +151,32 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
     }
 
     /// <summary>Watches from the last resource version, and returns when a new list is needed.</summary>
-    async Task FollowAsync(CancellationToken cancellationToken)
+    async Task WatchLoopAsync(CancellationToken cancellationToken)
     {
         var interrupted = false;
         while (true)
         {
             var started = time.GetTimestamp();
             var events = 0;
-            var answers = false;
+            var hasResponded = false;
             var watch = NextWatch();
             try
             {
                 if (interrupted)
                 {
-                    if (await WasSetBackAsync(cancellationToken))
+                    if (await WasEtcdRestoredAsync(cancellationToken))
                     {
                         return;
                     }
 
-                    answers = true;
+                    hasResponded = true;
                 }
 
                 await foreach (var change in api.WatchAsync<T>(options.Namespace, watch, Trim, cancellationToken))
                 {
                     events++;
-                    _trouble = null;
-                    Take(change);
+                    _lastError = null;
+                    ApplyEvent(change);
                 }
 
                 if (events == 0 && time.GetElapsedTime(started) < ShortestHealthyWatch)
@@ -201,7 +201,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
             }
             catch (Exception exception) when (exception is KubernetesApiException or KubernetesUnreachableException)
             {
-                if (events > 0 || (answers && time.GetElapsedTime(started) >= ShortestHealthyWatch))
+                if (events > 0 || (hasResponded && time.GetElapsedTime(started) >= ShortestHealthyWatch))
                 {
                     _backoff.Reset(); // The server is healthy; something in between drops connections.
                 }
@@ -215,7 +215,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
 
     // After a restore of etcd, the server's state is older than the cache, and a watch would deliver nothing until the
     // resource versions catch up. So the server's version is checked whenever a watch closes early.
-    async Task<bool> WasSetBackAsync(CancellationToken cancellationToken)
+    async Task<bool> WasEtcdRestoredAsync(CancellationToken cancellationToken)
     {
         var newest = await api.ListAsync<T>(options.Namespace, new ListOptions { Limit = 1 }, cancellationToken);
         return ulong.TryParse(newest.ResourceVersion, out var theirs) && ulong.TryParse(_resourceVersion, out var ours) && theirs < ours;
@@ -229,17 +229,17 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
         Timeout = TimeSpan.FromSeconds(random.Next(300, 601)), // Jitter keeps watches from closing together.
     };
 
-    void Take(WatchEvent<T> change)
+    void ApplyEvent(WatchEvent<T> change)
     {
         switch (change.Type)
         {
             case WatchEventType.Added or WatchEventType.Modified:
                 var current = Trim(change.Object!);
-                Deliver(_store.Set(current), current);
+                Notify(_store.Set(current), current);
                 break;
             case WatchEventType.Deleted:
                 var last = Trim(change.Object!);
-                Deliver(_store.Remove(NamespacedName.Of(last)) ?? last, null);
+                Notify(_store.Remove(NamespacedName.Of(last)) ?? last, null);
                 break;
         }
 
@@ -251,7 +251,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
 
     T Trim(T obj) => options.Transform is { } transform ? transform(obj) : obj;
 
-    void Deliver(T? old, T? current)
+    void Notify(T? old, T? current)
     {
         foreach (var handler in _handlers)
         {
@@ -261,7 +261,7 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
 
     async Task RecoverAsync(Exception exception, CancellationToken cancellationToken)
     {
-        _trouble = exception.Message;
+        _lastError = exception.Message;
         LogTrouble(logger, Name, exception.Message);
         await _backoff.WaitAsync(cancellationToken);
     }

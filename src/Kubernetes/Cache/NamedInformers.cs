@@ -18,8 +18,8 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
     where T : class, IKubernetesObject<T>
 {
     readonly Lock _lock = new();
-    readonly SortedDictionary<NamespacedName, Followed> _followed = [];
-    readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    readonly SortedDictionary<NamespacedName, Watched> _watched = [];
+    readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     bool _isRunning;
 
     /// <summary>Called for each referencing resource when an object is first read or changes. Set it first.</summary>
@@ -30,7 +30,7 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
     /// <summary>Always true, because each resource waits for its own objects.</summary>
     public bool HasSynced => true;
 
-    public string? Trouble => null;
+    public string? LastError => null;
 
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -38,7 +38,7 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
     {
         lock (_lock)
         {
-            var informer = _followed.GetValueOrDefault(name)?.Informer;
+            var informer = _watched.GetValueOrDefault(name)?.Informer;
             obj = informer?.Get(name);
             return informer is { HasSynced: true };
         }
@@ -49,36 +49,36 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
     {
         lock (_lock)
         {
-            return _followed.GetValueOrDefault(name)?.Informer is { HasSynced: true } informer ? informer.List() : null;
+            return _watched.GetValueOrDefault(name)?.Informer is { HasSynced: true } informer ? informer.List() : null;
         }
     }
 
     /// <summary>Sets the objects that a resource references. Pass none once the resource is deleted.</summary>
-    public void Follow(NamespacedName resource, IEnumerable<NamespacedName> names)
+    public void SetReferences(NamespacedName resource, IEnumerable<NamespacedName> names)
     {
         var wanted = new SortedSet<NamespacedName>(names);
         lock (_lock)
         {
-            foreach (var (name, followed) in _followed.Where(other => !wanted.Contains(other.Key)).ToList())
+            foreach (var (name, watched) in _watched.Where(other => !wanted.Contains(other.Key)).ToList())
             {
-                if (followed.Resources.Remove(resource) && followed.Resources.Count == 0)
+                if (watched.Resources.Remove(resource) && watched.Resources.Count == 0)
                 {
-                    _followed.Remove(name);
-                    followed.Stop.Cancel();
+                    _watched.Remove(name);
+                    watched.Stop.Cancel();
                 }
             }
 
             foreach (var name in wanted)
             {
-                if (!_followed.TryGetValue(name, out var followed))
+                if (!_watched.TryGetValue(name, out var watched))
                 {
-                    _followed[name] = followed = new Followed(create(name));
-                    followed.Informer.AddHandler((_, _) => Tell(name));
-                    followed.Resources.Add(resource);
-                    Start(name, followed);
+                    _watched[name] = watched = new Watched(create(name));
+                    watched.Informer.AddHandler((_, _) => Notify(name));
+                    watched.Resources.Add(resource);
+                    Start(name, watched);
                 }
 
-                followed.Resources.Add(resource);
+                watched.Resources.Add(resource);
             }
         }
     }
@@ -88,37 +88,37 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         lock (_lock)
         {
             _isRunning = true;
-            foreach (var (name, followed) in _followed)
+            foreach (var (name, watched) in _watched)
             {
-                Start(name, followed);
+                Start(name, watched);
             }
         }
 
         await using var stop = cancellationToken.UnsafeRegister(_ => Stop(), null);
-        await _end.Task;
+        await _stopped.Task;
     }
 
     // The caller must hold _lock.
-    void Start(NamespacedName name, Followed followed)
+    void Start(NamespacedName name, Watched watched)
     {
         if (_isRunning)
         {
-            _ = FollowAsync(name, followed);
+            _ = RunInformerAsync(name, watched);
         }
     }
 
-    async Task FollowAsync(NamespacedName name, Followed followed)
+    async Task RunInformerAsync(NamespacedName name, Watched watched)
     {
         try
         {
-            var running = followed.Informer.RunAsync(followed.Stop.Token);
+            var running = watched.Informer.RunAsync(watched.Stop.Token);
 
             // Notify after the initial sync, because an object that does not exist causes no change event.
-            await Task.WhenAny(running, followed.Informer.WaitForSyncAsync(followed.Stop.Token));
-            Tell(name);
+            await Task.WhenAny(running, watched.Informer.WaitForSyncAsync(watched.Stop.Token));
+            Notify(name);
             await running;
         }
-        catch (OperationCanceledException) when (followed.Stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (watched.Stop.IsCancellationRequested)
         {
             // No resource references the object any more.
         }
@@ -126,16 +126,16 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         catch (Exception defect)
 #pragma warning restore CA1031
         {
-            _end.TrySetException(defect);
+            _stopped.TrySetException(defect);
         }
     }
 
-    void Tell(NamespacedName name)
+    void Notify(NamespacedName name)
     {
         List<NamespacedName> resources;
         lock (_lock)
         {
-            resources = [.. _followed.GetValueOrDefault(name)?.Resources ?? []];
+            resources = [.. _watched.GetValueOrDefault(name)?.Resources ?? []];
         }
 
         resources.ForEach(resource => Changed?.Invoke(resource));
@@ -146,16 +146,16 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         lock (_lock)
         {
             _isRunning = false;
-            foreach (var followed in _followed.Values)
+            foreach (var watched in _watched.Values)
             {
-                followed.Stop.Cancel();
+                watched.Stop.Cancel();
             }
         }
 
-        _end.TrySetResult();
+        _stopped.TrySetResult();
     }
 
-    sealed class Followed(Informer<T> informer)
+    sealed class Watched(Informer<T> informer)
     {
         public Informer<T> Informer => informer;
 

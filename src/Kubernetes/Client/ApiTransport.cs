@@ -4,7 +4,7 @@ using Slotwise.Kubernetes.Configuration;
 namespace Slotwise.Kubernetes.Client;
 
 /// <summary>Reads a response. Progress restarts the timeout, for responses that are long but do not stall.</summary>
-delegate Task<T> AnswerReader<T>(HttpContent content, Action onProgress, CancellationToken ended);
+delegate Task<T> ResponseReader<T>(HttpContent content, Action onProgress, CancellationToken linkedToken);
 
 /// <summary>
 /// Calls the <see cref="LibraryClient"/> as the configured user. It applies a timeout, renews a rejected credential,
@@ -22,22 +22,22 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     /// <paramref name="create"/> is called for each attempt, as a message can be sent only once.
     /// </summary>
     public Task<T> SendAsync<T>(
-        Func<HttpRequestMessage> create, AnswerReader<T> read, CancellationToken cancellationToken) =>
-        LogInAndAsync(
-            async (credential, timeout, ended) =>
+        Func<HttpRequestMessage> create, ResponseReader<T> read, CancellationToken cancellationToken) =>
+        SendAuthenticatedAsync(
+            async (credential, timeout, linkedToken) =>
             {
                 using var request = create();
-                using var response = await ClientFor(credential).SendAsync(request, credential, ended);
-                return await read(response.Content, () => timeout.CancelAfter(KubernetesApi.RequestTimeout), ended);
+                using var response = await ClientFor(credential).SendAsync(request, credential, linkedToken);
+                return await read(response.Content, () => timeout.CancelAfter(KubernetesApi.RequestTimeout), linkedToken);
             },
             cancellationToken);
 
     /// <summary>Opens a watch or a WebSocket. The timeout covers only the opening, which is immediate.</summary>
     public Task<T> OpenAsync<T>(
         Func<LibraryClient, Credential, CancellationToken, Task<T>> open, CancellationToken cancellationToken) =>
-        LogInAndAsync((credential, _, ended) => open(ClientFor(credential), credential, ended), cancellationToken);
+        SendAuthenticatedAsync((credential, _, linkedToken) => open(ClientFor(credential), credential, linkedToken), cancellationToken);
 
-    public static bool IsNoAnswer(Exception exception, CancellationToken cancellationToken) =>
+    public static bool IsConnectionFailure(Exception exception, CancellationToken cancellationToken) =>
         exception is HttpRequestException or IOException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 
     public KubernetesUnreachableException Unreachable(Exception exception)
@@ -57,16 +57,16 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     }
 
     /// <summary>Authenticates and sends. After a 401, it retries once with a renewed credential.</summary>
-    async Task<T> LogInAndAsync<T>(Func<Credential, CancellationTokenSource, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
+    async Task<T> SendAuthenticatedAsync<T>(Func<Credential, CancellationTokenSource, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
     {
         for (var attempt = 0; ; attempt++)
         {
             var credential = await CredentialAsync(cancellationToken);
             using var timeout = new CancellationTokenSource(KubernetesApi.RequestTimeout, time);
-            using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+            using var linkedToken = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             try
             {
-                return await send(credential, timeout, ended.Token);
+                return await send(credential, timeout, linkedToken.Token);
             }
             catch (KubernetesApiException refusal) when (refusal.IsUnauthorized)
             {
@@ -75,7 +75,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
                     throw Unauthorized(refusal);
                 }
             }
-            catch (Exception exception) when (IsNoAnswer(exception, cancellationToken))
+            catch (Exception exception) when (IsConnectionFailure(exception, cancellationToken))
             {
                 throw Unreachable(exception);
             }

@@ -13,7 +13,7 @@ public sealed class ForwardedStream(WebSocket socket) : DuplexStream
 {
     const byte Data = 0;
     const int PortLength = 2;
-    const int LongestError = 1024;
+    const int MaxErrorLength = 1024;
 
     readonly byte[] _byte = new byte[1];
     int _dataToSkip = PortLength;
@@ -54,7 +54,7 @@ public sealed class ForwardedStream(WebSocket socket) : DuplexStream
 
             return 0;
         }
-        catch (Exception error) when (IsBreak(error, cancellationToken))
+        catch (Exception error) when (IsConnectionFailure(error, cancellationToken))
         {
             throw new IOException(error.Message, error);
         }
@@ -69,7 +69,7 @@ public sealed class ForwardedStream(WebSocket socket) : DuplexStream
             buffer.CopyTo(message.AsMemory(1));
             await socket.SendAsync(message.AsMemory(0, 1 + buffer.Length), WebSocketMessageType.Binary, endOfMessage: true, cancellationToken);
         }
-        catch (Exception error) when (IsBreak(error, cancellationToken))
+        catch (Exception error) when (IsConnectionFailure(error, cancellationToken))
         {
             throw new IOException(error.Message, error);
         }
@@ -86,12 +86,12 @@ public sealed class ForwardedStream(WebSocket socket) : DuplexStream
     }
 
     // A WebSocket that has failed in one direction cancels the other.
-    static bool IsBreak(Exception error, CancellationToken cancellationToken) =>
+    static bool IsConnectionFailure(Exception error, CancellationToken cancellationToken) =>
         error is WebSocketException || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 
     async ValueTask ReadErrorAsync(CancellationToken cancellationToken)
     {
-        var text = new byte[LongestError];
+        var text = new byte[MaxErrorLength];
         var length = await ReceiveAsync(text, cancellationToken);
         var skipped = Math.Min(_errorToSkip, length);
         _errorToSkip -= skipped;

@@ -38,14 +38,14 @@ public sealed class KubernetesApi(
 
     /// <summary>The cheapest way to see whether the server can be reached.</summary>
     public Task<KubernetesVersion> GetVersionAsync(CancellationToken cancellationToken) =>
-        ReadOneAsync(new Call(HttpMethod.Get, "/version", Repeatable: true), ClientJson.Default.KubernetesVersion, cancellationToken);
+        ReadOneAsync(new Call(HttpMethod.Get, "/version", Retryable: true), ClientJson.Default.KubernetesVersion, cancellationToken);
 
     /// <summary>Whether the server has an API group. Also false if this user may not use discovery.</summary>
     public async Task<bool> HasGroupAsync(string group, CancellationToken cancellationToken)
     {
         try
         {
-            var call = new Call(HttpMethod.Get, "/apis", Repeatable: true);
+            var call = new Call(HttpMethod.Get, "/apis", Retryable: true);
             var answer = await ReadOneAsync(call, ClientJson.Default.JsonObject, cancellationToken);
             return answer["groups"] is JsonArray groups && groups.Any(known => (string?)known?["name"] == group);
         }
@@ -57,28 +57,28 @@ public sealed class KubernetesApi(
 
     public Task<T> GetAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
-        ReadOneAsync(new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Repeatable: true), T.JsonTypeInfo, cancellationToken);
+        ReadOneAsync(new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Retryable: true), T.JsonTypeInfo, cancellationToken);
 
     public async Task<JsonArray> GetFieldManagersAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
-        var call = new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Repeatable: true);
-        var whole = await ReadOneAsync(call, ClientJson.Default.JsonObject, cancellationToken);
-        return whole["metadata"]?["managedFields"] as JsonArray ?? [];
+        var call = new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Retryable: true);
+        var json = await ReadOneAsync(call, ClientJson.Default.JsonObject, cancellationToken);
+        return json["metadata"]?["managedFields"] as JsonArray ?? [];
     }
 
     public Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
-        ListAsync<T>(ns, options, keep: item => item, cancellationToken);
+        ListAsync<T>(ns, options, trim: item => item, cancellationToken);
 
-    public async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> keep, CancellationToken cancellationToken)
+    public async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> trim, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
-        var call = new Call(HttpMethod.Get, RequestUri.List<T>(ns, options), Repeatable: true);
-        var turns = typeof(T) == typeof(V1Secret)
+        var call = new Call(HttpMethod.Get, RequestUri.List<T>(ns, options), Retryable: true);
+        var semaphore = typeof(T) == typeof(V1Secret)
             ? _secretLists[(uint)(ns ?? "").GetHashCode(StringComparison.Ordinal) % _secretLists.Length]
             : null;
-        await (turns?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
+        await (semaphore?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
         try
         {
             return await SendAsync(call, ReadPageAsync, cancellationToken);
@@ -89,35 +89,35 @@ public sealed class KubernetesApi(
         }
         finally
         {
-            turns?.Release();
+            semaphore?.Release();
         }
 
-        async Task<KubernetesList<T>> ReadPageAsync(HttpContent content, Action onProgress, CancellationToken ended)
+        async Task<KubernetesList<T>> ReadPageAsync(HttpContent content, Action onProgress, CancellationToken linkedToken)
         {
-            await using var body = await content.ReadAsStreamAsync(ended);
-            return await new ListReader<T>(keep).ReadAsync(body, onProgress, ended);
+            await using var body = await content.ReadAsStreamAsync(linkedToken);
+            return await new ListReader<T>(trim).ReadAsync(body, onProgress, linkedToken);
         }
     }
 
     public IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
         string? ns, WatchOptions options, CancellationToken cancellationToken)
-        where T : class, IKubernetesObject<T> => WatchAsync<T>(ns, options, keep: item => item, cancellationToken);
+        where T : class, IKubernetesObject<T> => WatchAsync<T>(ns, options, trim: item => item, cancellationToken);
 
     public async IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
-        string? ns, WatchOptions options, Func<T, T> keep, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string? ns, WatchOptions options, Func<T, T> trim, [EnumeratorCancellation] CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
-        var call = new Call(HttpMethod.Get, RequestUri.Watch<T>(ns, options), Repeatable: false);
+        var call = new Call(HttpMethod.Get, RequestUri.Watch<T>(ns, options), Retryable: false);
 
         using var response = await _transport.OpenAsync(
             (client, credential, token) => client.SendAsync(call.ToMessage(), credential, token), cancellationToken);
 
         // A client-side timeout, in case the server does not close the watch on time.
         using var overdue = new CancellationTokenSource(options.Timeout + RequestTimeout, time);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
-        await using var stream = await response.Content.ReadAsStreamAsync(ended.Token);
-        await using var events = WatchReader.ReadAsync(stream, keep, _largeEvents, _logger, ended.Token)
-            .GetAsyncEnumerator(ended.Token);
+        using var linkedToken = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
+        await using var stream = await response.Content.ReadAsStreamAsync(linkedToken.Token);
+        await using var events = WatchReader.ReadAsync(stream, trim, _largeEvents, _logger, linkedToken.Token)
+            .GetAsyncEnumerator(linkedToken.Token);
         while (await MoveNextAsync(events, call, cancellationToken))
         {
             yield return events.Current;
@@ -136,7 +136,7 @@ public sealed class KubernetesApi(
         where T : class, IKubernetesObject<T>
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(obj, ClientJson.Default.JsonObject);
-        var call = new Call(HttpMethod.Post, $"{KubernetesKind.Of<T>().Path(ns)}?dryRun=All", Repeatable: false, body, "application/json");
+        var call = new Call(HttpMethod.Post, $"{KubernetesKind.Of<T>().Path(ns)}?dryRun=All", Retryable: false, body, "application/json");
         return ReadOneAsync(call with { IsDryRun = true }, T.JsonTypeInfo, cancellationToken);
     }
 
@@ -144,7 +144,7 @@ public sealed class KubernetesApi(
         where T : class, IKubernetesObject<T>
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(obj, T.JsonTypeInfo);
-        var call = new Call(HttpMethod.Patch, RequestUri.Apply(obj, options), Repeatable: true, body, "application/apply-patch+yaml") { IsDryRun = options.DryRun };
+        var call = new Call(HttpMethod.Patch, RequestUri.Apply(obj, options), Retryable: true, body, "application/apply-patch+yaml") { IsDryRun = options.DryRun };
         return ReadOneAsync(call, T.JsonTypeInfo, cancellationToken);
     }
 
@@ -152,10 +152,10 @@ public sealed class KubernetesApi(
         where T : class, IKubernetesObject<T>
     {
         // With a resourceVersion, retrying a patch that succeeded would cause a conflict.
-        var repeatable = patch["metadata"]?["resourceVersion"] is null;
+        var retryable = patch["metadata"]?["resourceVersion"] is null;
         var body = JsonSerializer.SerializeToUtf8Bytes(patch, ClientJson.Default.JsonObject);
         var type = $"application/{(subresource == V1Pod.Resize ? "strategic-" : "")}merge-patch+json";
-        var call = new Call(HttpMethod.Patch, RequestUri.Object<T>(ns, name, subresource), repeatable, body, type);
+        var call = new Call(HttpMethod.Patch, RequestUri.Object<T>(ns, name, subresource), retryable, body, type);
         return ReadOneAsync(call, T.JsonTypeInfo, cancellationToken);
     }
 
@@ -163,14 +163,14 @@ public sealed class KubernetesApi(
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(lease, V1Lease.JsonTypeInfo);
         var uri = RequestUri.Object<V1Lease>(lease.Metadata.NamespaceProperty, lease.Metadata.Name ?? "");
-        return ReadOneAsync(new Call(HttpMethod.Put, uri, Repeatable: false, body, "application/json"), V1Lease.JsonTypeInfo, cancellationToken);
+        return ReadOneAsync(new Call(HttpMethod.Put, uri, Retryable: false, body, "application/json"), V1Lease.JsonTypeInfo, cancellationToken);
     }
 
     public async Task DeleteAsync<T>(string? ns, string name, DeleteOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var body = DeletionBodies.ForDelete(options);
-        var call = new Call(HttpMethod.Delete, RequestUri.Object<T>(ns, name), Repeatable: true, body, "application/json");
+        var call = new Call(HttpMethod.Delete, RequestUri.Object<T>(ns, name), Retryable: true, body, "application/json");
         var attempts = 0;
         try
         {
@@ -193,13 +193,13 @@ public sealed class KubernetesApi(
         var body = DeletionBodies.ForEviction(ns, pod, options);
 
         // Never retried: a 429 means that the disruption budget is exhausted, and the caller must decide again.
-        await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Repeatable: false, body, "application/json"), cancellationToken);
+        await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Retryable: false, body, "application/json"), cancellationToken);
     }
 
     /// <summary>Reads the last log lines of a container, or of its previous run.</summary>
     public async Task<string> ReadLogAsync(NamespacedName pod, string container, int lines, bool isPrevious, CancellationToken cancellationToken)
     {
-        var body = await SendAsync(new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Repeatable: false), cancellationToken);
+        var body = await SendAsync(new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Retryable: false), cancellationToken);
         return System.Text.Encoding.UTF8.GetString(body);
     }
 
@@ -224,10 +224,10 @@ public sealed class KubernetesApi(
         _transport.Dispose();
         _inFlight.Dispose();
         _largeEvents.Dispose();
-        Array.ForEach(_secretLists, turns => turns.Dispose());
+        Array.ForEach(_secretLists, semaphore => semaphore.Dispose());
     }
 
-    async Task<TAnswer> ReadOneAsync<TAnswer>(Call call, JsonTypeInfo<TAnswer> type, CancellationToken cancellationToken)
+    async Task<TResponse> ReadOneAsync<TResponse>(Call call, JsonTypeInfo<TResponse> type, CancellationToken cancellationToken)
     {
         var body = await SendAsync(call, cancellationToken);
         try
@@ -243,14 +243,14 @@ public sealed class KubernetesApi(
     Task<byte[]> SendAsync(Call call, CancellationToken cancellationToken) =>
         SendAsync(call, ReadBodyAsync, cancellationToken);
 
-    static Task<byte[]> ReadBodyAsync(HttpContent content, Action onProgress, CancellationToken ended) => content.ReadAsByteArrayAsync(ended);
+    static Task<byte[]> ReadBodyAsync(HttpContent content, Action onProgress, CancellationToken linkedToken) => content.ReadAsByteArrayAsync(linkedToken);
 
-    async Task<T> SendAsync<T>(Call call, AnswerReader<T> read, CancellationToken cancellationToken) =>
-        call.Repeatable
+    async Task<T> SendAsync<T>(Call call, ResponseReader<T> read, CancellationToken cancellationToken) =>
+        call.Retryable
             ? await _retry.ExecuteAsync(token => new ValueTask<T>(SendOnceAsync(call, read, token)), cancellationToken)
             : await SendOnceAsync(call, read, cancellationToken);
 
-    async Task<T> SendOnceAsync<T>(Call call, AnswerReader<T> read, CancellationToken cancellationToken)
+    async Task<T> SendOnceAsync<T>(Call call, ResponseReader<T> read, CancellationToken cancellationToken)
     {
         if (IsDryRun && !call.IsDryRun && call.Method != HttpMethod.Get)
         {
@@ -282,7 +282,7 @@ public sealed class KubernetesApi(
         {
             throw Unreadable(call, exception);
         }
-        catch (Exception exception) when (ApiTransport.IsNoAnswer(exception, cancellationToken))
+        catch (Exception exception) when (ApiTransport.IsConnectionFailure(exception, cancellationToken))
         {
             throw _transport.Unreachable(exception);
         }
@@ -292,7 +292,7 @@ public sealed class KubernetesApi(
         HttpStatusCode.InternalServerError,
         new V1Status { Status = "Failure", Reason = "Unreadable", Message = $"{call.Method} {call.Uri}: the answer cannot be read: {exception.Message}" });
 
-    sealed record Call(HttpMethod Method, string Uri, bool Repeatable, byte[]? Body = null, string? ContentType = null)
+    sealed record Call(HttpMethod Method, string Uri, bool Retryable, byte[]? Body = null, string? ContentType = null)
     {
         /// <summary>Whether the URI asks for a dry run already.</summary>
         public bool IsDryRun { get; init; }

@@ -6,7 +6,7 @@ namespace Slotwise.Kubernetes.Client;
 /// Parses a list response as a stream, so only one untrimmed item is in memory at a time. With <c>resourceVersion=0</c>
 /// a page has all objects despite its limit: 5,000 Nodes are 100 MB, but need only 13 MB this way.
 /// </summary>
-sealed class ListReader<T>(Func<T, T> keep)
+sealed class ListReader<T>(Func<T, T> trim)
     where T : class, IKubernetesObject<T>
 {
     static readonly StreamPipeReaderOptions Buffers = new(bufferSize: 64 * 1024);
@@ -72,7 +72,7 @@ sealed class ListReader<T>(Func<T, T> keep)
             return false;
         }
 
-        _items.Add(keep(JsonSerializer.Deserialize(ref item, T.JsonTypeInfo) ?? throw new JsonException("an item is null")));
+        _items.Add(trim(JsonSerializer.Deserialize(ref item, T.JsonTypeInfo) ?? throw new JsonException("an item is null")));
         return true;
     }
 

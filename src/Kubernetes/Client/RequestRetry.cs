@@ -11,7 +11,7 @@ namespace Slotwise.Kubernetes.Client;
 static class RequestRetry
 {
     /// <summary>A longer Retry-After is left to the caller's own backoff.</summary>
-    static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan MaxRetryAfter = TimeSpan.FromSeconds(15);
 
     public static ResiliencePipeline Create(TimeProvider time) => new ResiliencePipelineBuilder { TimeProvider = time }
         .AddRetry(new RetryStrategyOptions
@@ -28,7 +28,7 @@ static class RequestRetry
     static bool IsTransient(Exception? exception) => exception switch
     {
         KubernetesApiException { IsExpired: true } => false,
-        KubernetesApiException refusal => !(refusal.RetryAfter > LongestWait)
+        KubernetesApiException refusal => !(refusal.RetryAfter > MaxRetryAfter)
             && refusal.Code is HttpStatusCode.TooManyRequests
                 or (>= HttpStatusCode.InternalServerError and not HttpStatusCode.NotImplemented),
         KubernetesUnreachableException unreachable => unreachable.InnerException is HttpRequestException or IOException,

@@ -9,7 +9,7 @@ public static class ServerConnection
 {
     /// <summary>Requests must use this version, as .NET can repeat a header only in HTTP/1.1.</summary>
     public static Version VersionFor(KubernetesConfiguration configuration) =>
-        configuration.ImpersonationHeaders.Any(header => header.Value.Contains(HeaderLines.Separator))
+        configuration.ImpersonationHeaders.Any(header => header.Value.Contains(HeaderLinesEncoding.Separator))
             ? HttpVersion.Version11
             : HttpVersion.Version20;
 
@@ -31,7 +31,7 @@ public static class ServerConnection
         handler.Proxy = configuration.Proxy;
         handler.UseProxy = configuration.Proxy is not null;
         handler.RequestHeaderEncodingSelector = (name, _) =>
-            name.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase) ? new HeaderLines(name) : null;
+            name.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase) ? new HeaderLinesEncoding(name) : null;
 
         handler.SslOptions = new SslClientAuthenticationOptions
         {

@@ -12,18 +12,18 @@ static partial class WatchReader
     const int LargeEvent = 32 << 10;
 
     /// <param name="stream">The response body.</param>
-    /// <param name="keep">Trims an object to the fields that are needed.</param>
-    /// <param name="turns">Limits the large events being read. A namespace's deletion causes hundreds at once.</param>
+    /// <param name="trim">Trims an object to the fields that are needed.</param>
+    /// <param name="semaphore">Limits the large events being read. A namespace's deletion causes hundreds at once.</param>
     public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(
         Stream stream,
-        Func<T, T> keep,
-        SemaphoreSlim turns,
+        Func<T, T> trim,
+        SemaphoreSlim semaphore,
         ILogger logger,
         [EnumeratorCancellation] CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var pipe = PipeReader.Create(stream);
-        var hasTurn = false;
+        var holdsSemaphore = false;
         try
         {
             while (true)
@@ -32,8 +32,8 @@ static partial class WatchReader
                 var buffer = result.Buffer;
                 while (TryTakeLine(ref buffer, result.IsCompleted, out var line))
                 {
-                    var change = ReadEvent(line, keep, logger);
-                    EndTurn();
+                    var change = ReadEvent(line, trim, logger);
+                    ReleaseSemaphore();
                     if (change is not null)
                     {
                         yield return change;
@@ -47,25 +47,25 @@ static partial class WatchReader
                     yield break;
                 }
 
-                if (isLarge && !hasTurn)
+                if (isLarge && !holdsSemaphore)
                 {
-                    await turns.WaitAsync(cancellationToken);
-                    hasTurn = true;
+                    await semaphore.WaitAsync(cancellationToken);
+                    holdsSemaphore = true;
                 }
             }
         }
         finally
         {
-            EndTurn();
+            ReleaseSemaphore();
             await pipe.CompleteAsync();
         }
 
-        void EndTurn()
+        void ReleaseSemaphore()
         {
-            if (hasTurn)
+            if (holdsSemaphore)
             {
-                hasTurn = false;
-                turns.Release();
+                holdsSemaphore = false;
+                semaphore.Release();
             }
         }
     }
@@ -90,7 +90,7 @@ static partial class WatchReader
         return true;
     }
 
-    static WatchEvent<T>? ReadEvent<T>(ReadOnlySequence<byte> line, Func<T, T> keep, ILogger logger)
+    static WatchEvent<T>? ReadEvent<T>(ReadOnlySequence<byte> line, Func<T, T> trim, ILogger logger)
         where T : class, IKubernetesObject<T>
     {
         if (line.IsEmpty || (line.Length == 1 && line.FirstSpan[0] == (byte)'\r'))
@@ -109,11 +109,11 @@ static partial class WatchReader
         switch (type)
         {
             case "ADDED":
-                return ReadChange(WatchEventType.Added, keep, ref reader);
+                return ReadChange(WatchEventType.Added, trim, ref reader);
             case "MODIFIED":
-                return ReadChange(WatchEventType.Modified, keep, ref reader);
+                return ReadChange(WatchEventType.Modified, trim, ref reader);
             case "DELETED":
-                return ReadChange(WatchEventType.Deleted, keep, ref reader);
+                return ReadChange(WatchEventType.Deleted, trim, ref reader);
             case "BOOKMARK":
                 var mark = JsonSerializer.Deserialize(ref reader, KubernetesJson.Default.V1ConfigMap); // any kind will do to read metadata
                 return new WatchEvent<T>(WatchEventType.Bookmark, null, mark?.Metadata.ResourceVersion ?? "");
@@ -125,11 +125,11 @@ static partial class WatchReader
         }
     }
 
-    static WatchEvent<T> ReadChange<T>(WatchEventType type, Func<T, T> keep, ref Utf8JsonReader reader)
+    static WatchEvent<T> ReadChange<T>(WatchEventType type, Func<T, T> trim, ref Utf8JsonReader reader)
         where T : class, IKubernetesObject<T>
     {
         var changed = JsonSerializer.Deserialize(ref reader, T.JsonTypeInfo) ?? throw new JsonException("a watch event has no object");
-        return new WatchEvent<T>(type, keep(changed), changed.Metadata.ResourceVersion ?? "");
+        return new WatchEvent<T>(type, trim(changed), changed.Metadata.ResourceVersion ?? "");
     }
 
     static bool MoveTo(ReadOnlySpan<byte> field, ref Utf8JsonReader reader)

@@ -11,7 +11,7 @@ sealed record ExecPlugin
     static readonly TimeSpan UnattendedTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>After this time, the user gets a message that the login is still pending.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan ReminderDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The plugin's location in the kubeconfig, for messages.</summary>
     public required string Field { get; init; }
@@ -52,13 +52,13 @@ sealed record ExecPlugin
 
             var output = process.StandardOutput.ReadToEndAsync(timeout.Token);
             var errors = Terminal.IsAttended ? Task.FromResult("") : process.StandardError.ReadToEndAsync(timeout.Token);
-            var end = Task.WhenAll(output, errors, process.WaitForExitAsync(timeout.Token));
-            if (Terminal.IsAttended && await Task.WhenAny(end, Task.Delay(Patience, time, timeout.Token)) != end)
+            var exited = Task.WhenAll(output, errors, process.WaitForExitAsync(timeout.Token));
+            if (Terminal.IsAttended && await Task.WhenAny(exited, Task.Delay(ReminderDelay, time, timeout.Token)) != exited)
             {
                 await Terminal.Messages.WriteLineAsync($"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");
             }
 
-            await end;
+            await exited;
             return process.ExitCode == 0 ? Parse(await output) : throw Failed($"exit code {process.ExitCode}{(Terminal.IsAttended ? "" : $": {FirstLine(await errors)}")}");
         }
         catch (OperationCanceledException)

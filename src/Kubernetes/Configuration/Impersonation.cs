@@ -20,7 +20,7 @@ static class Impersonation
 
         if (headers.Count > 0 && user.Text("as") is null)
         {
-            throw user.Wrong("as", "is not set although as-uid, as-groups or as-user-extra is; name the user there");
+            throw user.Invalid("as", "is not set although as-uid, as-groups or as-user-extra is; name the user there");
         }
 
         headers.AddRange(One(user, "as").Select(name => ("Impersonate-User", name)));
@@ -28,7 +28,7 @@ static class Impersonation
         [
             .. from header in headers
                group header.Value by header.Name.ToLowerInvariant() into values
-               select KeyValuePair.Create(values.Key, string.Join(HeaderLines.Separator, values)),
+               select KeyValuePair.Create(values.Key, string.Join(HeaderLinesEncoding.Separator, values)),
         ];
     }
 
@@ -38,10 +38,10 @@ static class Impersonation
     static IEnumerable<string> Many(KubeconfigSection section, string name) =>
         section.List(name).Select((item, i) => item?.GetValueKind() == JsonValueKind.String
             ? Check(section, $"{name}[{i}]", item.GetValue<string>())
-            : throw section.Wrong($"{name}[{i}]", $"is {item?.ToJsonString() ?? "null"}, not a text; quote it"));
+            : throw section.Invalid($"{name}[{i}]", $"is {item?.ToJsonString() ?? "null"}, not a text; quote it"));
 
     /// <summary>A line break or a separator in a value would start another header.</summary>
     static string Check(KubeconfigSection section, string name, string value) => value.Any(char.IsControl)
-        ? throw section.Wrong(name, $"\"{JsonEncodedText.Encode(value)}\" has a control character; remove it")
+        ? throw section.Invalid(name, $"\"{JsonEncodedText.Encode(value)}\" has a control character; remove it")
         : value;
 }

@@ -38,9 +38,9 @@ static class InCluster
     }
 
     public static bool TryRead(
-        ConfigurationPlaces places, [NotNullWhen(true)] out KubernetesConfiguration? configuration)
+        ConfigurationSources sources, [NotNullWhen(true)] out KubernetesConfiguration? configuration)
     {
-        configuration = places.LoadServiceAccount() is not { } account ? null : new KubernetesConfiguration
+        configuration = sources.LoadServiceAccount() is not { } account ? null : new KubernetesConfiguration
         {
             Server = new Uri(account.Host),
             Source = "the pod's service account",
@@ -48,7 +48,7 @@ static class InCluster
             CertificateAuthorities = account.SslCaCerts,
             Credentials = new ServiceAccountCredentials(
                 account.TokenProvider,
-                reopen: () => new TokenFileAuth(Path.Combine(places.ServiceAccountDirectory, "token"))),
+                reopen: () => new TokenFileAuth(Path.Combine(sources.ServiceAccountDirectory, "token"))),
         };
         return configuration is not null;
     }

@@ -22,20 +22,20 @@ sealed class Kubeconfig
     }
 
     /// <summary>Only a file that is given by its path must exist, because a pod needs no kubeconfig.</summary>
-    public static Kubeconfig Find(string? path, ConfigurationPlaces places)
+    public static Kubeconfig Find(string? path, ConfigurationSources sources)
     {
         if (!string.IsNullOrEmpty(path))
         {
             return new Kubeconfig([path], noFileError: null);
         }
 
-        if (places.Variable("KUBECONFIG") is { Length: > 0 } list)
+        if (sources.Variable("KUBECONFIG") is { Length: > 0 } list)
         {
             var files = list.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
             return new Kubeconfig(files, new($"KUBECONFIG={list}: no such file"));
         }
 
-        var file = Path.Combine(places.HomeDirectory, ".kube", "config");
+        var file = Path.Combine(sources.HomeDirectory, ".kube", "config");
         var message = $"no Kubernetes cluster is configured: there is no {file}; "
             + "give --kubeconfig FILE or set KUBECONFIG";
         return new Kubeconfig([file], new(message) { IsAbsent = true });
@@ -56,7 +56,7 @@ sealed class Kubeconfig
         return (cluster?.Text("server") ?? cluster?.Text("proxy-url") ?? user?.Text("as")) is null;
     }
 
-    public KubernetesConfiguration Resolve(KubeconfigSection? context, ConfigurationPlaces places)
+    public KubernetesConfiguration Resolve(KubeconfigSection? context, ConfigurationSources sources)
     {
         if (context is null)
         {
@@ -65,7 +65,7 @@ sealed class Kubeconfig
         }
 
         var origin = $"kubeconfig {context.File}: {context.Field}";
-        var clusterName = context.Text("cluster") ?? throw context.Wrong("cluster", "is not set");
+        var clusterName = context.Text("cluster") ?? throw context.Invalid("cluster", "is not set");
         var cluster = Find(_clusters, clusterName, "clusters", $"{origin}.cluster");
         var server = cluster.Text("server") is { } address ? ReadServer(cluster, address) : null;
 
@@ -76,17 +76,17 @@ sealed class Kubeconfig
             : Find(_users, userName, "users", $"{origin}.user");
         if (server is null)
         {
-            throw cluster.Wrong("server", "is not set");
+            throw cluster.Invalid("server", "is not set");
         }
 
         var configuration = new KubernetesConfiguration
         {
             Server = Clean(server),
             Source = $"kubeconfig {context.File}, context {context.Name}",
-            Proxy = ReadProxy(cluster) ?? EnvironmentProxy.For(server, places.Variable),
+            Proxy = ReadProxy(cluster) ?? EnvironmentProxy.For(server, sources.Variable),
             Credentials = server.UserInfo.Length > 0 ? KubeconfigUser.ReadAddress(server.UserInfo, user)
                 : user is null || isPlain ? new StaticCredentials(Credential.None)
-                : KubeconfigUser.Read(user, cluster, places),
+                : KubeconfigUser.Read(user, cluster, sources),
             ImpersonationHeaders = user is null ? [] : Impersonation.ReadHeaders(user),
         };
         return isPlain ? configuration : WithTls(configuration, cluster);
@@ -98,7 +98,7 @@ sealed class Kubeconfig
         var skipVerify = cluster.Flag("insecure-skip-tls-verify");
         if (skipVerify && authorities is not null)
         {
-            throw cluster.Wrong(
+            throw cluster.Invalid(
                 "insecure-skip-tls-verify", "is true although a CA certificate is given; remove one of them");
         }
 
@@ -118,7 +118,7 @@ sealed class Kubeconfig
             && server.Scheme is "https" or "http"
             && (hasScheme || server.AbsolutePath == "/")
             ? server
-            : throw cluster.Wrong("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
+            : throw cluster.Invalid("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
     }
 
     /// <summary>Drops a password, a query, a fragment and empty path segments.</summary>
@@ -129,7 +129,7 @@ sealed class Kubeconfig
     }
 
     static IWebProxy? ReadProxy(KubeconfigSection cluster) =>
-        cluster.Text("proxy-url") is not { } address ? null : EnvironmentProxy.Parse(address) ?? throw cluster.Wrong(
+        cluster.Text("proxy-url") is not { } address ? null : EnvironmentProxy.Parse(address) ?? throw cluster.Invalid(
             "proxy-url", "is not an address such as http://10.0.0.1:3128, https://... or socks5://...");
 
     static string Names(SortedDictionary<string, KubeconfigSection> sections) =>

@@ -13,28 +13,28 @@ sealed record KubeconfigSection(JsonObject Body, string File, string Field)
     {
         null => null,
         JsonValueKind.String => Body[name]!.GetValue<string>() is { Length: > 0 } text ? text : null,
-        var kind => throw Wrong(name, $"is a {kind}, not a text; quote it"),
+        var kind => throw Invalid(name, $"is a {kind}, not a text; quote it"),
     };
 
     public bool Flag(string name) => Body[name]?.GetValueKind() switch
     {
         null or JsonValueKind.False => false,
         JsonValueKind.True => true,
-        _ => throw Wrong(name, "is neither true nor false"),
+        _ => throw Invalid(name, "is neither true nor false"),
     };
 
     public KubeconfigSection? Section(string name) => Body[name] switch
     {
         null => null,
         JsonObject body => new KubeconfigSection(body, File, $"{Field}.{name}"),
-        _ => throw Wrong(name, "is not a mapping"),
+        _ => throw Invalid(name, "is not a mapping"),
     };
 
     public JsonArray List(string name) => Body[name] switch
     {
         null => [],
         JsonArray list => list,
-        _ => throw Wrong(name, "is not a list"),
+        _ => throw Invalid(name, "is not a list"),
     };
 
     /// <summary>Returns a file's full path. Relative paths are resolved against the kubeconfig's directory.</summary>
@@ -48,11 +48,11 @@ sealed record KubeconfigSection(JsonObject Body, string File, string Field)
         {
             try
             {
-                return (Encoding.UTF8.GetString(Convert.FromBase64String(data)), Place(dataName));
+                return (Encoding.UTF8.GetString(Convert.FromBase64String(data)), Location(dataName));
             }
             catch (FormatException)
             {
-                throw Wrong(dataName, "is not base64");
+                throw Invalid(dataName, "is not base64");
             }
         }
 
@@ -67,11 +67,11 @@ sealed record KubeconfigSection(JsonObject Body, string File, string Field)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw Wrong(fileName, $"cannot be read: {exception.Message}");
+            throw Invalid(fileName, $"cannot be read: {exception.Message}");
         }
     }
 
-    public KubernetesConfigurationException Wrong(string name, string what) => new($"{Place(name)} {what}");
+    public KubernetesConfigurationException Invalid(string name, string what) => new($"{Location(name)} {what}");
 
-    string Place(string name) => $"kubeconfig {File}: {Field}.{name}";
+    string Location(string name) => $"kubeconfig {File}: {Field}.{name}";
 }

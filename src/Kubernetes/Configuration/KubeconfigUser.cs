@@ -9,13 +9,13 @@ namespace Slotwise.Kubernetes.Configuration;
 /// </summary>
 static class KubeconfigUser
 {
-    public static ICredentialSource Read(KubeconfigSection user, KubeconfigSection cluster, ConfigurationPlaces places)
+    public static ICredentialSource Read(KubeconfigSection user, KubeconfigSection cluster, ConfigurationSources sources)
     {
         var certificate = ReadCertificate(user);
         var token = user.Text("token") is { } text ? certificate with { Authorization = $"Bearer {text}" } : null;
         if (user.FilePath("tokenFile") is { } tokenFile)
         {
-            var file = new TokenFileCredentials(tokenFile, certificate.Certificate, places.Time);
+            var file = new TokenFileCredentials(tokenFile, certificate.Certificate, sources.Time);
             return new KubeconfigTokenFile(file, token ?? certificate);
         }
 
@@ -31,12 +31,12 @@ static class KubeconfigUser
 
         if (certificate.Certificate is null && user.Section("exec") is { } exec)
         {
-            var plugin = ReadPlugin(exec, cluster, places);
-            return new LoginCredentials(() => plugin.RunAsync(places.Time), places.Time);
+            var plugin = ReadPlugin(exec, cluster, sources);
+            return new LoginCredentials(() => plugin.RunAsync(sources.Time), sources.Time);
         }
 
         return user.Section("auth-provider") is { } provider
-            ? new LoginCredentials(ReadProvider(provider, certificate, places).RunAsync, places.Time)
+            ? new LoginCredentials(ReadProvider(provider, certificate, sources).RunAsync, sources.Time)
             : new StaticCredentials(certificate);
     }
 
@@ -60,44 +60,44 @@ static class KubeconfigUser
         }
 
         var key = user.Pem("client-key-data", "client-key")
-            ?? throw user.Wrong("client-key", "is not set although client-certificate is");
+            ?? throw user.Invalid("client-key", "is not set although client-certificate is");
         return PemCertificates.ReadClient(certificate.Pem, certificate.Origin, key.Pem, key.Origin);
     }
 
-    static OidcLogin ReadProvider(KubeconfigSection provider, Credential certificate, ConfigurationPlaces places) =>
+    static OidcLogin ReadProvider(KubeconfigSection provider, Credential certificate, ConfigurationSources sources) =>
         provider.Text("name") switch
         {
             "oidc" => new OidcLogin(
-                provider.Section("config") ?? throw provider.Wrong("config", "is not set"), certificate, places),
-            "gcp" => throw provider.Wrong(
+                provider.Section("config") ?? throw provider.Invalid("config", "is not set"), certificate, sources),
+            "gcp" => throw provider.Invalid(
                 "name",
                 "\"gcp\" is gone from Kubernetes since 1.26; install gke-gcloud-auth-plugin and run: "
                 + "gcloud container clusters get-credentials CLUSTER"),
-            "azure" => throw provider.Wrong(
+            "azure" => throw provider.Invalid(
                 "name",
                 "\"azure\" is gone from Kubernetes since 1.26; install kubelogin and run: "
                 + "kubelogin convert-kubeconfig"),
-            var name => throw provider.Wrong(
+            var name => throw provider.Invalid(
                 "name",
                 $"\"{name}\" is not known, neither here nor to kubectl; \"oidc\" is, and exec takes any login plugin"),
         };
 
-    static ExecPlugin ReadPlugin(KubeconfigSection exec, KubeconfigSection cluster, ConfigurationPlaces places)
+    static ExecPlugin ReadPlugin(KubeconfigSection exec, KubeconfigSection cluster, ConfigurationSources sources)
     {
-        var terminal = places.Terminal;
-        var version = exec.Text("apiVersion") ?? throw exec.Wrong("apiVersion", "is not set");
+        var terminal = sources.Terminal;
+        var version = exec.Text("apiVersion") ?? throw exec.Invalid("apiVersion", "is not set");
         if (version is not ("client.authentication.k8s.io/v1" or "client.authentication.k8s.io/v1beta1"))
         {
-            throw exec.Wrong("apiVersion", $"\"{version}\" is not supported; client.authentication.k8s.io/v1 and v1beta1 are");
+            throw exec.Invalid("apiVersion", $"\"{version}\" is not supported; client.authentication.k8s.io/v1 and v1beta1 are");
         }
 
-        var command = exec.Text("command") ?? throw exec.Wrong("command", "is not set");
+        var command = exec.Text("command") ?? throw exec.Invalid("command", "is not set");
         return new ExecPlugin
         {
             Field = $"kubeconfig {exec.File}: {exec.Field}",
             ApiVersion = version,
             Command = Path.GetFileName(command) == command ? command : exec.FilePath("command")!,
-            OwnVariable = places.Variable,
+            OwnVariable = sources.Variable,
             Arguments = [.. exec.List("args").Select(argument => argument?.ToString() ?? "")],
             Variables = [.. exec.List("env").Select((variable, i) => Variable(exec, variable, i))],
             InstallHint = exec.Text("installHint"),
@@ -107,8 +107,8 @@ static class KubeconfigUser
             {
                 "Never" => false,
                 "IfAvailable" or null => terminal.HasInput,
-                "Always" => terminal.HasInput ? true : throw exec.Wrong("interactiveMode", "is \"Always\", but standard input is no terminal; run this at a terminal, or use a user with a token"),
-                var other => throw exec.Wrong("interactiveMode", $"\"{other}\" is none of Never, IfAvailable and Always"),
+                "Always" => terminal.HasInput ? true : throw exec.Invalid("interactiveMode", "is \"Always\", but standard input is no terminal; run this at a terminal, or use a user with a token"),
+                var other => throw exec.Invalid("interactiveMode", $"\"{other}\" is none of Never, IfAvailable and Always"),
             },
         };
     }
@@ -116,7 +116,7 @@ static class KubeconfigUser
     static KeyValuePair<string, string> Variable(KubeconfigSection exec, JsonNode? variable, int index) =>
         variable is JsonObject body && body["name"] is { } name
             ? KeyValuePair.Create(name.ToString(), body["value"]?.ToString() ?? "")
-            : throw exec.Wrong($"env[{index}].name", "is not set");
+            : throw exec.Invalid($"env[{index}].name", "is not set");
 
     static JsonObject ClusterInfo(KubeconfigSection cluster)
     {

@@ -32,7 +32,7 @@ public sealed record KubernetesConfiguration
 
     /// <summary>
     /// The <c>Impersonate-*</c> headers that every request carries. Each name occurs once, and
-    /// <see cref="HeaderLines.Separator"/> joins its values.
+    /// <see cref="HeaderLinesEncoding.Separator"/> joins its values.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> ImpersonationHeaders { get; init; } = [];
 
@@ -41,37 +41,37 @@ public sealed record KubernetesConfiguration
     /// <c>~/.kube/config</c>. A pod's service account applies only if that kubeconfig selects no server.
     /// </summary>
     public static KubernetesConfiguration Load(string? kubeconfigPath, string? context, TimeProvider time) =>
-        Load(kubeconfigPath, context, ConfigurationPlaces.OfThisProcess(time));
+        Load(kubeconfigPath, context, ConfigurationSources.OfThisProcess(time));
 
-    internal static KubernetesConfiguration Load(string? kubeconfigPath, string? context, ConfigurationPlaces places)
+    internal static KubernetesConfiguration Load(string? kubeconfigPath, string? context, ConfigurationSources sources)
     {
-        var kubeconfig = Kubeconfig.Find(kubeconfigPath, places);
+        var kubeconfig = Kubeconfig.Find(kubeconfigPath, sources);
         var selected = kubeconfig.SelectContext(context);
-        var configuration = kubeconfig.AllowsServiceAccount(selected) && InCluster.TryRead(places, out var inCluster)
+        var configuration = kubeconfig.AllowsServiceAccount(selected) && InCluster.TryRead(sources, out var inCluster)
             ? inCluster
-            : kubeconfig.Resolve(selected, places);
-        return configuration with { Namespace = selected?.Text("namespace") ?? PodNamespace(places) ?? "default" };
+            : kubeconfig.Resolve(selected, sources);
+        return configuration with { Namespace = selected?.Text("namespace") ?? PodNamespace(sources) ?? "default" };
     }
 
     /// <summary>Returns null outside a pod. kubectl uses this namespace even for the server of a kubeconfig.</summary>
-    static string? PodNamespace(ConfigurationPlaces places)
+    static string? PodNamespace(ConfigurationSources sources)
     {
-        var isPod = !string.IsNullOrEmpty(places.Variable("KUBERNETES_SERVICE_HOST"))
-            && !string.IsNullOrEmpty(places.Variable("KUBERNETES_SERVICE_PORT"))
-            && File.Exists(Path.Combine(places.ServiceAccountDirectory, "token"));
+        var isPod = !string.IsNullOrEmpty(sources.Variable("KUBERNETES_SERVICE_HOST"))
+            && !string.IsNullOrEmpty(sources.Variable("KUBERNETES_SERVICE_PORT"))
+            && File.Exists(Path.Combine(sources.ServiceAccountDirectory, "token"));
         if (!isPod)
         {
             return null;
         }
 
-        if (places.Variable("POD_NAMESPACE") is { Length: > 0 } variable)
+        if (sources.Variable("POD_NAMESPACE") is { Length: > 0 } variable)
         {
             return variable;
         }
 
         try
         {
-            var text = File.ReadAllText(Path.Combine(places.ServiceAccountDirectory, "namespace")).Trim();
+            var text = File.ReadAllText(Path.Combine(sources.ServiceAccountDirectory, "namespace")).Trim();
             return text.Length > 0 ? text : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -13,12 +13,12 @@ namespace Slotwise.Kubernetes.Configuration;
 sealed class OidcLogin
 {
     /// <summary>The server's clock may be ahead of ours.</summary>
-    static readonly TimeSpan ClockDifference = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan ClockSkew = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
     readonly KubeconfigSection _config;
-    readonly ConfigurationPlaces _places;
+    readonly ConfigurationSources _sources;
     readonly Credential _clientCertificate;
     readonly Uri _issuer;
     readonly string _clientId;
@@ -26,16 +26,16 @@ sealed class OidcLogin
     string? _idToken;
     string? _refreshToken;
 
-    public OidcLogin(KubeconfigSection config, Credential clientCertificate, ConfigurationPlaces places)
+    public OidcLogin(KubeconfigSection config, Credential clientCertificate, ConfigurationSources sources)
     {
         _config = config;
-        _places = places;
+        _sources = sources;
         _clientCertificate = clientCertificate;
-        var issuer = config.Text("idp-issuer-url") ?? throw config.Wrong("idp-issuer-url", "is not set");
+        var issuer = config.Text("idp-issuer-url") ?? throw config.Invalid("idp-issuer-url", "is not set");
         _issuer = Uri.TryCreate(issuer.TrimEnd('/') + "/.well-known/openid-configuration", UriKind.Absolute, out var address) && address.Scheme is "https" or "http"
             ? address
-            : throw config.Wrong("idp-issuer-url", $"\"{issuer}\" is not an address such as https://accounts.example.com");
-        _clientId = config.Text("client-id") ?? throw config.Wrong("client-id", "is not set");
+            : throw config.Invalid("idp-issuer-url", $"\"{issuer}\" is not an address such as https://accounts.example.com");
+        _clientId = config.Text("client-id") ?? throw config.Invalid("client-id", "is not set");
         _authorities = config.Pem("idp-certificate-authority-data", "idp-certificate-authority") is { } pem ? PemCertificates.ReadAuthorities(pem.Pem, pem.Origin) : null;
         _idToken = config.Text("id-token");
         _refreshToken = config.Text("refresh-token");
@@ -43,7 +43,7 @@ sealed class OidcLogin
 
     public async Task<(Credential Credential, DateTimeOffset? Expires)> RunAsync()
     {
-        if (_idToken is null || ExpiryOf(_idToken) <= _places.Time.GetUtcNow())
+        if (_idToken is null || ExpiryOf(_idToken) <= _sources.Time.GetUtcNow())
         {
             await RefreshAsync();
         }
@@ -53,30 +53,30 @@ sealed class OidcLogin
 
     async Task RefreshAsync()
     {
-        var refreshToken = _refreshToken ?? throw _config.Wrong("id-token", "has expired, and there is no refresh-token to renew it; log in again");
-        var discovery = await AskAsync(new HttpRequestMessage(HttpMethod.Get, _issuer));
+        var refreshToken = _refreshToken ?? throw _config.Invalid("id-token", "has expired, and there is no refresh-token to renew it; log in again");
+        var discovery = await SendAsync(new HttpRequestMessage(HttpMethod.Get, _issuer));
         if (!Uri.TryCreate(discovery.Answer?["token_endpoint"]?.ToString(), UriKind.Absolute, out var endpoint))
         {
-            throw _config.Wrong("idp-issuer-url", $"names no token endpoint: {_issuer} answered {discovery.Status}");
+            throw _config.Invalid("idp-issuer-url", $"names no token endpoint: {_issuer} answered {discovery.Status}");
         }
 
         var secret = _config.Text("client-secret");
-        var (status, answer) = await AskAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: secret is not null));
+        var (status, answer) = await SendAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: secret is not null));
         if (status is 400 or 401 && secret is not null)
         {
-            (status, answer) = await AskAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: false)); // some issuers know only the other way
+            (status, answer) = await SendAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: false)); // some issuers know only the other way
         }
 
         if (status != 200)
         {
-            throw _config.Wrong("refresh-token", $"was refused by {endpoint} ({status} {answer?["error"]} {answer?["error_description"]}); log in again".ReplaceLineEndings(" "));
+            throw _config.Invalid("refresh-token", $"was refused by {endpoint} ({status} {answer?["error"]} {answer?["error_description"]}); log in again".ReplaceLineEndings(" "));
         }
 
         var old = (_idToken, refreshToken);
         _idToken = answer?["id_token"]?.ToString()
-            ?? throw _config.Wrong("refresh-token", $"gives no id_token at {endpoint}: the login did not ask for the scope openid, or the issuer does not renew it; log in again");
+            ?? throw _config.Invalid("refresh-token", $"gives no id_token at {endpoint}: the login did not ask for the scope openid, or the issuer does not renew it; log in again");
         _refreshToken = answer["refresh_token"]?.ToString() is { Length: > 0 } next ? next : refreshToken;
-        await KeepAsync(old.refreshToken, old._idToken);
+        await SaveTokensAsync(old.refreshToken, old._idToken);
     }
 
     HttpRequestMessage RefreshRequest(Uri endpoint, string refreshToken, string? secret, bool secretInHeader)
@@ -101,7 +101,7 @@ sealed class OidcLogin
         return request;
     }
 
-    async Task<(int Status, JsonObject? Answer)> AskAsync(HttpRequestMessage request)
+    async Task<(int Status, JsonObject? Answer)> SendAsync(HttpRequestMessage request)
     {
         using (request)
         {
@@ -110,7 +110,7 @@ sealed class OidcLogin
             {
                 Server = address,
                 CertificateAuthorities = _authorities,
-                Proxy = EnvironmentProxy.For(address, _places.Variable),
+                Proxy = EnvironmentProxy.For(address, _sources.Variable),
                 Credentials = new StaticCredentials(Credential.None),
             };
             using var handler = new SocketsHttpHandler();
@@ -123,23 +123,23 @@ sealed class OidcLogin
             }
             catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
             {
-                throw _config.Wrong("idp-issuer-url", $"cannot be asked for a new id-token: {address}: {exception.GetBaseException().Message}");
+                throw _config.Invalid("idp-issuer-url", $"cannot be asked for a new id-token: {address}: {exception.GetBaseException().Message}");
             }
         }
     }
 
-    async Task KeepAsync(string oldRefreshToken, string? oldIdToken)
+    async Task SaveTokensAsync(string oldRefreshToken, string? oldIdToken)
     {
-        var isKept = await KubeconfigTokens.TryReplaceAsync(_config.File, oldRefreshToken, _refreshToken!, _places.Time);
+        var isSaved = await KubeconfigTokens.TryReplaceAsync(_config.File, oldRefreshToken, _refreshToken!, _sources.Time);
         if (oldIdToken is not null)
         {
-            await KubeconfigTokens.TryReplaceAsync(_config.File, oldIdToken, _idToken!, _places.Time);
+            await KubeconfigTokens.TryReplaceAsync(_config.File, oldIdToken, _idToken!, _sources.Time);
         }
 
-        if (!isKept)
+        if (!isSaved)
         {
-            var lost = _config.Wrong("refresh-token", "is used up, and the new one could not be written there; kubectl will need a new login");
-            await _places.Terminal.Messages.WriteLineAsync(lost.Message);
+            var lost = _config.Invalid("refresh-token", "is used up, and the new one could not be written there; kubectl will need a new login");
+            await _sources.Terminal.Messages.WriteLineAsync(lost.Message);
         }
     }
 
@@ -147,8 +147,8 @@ sealed class OidcLogin
     {
         var claims = idToken.Split('.') is [_, var payload, _] && Base64Url.IsValid(payload) ? TryParse(Encoding.UTF8.GetString(Base64Url.DecodeFromChars(payload))) : null;
         return claims is null
-            ? throw _config.Wrong("id-token", "is not a JSON Web Token; log in again")
-            : DateTimeOffset.FromUnixTimeSeconds(claims["exp"]?.GetValueKind() == JsonValueKind.Number ? (long)claims["exp"]!.GetValue<double>() : 0) - ClockDifference;
+            ? throw _config.Invalid("id-token", "is not a JSON Web Token; log in again")
+            : DateTimeOffset.FromUnixTimeSeconds(claims["exp"]?.GetValueKind() == JsonValueKind.Number ? (long)claims["exp"]!.GetValue<double>() : 0) - ClockSkew;
     }
 
     static JsonObject? TryParse(string text)

@@ -25,15 +25,15 @@ public sealed partial class Controller<T>(
 
     /// <summary>
     /// Queues a reconcile for each change of a resource, urgent resources first. Changes that match <paramref
-    /// name="isReport"/>, such as status updates, are ignored.
+    /// name="isIgnored"/>, such as status updates, are ignored.
     /// </summary>
-    public void Watch(Informer<T> informer, Func<T, bool>? isUrgent = null, Func<T, T, bool>? isReport = null)
+    public void Watch(Informer<T> informer, Func<T, bool>? isUrgent = null, Func<T, T, bool>? isIgnored = null)
     {
         _informers.Add(informer);
         _primaries.Add((informer, isUrgent));
         informer.AddHandler((old, current) =>
         {
-            if (old is null || current is null || isReport?.Invoke(old, current) != true)
+            if (old is null || current is null || isIgnored?.Invoke(old, current) != true)
             {
                 Enqueue(NamespacedName.Of((current ?? old)!));
             }
@@ -43,7 +43,7 @@ public sealed partial class Controller<T>(
     /// <summary>
     /// Queues a reconcile of the owner when an owned object changes, or of both if its owner changes.
     /// </summary>
-    public void WatchOwned<TOwned>(Informer<TOwned> informer, Func<TOwned, TOwned, bool>? isReport = null)
+    public void WatchOwned<TOwned>(Informer<TOwned> informer, Func<TOwned, TOwned, bool>? isIgnored = null)
         where TOwned : class, IKubernetesObject<TOwned>
     {
         _informers.Add(informer);
@@ -56,7 +56,7 @@ public sealed partial class Controller<T>(
                 Enqueue(last);
             }
 
-            if (after is { } owner && (before != after || isReport?.Invoke(old!, current!) != true))
+            if (after is { } owner && (before != after || isIgnored?.Invoke(old!, current!) != true))
             {
                 Enqueue(owner);
             }
@@ -64,16 +64,16 @@ public sealed partial class Controller<T>(
     }
 
     /// <summary>
-    /// Queues reconciles when an object without an owner changes. <paramref name="concerned"/> maps the old and the new
+    /// Queues reconciles when an object without an owner changes. <paramref name="mapToResources"/> maps the old and the new
     /// object to the affected resources. The old is null for an addition, the new for a deletion.
     /// </summary>
-    public void WatchRelated<TRelated>(Informer<TRelated> informer, Func<TRelated?, TRelated?, IEnumerable<NamespacedName>> concerned)
+    public void WatchRelated<TRelated>(Informer<TRelated> informer, Func<TRelated?, TRelated?, IEnumerable<NamespacedName>> mapToResources)
         where TRelated : class, IKubernetesObject<TRelated>
     {
         _informers.Add(informer);
         informer.AddHandler((old, current) =>
         {
-            foreach (var key in concerned(old, current))
+            foreach (var key in mapToResources(old, current))
             {
                 Enqueue(key);
             }
@@ -101,7 +101,7 @@ public sealed partial class Controller<T>(
 
     public void Dispose() => Queue.Dispose();
 
-    void Enqueue(NamespacedName key) => Queue.AddAfter(key, options.Gather, IsUrgent(key));
+    void Enqueue(NamespacedName key) => Queue.AddAfter(key, options.Debounce, IsUrgent(key));
 
     bool IsUrgent(NamespacedName key)
     {

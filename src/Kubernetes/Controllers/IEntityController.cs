@@ -19,7 +19,7 @@ public sealed record ControllerOptions
     public int Workers { get; init; } = 4;
 
     /// <summary>Changes within this time share one reconcile. A starting pod is updated five times.</summary>
-    public TimeSpan Gather { get; init; }
+    public TimeSpan Debounce { get; init; }
 
     /// <summary>The timeout of one reconcile; null for none.</summary>
     public TimeSpan? ReconcileTimeout { get; init; }

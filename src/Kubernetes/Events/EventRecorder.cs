@@ -22,7 +22,7 @@ public enum EventType
 
 /// <summary>
 /// Writes events from a background loop, so that a slow API server never delays a reconcile. A repeat after
-/// <see cref="QuietTime"/> turns the first event into a series.
+/// <see cref="RepeatInterval"/> turns the first event into a series.
 /// </summary>
 public sealed partial class EventRecorder(IKubernetesApi api, string controller, string instance, TimeProvider time, ILogger logger) : IEventRecorder
 {
@@ -30,7 +30,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
     const int MaxPending = 500;
     const int MaxRemembered = 2000;
 
-    static readonly TimeSpan QuietTime = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(10);
     static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     readonly Lock _lock = new();
@@ -41,7 +41,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
 
     public void Record(IKubernetesObject regarding, EventType type, string reason, string action, string message)
     {
-        message = Cut(message ?? "");
+        message = Truncate(message ?? "");
         var key = (regarding.Metadata.Uid ?? $"{regarding.Kind}/{NamespacedName.Of(regarding)}", reason, message);
         lock (_lock)
         {
@@ -50,14 +50,14 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
             {
                 known.Count++;
                 known.LastSeen = now;
-                if (now - known.LastWritten < QuietTime)
+                if (now - known.LastWritten < RepeatInterval)
                 {
                     return;
                 }
             }
             else
             {
-                MakeRoom();
+                EvictOldestIfFull();
                 _remembered[key] = known = new Occurrence(Build(regarding, type, reason, action, message, now)) { LastSeen = now };
             }
 
@@ -194,7 +194,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         };
     }
 
-    static string Cut(string message)
+    static string Truncate(string message)
     {
         if (Encoding.UTF8.GetByteCount(message) <= MaxMessageBytes)
         {
@@ -217,7 +217,7 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         return text.Append('…').ToString();
     }
 
-    void MakeRoom()
+    void EvictOldestIfFull()
     {
         if (_remembered.Count >= MaxRemembered)
         {

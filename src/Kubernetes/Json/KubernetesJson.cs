@@ -8,7 +8,7 @@ namespace Slotwise.Kubernetes.Json;
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     AllowTrailingCommas = false,
-    Converters = [typeof(TimeConverter), typeof(SharedTextConverter)])]
+    Converters = [typeof(TimeConverter), typeof(SharedStringConverter)])]
 [JsonSerializable(typeof(V1Pod))]
 [JsonSerializable(typeof(V1Service))]
 [JsonSerializable(typeof(V1ConfigMap))]

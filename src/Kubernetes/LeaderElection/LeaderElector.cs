@@ -23,7 +23,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
     static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>A standby exits after this long without a response, so that a restart loads changed CAs.</summary>
-    static readonly TimeSpan GivesUpAfter = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan UnreachableTimeout = TimeSpan.FromMinutes(10);
 
     V1Lease? _observed;
     long _observedAt;
@@ -77,14 +77,14 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
             {
                 using var timeout = new CancellationTokenSource(RenewDeadline, time);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-                if (await TryTakeAsync(either.Token))
+                if (await TryAcquireOrRenewAsync(either.Token))
                 {
                     return tried;
                 }
 
                 reached = time.GetTimestamp();
             }
-            catch (Exception exception) when (IsTransient(exception, cancellationToken) && time.GetElapsedTime(reached) < GivesUpAfter)
+            catch (Exception exception) when (IsTransient(exception, cancellationToken) && time.GetElapsedTime(reached) < UnreachableTimeout)
             {
                 LogTrouble(logger, name.Namespace, name.Name, exception.Message);
             }
@@ -122,7 +122,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                 using var timeout = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
                 var tried = time.GetTimestamp(); // Others count from when they see the renewal, which is later.
-                if (await TryTakeAsync(either.Token))
+                if (await TryAcquireOrRenewAsync(either.Token))
                 {
                     renewedAt = tried;
                 }
@@ -143,7 +143,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
     }
 
     /// <summary>Takes the lease if it is free, ours or expired. A leader does not read it first.</summary>
-    async Task<bool> TryTakeAsync(CancellationToken cancellationToken)
+    async Task<bool> TryAcquireOrRenewAsync(CancellationToken cancellationToken)
     {
         var lease = _isLeader ? _observed : null;
         try
@@ -153,7 +153,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                 lease = await ReadAsync(cancellationToken);
                 if (lease is null)
                 {
-                    Observe(await api.CreateAsync(Mine(null), cancellationToken));
+                    Observe(await api.CreateAsync(BuildOwnLease(null), cancellationToken));
                     return true;
                 }
 
@@ -165,7 +165,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
                 return false;
             }
 
-            Observe(await api.ReplaceLeaseAsync(Mine(lease), cancellationToken));
+            Observe(await api.ReplaceLeaseAsync(BuildOwnLease(lease), cancellationToken));
             return true;
         }
         catch (KubernetesApiException refusal) when (refusal.IsConflict || refusal.IsAlreadyExists || refusal.IsNotFound)
@@ -210,7 +210,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         return duration - time.GetElapsedTime(_observedAt);
     }
 
-    V1Lease Mine(V1Lease? before)
+    V1Lease BuildOwnLease(V1Lease? before)
     {
         var now = time.GetUtcNow();
         var kept = before?.Spec?.HolderIdentity == identity;

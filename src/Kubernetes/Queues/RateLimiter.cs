@@ -10,8 +10,8 @@ sealed class RateLimiter<TKey>(TimeProvider time)
     const int Burst = 100;
     const double PerSecond = 10;
 
-    static readonly TimeSpan First = TimeSpan.FromMilliseconds(200);
-    static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan InitialDelay = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(5);
 
     readonly SortedDictionary<TKey, int> _failures = [];
     double _tokens = Burst;
@@ -25,8 +25,8 @@ sealed class RateLimiter<TKey>(TimeProvider time)
     {
         var failures = _failures.GetValueOrDefault(key);
         _failures[key] = failures + 1;
-        var own = First * Math.Pow(2, Math.Min(failures, 20)); // 2^20 is far beyond the maximum delay.
-        own = own < Longest ? own : Longest;
+        var own = InitialDelay * Math.Pow(2, Math.Min(failures, 20)); // 2^20 is far beyond the maximum delay.
+        own = own < MaxDelay ? own : MaxDelay;
         var shared = TakeToken();
         return own > shared ? own : shared;
     }

@@ -8,7 +8,7 @@ namespace Slotwise.Kubernetes.Queues;
 public sealed class WorkQueue<TKey> : IDisposable
     where TKey : struct, IComparable<TKey>
 {
-    const int TurnsOfUrgentKeys = 7;
+    const int MaxUrgentInARow = 7;
 
     readonly TimeProvider _time;
     readonly Lock _lock = new();
@@ -18,7 +18,7 @@ public sealed class WorkQueue<TKey> : IDisposable
     readonly Queue<TaskCompletionSource<TKey?>> _waiting = new();
     readonly DelayQueue<TKey> _delayed;
     readonly RateLimiter<TKey> _limiter;
-    int _urgentTurns;
+    int _urgentInARow;
     bool _shutDown;
 
     public WorkQueue(TimeProvider time)
@@ -227,14 +227,14 @@ public sealed class WorkQueue<TKey> : IDisposable
             return null;
         }
 
-        if (_urgent.Count > 0 && ++_urgentTurns > TurnsOfUrgentKeys && _normal.First is { } patient)
+        if (_urgent.Count > 0 && ++_urgentInARow > MaxUrgentInARow && _normal.First is { } oldestNormal)
         {
-            first = patient;
+            first = oldestNormal;
         }
 
         if (first.List == _normal)
         {
-            _urgentTurns = 0;
+            _urgentInARow = 0;
         }
 
         first.List!.Remove(first);

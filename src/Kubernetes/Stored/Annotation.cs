@@ -1,8 +1,8 @@
 namespace Slotwise.Kubernetes.Stored;
 
 /// <summary>Declares a typed annotation of the operator. All reads and writes of it go through this class.</summary>
-public sealed class Annotation<T>(string name, Carrier carrier, Lasts lifetime, Codec<T> codec)
-    : StoredValue(name, carrier, lifetime)
+public sealed class Annotation<T>(string name, StoredOn storedOn, Lasts lifetime, Codec<T> codec)
+    : StoredValue(name, storedOn, lifetime)
 {
     public Codec<T> Codec => codec;
 

@@ -23,7 +23,7 @@ public static class Codecs
         words => $"{words?.Item1} {words?.Item2}");
 
     /// <summary>A flag that is true if the annotation is present, whatever its value.</summary>
-    public static Codec<bool> Mark(string text) => new(_ => true, isSet => isSet ? text : null);
+    public static Codec<bool> Flag(string text) => new(_ => true, isSet => isSet ? text : null);
 
     /// <summary>For a type whose <c>ToString</c> is its stored form.</summary>
     public static Codec<T> Of<T>(Func<string, T?> parse)

@@ -4,11 +4,11 @@ namespace Slotwise.Kubernetes.Stored;
 /// Declares state that is stored on a Kubernetes object. Declarations are static fields, next to their value's type if
 /// it has its own. A test compares them with the tables in docs/architecture.md.
 /// </summary>
-public abstract class StoredValue(string name, Carrier carrier, Lasts lifetime)
+public abstract class StoredValue(string name, StoredOn storedOn, Lasts lifetime)
 {
     public string Name => name;
 
-    public Carrier Carrier => carrier;
+    public StoredOn StoredOn => storedOn;
 
     public Lasts Lifetime => lifetime;
 
@@ -17,11 +17,11 @@ public abstract class StoredValue(string name, Carrier carrier, Lasts lifetime)
 
 /// <summary>The objects that hold a <see cref="StoredValue"/>.</summary>
 [Flags]
-public enum Carrier
+public enum StoredOn
 {
     RedisCluster = 1 << 0,
     RedisBackup = 1 << 1,
-    Definition = 1 << 2,
+    Crd = 1 << 2,
     AppliedObject = 1 << 3,
     StatefulSet = 1 << 4,
     FirstStatefulSet = 1 << 5,

@@ -8,7 +8,7 @@ namespace Slotwise.Operator.CommandLine;
 /// <summary><c>slotwise gateway</c>: the command that the NAME-gateway pods run.</summary>
 static class GatewayCommand
 {
-    public static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan MaxShutdownDelay = TimeSpan.FromSeconds(60);
 
     public static Command Build()
     {
@@ -35,7 +35,7 @@ static class GatewayCommand
             Description = "How long to keep accepting new clients after SIGTERM",
             HelpName = "SECONDS",
             DefaultValueFactory = _ => (int)new GatewayOptions().ShutdownDelay.TotalSeconds,
-        }.Within(0, (int)LongestDelay.TotalSeconds);
+        }.Within(0, (int)MaxShutdownDelay.TotalSeconds);
 
         var command = new Command("gateway", "Proxies external clients to the servers of one cluster. The operator runs it for spec.access") { settings, seeds, healthPort, shutdownDelay };
         command.SetAction((result, cancellationToken) => GatewayHost.RunAsync(

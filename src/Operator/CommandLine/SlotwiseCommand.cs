@@ -21,7 +21,7 @@ namespace Slotwise.Operator.CommandLine;
 static class SlotwiseCommand
 {
     /// <summary>The shutdown timeout after a signal: enough to finish a reconcile and release the lease.</summary>
-    static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(28);
+    static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(28);
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -53,11 +53,11 @@ static class SlotwiseCommand
         };
         try
         {
-            var parsed = root.Parse(CommandFirst(args));
-            var endsWithin = parsed.CommandResult.Command == gateway ? GatewayCommand.LongestDelay + EndsWithin
-                : parsed.CommandResult.Command.Name == ArchiverObjects.Command ? ArchiverObjects.Lingers + EndsWithin
-                : EndsWithin;
-            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = endsWithin });
+            var parsed = root.Parse(MoveCommandFirst(args));
+            var shutdownTimeout = parsed.CommandResult.Command == gateway ? GatewayCommand.MaxShutdownDelay + ShutdownTimeout
+                : parsed.CommandResult.Command.Name == ArchiverObjects.Command ? ArchiverObjects.ShutdownDelay + ShutdownTimeout
+                : ShutdownTimeout;
+            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = shutdownTimeout });
         }
         catch (OperationCanceledException)
         {
@@ -73,7 +73,7 @@ static class SlotwiseCommand
     /// <summary>
     /// Moves the command to the front, to accept kubectl's order, as in <c>-n shop status orders</c>.
     /// </summary>
-    static string[] CommandFirst(string[] args)
+    static string[] MoveCommandFirst(string[] args)
     {
         var command = 0;
         while (command < args.Length && args[command].Split('=')[0] is "-n" or "--namespace" or "--context" or "--kubeconfig")

@@ -21,7 +21,7 @@ sealed class ApiDiscovery(
 {
     readonly OperatorOptions _options = options.Value;
 
-    public async Task<OperatorPlace> WaitForApiAsync(CancellationToken cancellationToken)
+    public async Task<OperatorEnvironment> WaitForApiAsync(CancellationToken cancellationToken)
     {
         var retry = new RetryStrategyOptions
         {
@@ -33,7 +33,7 @@ sealed class ApiDiscovery(
             OnRetry = attempt =>
             {
                 var reason = ReasonToWait(attempt.Outcome.Exception)!;
-                health.WaitingFor(reason);
+                health.SetNotReady(reason);
                 log.Waiting(reason, attempt.RetryDelay.TotalSeconds);
                 return ValueTask.CompletedTask;
             },
@@ -51,13 +51,13 @@ sealed class ApiDiscovery(
         _ => null,
     };
 
-    async ValueTask<OperatorPlace> DiscoverAsync(CancellationToken cancellationToken)
+    async ValueTask<OperatorEnvironment> DiscoverAsync(CancellationToken cancellationToken)
     {
         var ns = _options.Namespaces.Count == 0 ? null : _options.Namespaces[0];
         await kubernetes.ListAsync<RedisCluster>(ns, new ListOptions { Limit = 1 }, cancellationToken);
         var isOpenShift = await kubernetes.HasGroupAsync("security.openshift.io", cancellationToken);
         var isInPod = Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is { Length: > 0 };
-        return new OperatorPlace(_options.Kubernetes.Namespace, isOpenShift)
+        return new OperatorEnvironment(_options.Kubernetes.Namespace, isOpenShift)
         {
             Pod = isInPod ? await FindOwnPodAsync(cancellationToken) : null,
         };

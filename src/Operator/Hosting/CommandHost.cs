@@ -36,7 +36,7 @@ static class CommandHost
         }
         catch (IOException error) when (FindTakenPort(host, error) is { } port)
         {
-            throw new UserErrorException(port.TakenMessage, error);
+            throw new UserErrorException(port.InUseMessage, error);
         }
     }
 

@@ -10,7 +10,7 @@ sealed class GatewayService(IOptions<GatewayOptions> options, OperatorHealth hea
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var gateway = new GatewayServer(options.Value, health.WaitingFor, log);
+        using var gateway = new GatewayServer(options.Value, health.SetNotReady, log);
         log.Starting(ProgramVersion.Text, options.Value.SettingsFile);
         await gateway.RunAsync(stoppingToken);
     }

@@ -15,12 +15,12 @@ sealed record HostedKind(
     Func<CancellationToken, Task> RunAsync)
 {
     /// <summary>Cleanup that runs at shutdown, concurrently with the last reconciles.</summary>
-    public Func<Task> EndAsync { get; init; } = () => Task.CompletedTask;
+    public Func<Task> CleanUpAsync { get; init; } = () => Task.CompletedTask;
 }
 
 /// <summary>What the controllers of all kinds share.</summary>
 sealed record KindServices(
-    OperatorOptions Options, OperatorPlace Place, KubernetesApi Kubernetes, RedisConnectionPool Redis,
+    OperatorOptions Options, OperatorEnvironment Place, KubernetesApi Kubernetes, RedisConnectionPool Redis,
     RouteChecks Routes, EventRecorder Events, OperatorTelemetry? Telemetry, ILoggerFactory Loggers, TimeProvider Time)
 {
     public OwnImage Image { get; } = new(Kubernetes, new(Options.Kubernetes.Namespace, Environment.MachineName), Time);

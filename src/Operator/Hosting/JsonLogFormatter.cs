@@ -25,10 +25,10 @@ sealed class JsonLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterNam
         {
             json.WriteStartObject();
             json.WriteString("time", time.GetUtcNow().UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ"));
-            json.WriteString("level", LogSubject.LevelName(logEntry.LogLevel));
+            json.WriteString("level", LogFields.LevelName(logEntry.LogLevel));
             json.WriteString("category", logEntry.Category);
             json.WriteString("message", logEntry.Formatter(logEntry.State, logEntry.Exception));
-            foreach (var (name, value) in LogSubject.Read(scopeProvider))
+            foreach (var (name, value) in LogFields.ReadScopes(scopeProvider))
             {
                 json.WriteString(name, value);
             }

@@ -11,12 +11,12 @@ sealed class LineLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterNam
 
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
-        var subject = LogSubject.Read(scopeProvider);
+        var subject = LogFields.ReadScopes(scopeProvider);
         var cluster = subject.TryGetValue("name", out var name) && !NamesCluster(logEntry.State)
             ? $"{subject.GetValueOrDefault("namespace")}/{name}: "
             : "";
         var message = logEntry.Formatter(logEntry.State, logEntry.Exception);
-        textWriter.WriteLine($"{time.GetLocalNow():HH:mm:ss.fff} {LogSubject.LevelName(logEntry.LogLevel),-11} {cluster}{message}");
+        textWriter.WriteLine($"{time.GetLocalNow():HH:mm:ss.fff} {LogFields.LevelName(logEntry.LogLevel),-11} {cluster}{message}");
         if (logEntry.Exception is { } error)
         {
             textWriter.WriteLine(error);

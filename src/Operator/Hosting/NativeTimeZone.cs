@@ -9,7 +9,7 @@ namespace Slotwise.Operator.Hosting;
 static class NativeTimeZone
 {
     /// <summary>Sets TZ to UTC if .NET uses UTC. It must run before other threads read the environment.</summary>
-    public static void AgreeWithRuntime()
+    public static void AlignWithRuntime()
     {
         if (OperatingSystem.IsLinux()
             && Environment.GetEnvironmentVariable("TZ") is not null

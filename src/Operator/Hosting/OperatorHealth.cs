@@ -9,10 +9,10 @@ sealed class OperatorHealth
     volatile Func<string?>? _findFault;
 
     /// <summary>Sets the reason why the process is not ready, or clears it with null.</summary>
-    public void WaitingFor(string? what) => _notReady = what;
+    public void SetNotReady(string? what) => _notReady = what;
 
     /// <summary>From now on the caches decide readiness, and <paramref name="findFault"/> decides liveness.</summary>
-    public void Running(IReadOnlyList<IInformer> informers, Func<string?> findFault)
+    public void SetRunning(IReadOnlyList<IInformer> informers, Func<string?> findFault)
     {
         Informers = informers;
         _findFault = findFault;
@@ -28,7 +28,7 @@ sealed class OperatorHealth
     /// The reason why the process is not ready, or null. A synced cache stays ready while the API server is
     /// unreachable, because a restart would not help.
     /// </summary>
-    public string? NotReady => _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
-        ? $"the cache of {behind.Name} has not synced yet{(behind.Trouble is { } trouble ? $": {trouble}" : "")}"
+    public string? NotReadyReason => _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
+        ? $"the cache of {behind.Name} has not synced yet{(behind.LastError is { } trouble ? $": {trouble}" : "")}"
         : null);
 }

@@ -16,7 +16,7 @@ namespace Slotwise.Operator.Hosting;
 sealed class OperatorLoops(
     IOptions<OperatorOptions> options,
     ApiDiscovery discovery,
-    Func<OperatorPlace, KindServices> createServices,
+    Func<OperatorEnvironment, KindServices> createServices,
     IReadOnlyList<Func<KindServices, HostedKind>> kindFactories,
     OperatorHealth health,
     OperatorLog log,
@@ -28,7 +28,7 @@ sealed class OperatorLoops(
     static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(25);
 
     /// <summary>A reconcile that runs this long has ignored its cancellation.</summary>
-    static readonly TimeSpan Stuck = RedisClusterController.Options.ReconcileTimeout!.Value * 2;
+    static readonly TimeSpan StuckAfter = RedisClusterController.Options.ReconcileTimeout!.Value * 2;
 
     static readonly TimeSpan FirstReport = TimeSpan.FromSeconds(2);
     static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
@@ -38,7 +38,7 @@ sealed class OperatorLoops(
     /// its CRD or RBAC permissions. Its controller then waits for its caches, while the others work.
     /// </summary>
     public static readonly IReadOnlyList<Func<KindServices, HostedKind>> AllKinds =
-        [RedisClusterHosting.Host, RedisBackupHosting.Host, RedisRestoreHosting.Host];
+        [RedisClusterHosting.Create, RedisBackupHosting.Create, RedisRestoreHosting.Create];
 
     /// <exception cref="LeadershipLostException">Another process may lead now.</exception>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -46,7 +46,7 @@ sealed class OperatorLoops(
         log.Starting(ProgramVersion.Text, options.Value.Scope, options.Value.Kubernetes.Server);
         var services = createServices(await discovery.WaitForApiAsync(stoppingToken));
         var kinds = kindFactories.Select(create => create(services)).ToList();
-        health.Running(kinds[0].Informers, () => FindFault(kinds.Max(kind => kind.Queue.LongestRunning)));
+        health.SetRunning(kinds[0].Informers, () => FindFault(kinds.Max(kind => kind.Queue.LongestRunning)));
         var informers = kinds.SelectMany(kind => kind.Informers).ToList();
         var running = new ControllerHost(informers, token => LeadAsync(kinds, token), elector).RunAsync(stoppingToken);
 
@@ -74,9 +74,9 @@ sealed class OperatorLoops(
     {
         foreach (var kind in kinds)
         {
-            if (kind.Informers.FirstOrDefault(one => one is { HasSynced: false, Trouble: not null }) is { } behind)
+            if (kind.Informers.FirstOrDefault(one => one is { HasSynced: false, LastError: not null }) is { } behind)
             {
-                log.Missing(kind.Name, behind.Name, behind.Trouble!);
+                log.Missing(kind.Name, behind.Name, behind.LastError!);
             }
         }
     }
@@ -95,7 +95,7 @@ sealed class OperatorLoops(
 
         async Task FinishAsync()
         {
-            var cleanup = Task.WhenAll(kinds.Select(kind => kind.EndAsync()));
+            var cleanup = Task.WhenAll(kinds.Select(kind => kind.CleanUpAsync()));
             try
             {
                 await running;
@@ -110,5 +110,5 @@ sealed class OperatorLoops(
     }
 
     static string? FindFault(TimeSpan longest) =>
-        longest > Stuck ? $"a reconcile has been running for {(int)longest.TotalSeconds} s" : null;
+        longest > StuckAfter ? $"a reconcile has been running for {(int)longest.TotalSeconds} s" : null;
 }

@@ -10,7 +10,7 @@ sealed class OperatorOptionsValidator : IValidateOptions<OperatorOptions>
     {
         var metrics = MetricsEndpoint.OnPort(options.MetricsPort, options.AuthenticatesScrapers);
         return metrics.Number > 0 && metrics.Number == options.HealthPort
-            ? ValidateOptionsResult.Fail(metrics.TakenMessage)
+            ? ValidateOptionsResult.Fail(metrics.InUseMessage)
             : ValidateOptionsResult.Success;
     }
 }

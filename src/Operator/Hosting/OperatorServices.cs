@@ -45,18 +45,18 @@ static class OperatorServices
         {
             services.AddSingleton(provider =>
                 new OperatorTelemetry(isScraped, provider.GetRequiredService<TimeProvider>()));
-            services.AddSingleton(provider => new ScraperCheck(
+            services.AddSingleton(provider => new ScraperAuthorizer(
                 provider.GetRequiredService<KubernetesApi>(), provider.GetRequiredService<TimeProvider>()));
         }
 
-        services.AddSingleton(_ => new RedisConnectionPool(new() { Name = ReadOnlyMarker.OperatorClientName, IsSpared = true }));
+        services.AddSingleton(_ => new RedisConnectionPool(new() { Name = ReadOnlyMarker.OperatorClientName, IsEvictionExempt = true }));
         services.AddSingleton<RouteChecks>();
         services.AddSingleton(OperatorLoops.AllKinds);
-        services.AddSingleton<Func<OperatorPlace, KindServices>>(provider =>
+        services.AddSingleton<Func<OperatorEnvironment, KindServices>>(provider =>
             place => CreateKindServices(provider, options, place));
 
         // Hosted services stop in reverse order, so the events of the last reconciles are still written.
-        services.AddHostedService<IdleHeap>();
+        services.AddHostedService<IdleHeapTrimmer>();
         services.AddHostedService<EventWriter>();
         services.AddHostedService<OperatorLoops>();
     }
@@ -81,7 +81,7 @@ static class OperatorServices
         Random.Shared,
         provider.GetRequiredService<ILogger<LeaderElector>>());
 
-    static KindServices CreateKindServices(IServiceProvider provider, OperatorOptions options, OperatorPlace place) =>
+    static KindServices CreateKindServices(IServiceProvider provider, OperatorOptions options, OperatorEnvironment place) =>
         new(
             options,
             place,

@@ -11,11 +11,11 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
 {
     const string Container = "slotwise";
 
-    static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
     readonly Lock _lock = new();
     readonly HashSet<NamespacedName> _waiting = [];
-    long? _answeredAt;
+    long? _readAt;
     string? _image;
 
     /// <summary>Called for each cluster that asked while the pod was being read.</summary>
@@ -27,14 +27,14 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
     {
         lock (_lock)
         {
-            var isDue = _image is null && (_answeredAt is not { } then || time.GetElapsedTime(then) > AskAgainAfter);
+            var isDue = _image is null && (_readAt is not { } then || time.GetElapsedTime(then) > RetryInterval);
             if (isDue && _waiting.Add(cluster) && _waiting.Count == 1)
             {
                 _ = Task.Run(ReadAsync);
             }
 
             image = _image;
-            return _answeredAt is not null;
+            return _readAt is not null;
         }
     }
 
@@ -55,7 +55,7 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
         lock (_lock)
         {
             _image = image;
-            _answeredAt = time.GetTimestamp();
+            _readAt = time.GetTimestamp();
             waiting = [.. _waiting];
             _waiting.Clear();
         }

@@ -7,7 +7,7 @@ namespace Slotwise.Operator.Hosting;
 
 static class RedisBackupHosting
 {
-    public static HostedKind Host(KindServices services)
+    public static HostedKind Create(KindServices services)
     {
         var (clusters, jobs) = (services.Clusters, services.Jobs);
         var reconciler = new RedisBackupController(

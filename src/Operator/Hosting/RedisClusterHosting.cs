@@ -9,18 +9,18 @@ namespace Slotwise.Operator.Hosting;
 
 static class RedisClusterHosting
 {
-    public static HostedKind Host(KindServices services)
+    public static HostedKind Create(KindServices services)
     {
         var (options, place, api, redis, routes, events, telemetry, loggers, time) = services;
         var (informers, image, jobs) = (services.Clusters, services.Image, services.Jobs);
         var (caches, log) = (informers.Caches, loggers.CreateLogger<RedisClusterController>());
         var gateways = new GatewayObserver(caches, routes, image.TryFind);
-        var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Place = place };
+        var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Environment = place };
         var passwords = new RandomPasswordSource();
         var watchers = new ClusterWatchers(caches, api, redis, passwords, events, time, log);
         var reconciler = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)
         {
-            Figures = telemetry?.Clusters,
+            Metrics = telemetry?.Clusters,
             Watchers = watchers,
         };
         var controller = new Controller<RedisCluster>(
@@ -31,17 +31,17 @@ static class RedisClusterHosting
         jobs.Changed += cluster => controller.Queue.Add(cluster);
 
         // Reconcile as soon as a connection is lost: the kubelet reports an exit a second later, while clients wait.
-        redis.OnLost = uid =>
+        redis.OnDisconnected = uid =>
         {
             if (caches.FindClusterOf(uid) is { } cluster)
             {
                 controller.Queue.Add(cluster);
             }
         };
-        var run = watchers.Beside(controller.RunAsync);
+        var run = watchers.WithBackgroundLoop(controller.RunAsync);
         return new HostedKind(nameof(RedisCluster), informers.All, controller.Queue, run)
         {
-            EndAsync = () => Task.WhenAll(
+            CleanUpAsync = () => Task.WhenAll(
                 reconciler.DismissServersAsync(options.Kubernetes.Namespace, CancellationToken.None),
                 watchers.FinishAsync()),
         };

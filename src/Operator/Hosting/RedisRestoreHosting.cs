@@ -7,7 +7,7 @@ namespace Slotwise.Operator.Hosting;
 
 static class RedisRestoreHosting
 {
-    public static HostedKind Host(KindServices services)
+    public static HostedKind Create(KindServices services)
     {
         var (clusters, jobs) = (services.Clusters, services.Jobs);
         var reconciler = new RedisRestoreController(
@@ -18,7 +18,7 @@ static class RedisRestoreHosting
             services.Time,
             services.Loggers.CreateLogger<Controller<RedisRestore>>());
         jobs.Changed += cluster => controller.Queue.Add(cluster);
-        controller.WaitFor([.. clusters.All, .. jobs.All, .. jobs.OfRestores]);
-        return new HostedKind(nameof(RedisRestore), jobs.OfRestores, controller.Queue, controller.RunAsync);
+        controller.WaitFor([.. clusters.All, .. jobs.All, .. jobs.RestoreInformers]);
+        return new HostedKind(nameof(RedisRestore), jobs.RestoreInformers, controller.Queue, controller.RunAsync);
     }
 }

@@ -15,32 +15,32 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
 {
     const int MaxAnswerLength = 64;
 
-    static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// The grace period for nodes and load balancers to pick up a new Service, and for negative DNS caches to expire.
     /// </summary>
-    static readonly TimeSpan WorksWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
-    static readonly TimeSpan WhileNew = TimeSpan.FromSeconds(0.5);
-    static readonly TimeSpan WhileWrong = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan WhileRight = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan IntervalWhileNew = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan IntervalWhileFailing = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan IntervalWhileHealthy = TimeSpan.FromSeconds(30);
 
     readonly Lock _lock = new();
-    readonly Dictionary<NamespacedName, Dictionary<RouteQuestion, Followed>> _clusters = [];
+    readonly Dictionary<NamespacedName, Dictionary<RouteProbe, ProbeLoop>> _clusters = [];
 
     /// <summary>Called with the cluster whenever a probe's result changes.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
-    public IReadOnlyList<RouteCheck> Follow(NamespacedName cluster, IReadOnlyList<RouteQuestion> questions)
+    public IReadOnlyList<RouteCheck> Track(NamespacedName cluster, IReadOnlyList<RouteProbe> probes)
     {
         lock (_lock)
         {
             _clusters.Remove(cluster, out var before);
-            Dictionary<RouteQuestion, Followed> after = [];
-            foreach (var question in questions.Distinct())
+            Dictionary<RouteProbe, ProbeLoop> after = [];
+            foreach (var probe in probes.Distinct())
             {
-                after[question] = before is not null && before.Remove(question, out var known) ? known : Start(cluster, question);
+                after[probe] = before is not null && before.Remove(probe, out var known) ? known : Start(cluster, probe);
             }
 
             Stop(before);
@@ -49,7 +49,7 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
                 _clusters[cluster] = after;
             }
 
-            return [.. after.Values.Select(followed => followed.Latest)];
+            return [.. after.Values.Select(loop => loop.Latest)];
         }
     }
 
@@ -62,55 +62,55 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
         }
     }
 
-    static void Stop(Dictionary<RouteQuestion, Followed>? questions)
+    static void Stop(Dictionary<RouteProbe, ProbeLoop>? probes)
     {
-        foreach (var followed in questions?.Values.AsEnumerable() ?? [])
+        foreach (var loop in probes?.Values.AsEnumerable() ?? [])
         {
-            followed.End.Cancel();
+            loop.Cancellation.Cancel();
         }
     }
 
-    Followed Start(NamespacedName cluster, RouteQuestion question)
+    ProbeLoop Start(NamespacedName cluster, RouteProbe probe)
     {
-        var followed = new Followed { Latest = new RouteCheck(question, RouteResult.NotAskedYet) };
-        _ = Task.Run(() => RepeatAsync(cluster, followed));
-        return followed;
+        var loop = new ProbeLoop { Latest = new RouteCheck(probe, RouteResult.NotProbedYet) };
+        _ = Task.Run(() => RepeatAsync(cluster, loop));
+        return loop;
     }
 
-    async Task RepeatAsync(NamespacedName cluster, Followed followed)
+    async Task RepeatAsync(NamespacedName cluster, ProbeLoop loop)
     {
-        var end = followed.End.Token;
-        long? wrongSince = null;
+        var token = loop.Cancellation.Token;
+        long? failingSince = null;
         while (true)
         {
-            var check = await AskAsync(followed.Latest.Question, end);
-            if (end.IsCancellationRequested)
+            var check = await ProbeAsync(loop.Latest.Probe, token);
+            if (token.IsCancellationRequested)
             {
                 return;
             }
 
-            wrongSince = check.Result == RouteResult.Confirmed ? null : wrongSince ?? time.GetTimestamp();
-            check = check with { IsLasting = wrongSince is { } since && time.GetElapsedTime(since) >= WorksWithin };
-            if (check != followed.Latest)
+            failingSince = check.Result == RouteResult.Confirmed ? null : failingSince ?? time.GetTimestamp();
+            check = check with { IsPersistent = failingSince is { } since && time.GetElapsedTime(since) >= GracePeriod };
+            if (check != loop.Latest)
             {
-                followed.Latest = check;
+                loop.Latest = check;
                 Changed?.Invoke(cluster);
             }
 
-            var pause = wrongSince is null ? WhileRight : check.IsLasting ? WhileWrong : WhileNew;
-            await Task.Delay(pause, time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = failingSince is null ? IntervalWhileHealthy : check.IsPersistent ? IntervalWhileFailing : IntervalWhileNew;
+            await Task.Delay(pause, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    async Task<RouteCheck> AskAsync(RouteQuestion question, CancellationToken end)
+    async Task<RouteCheck> ProbeAsync(RouteProbe probe, CancellationToken token)
     {
-        using var late = new CancellationTokenSource(AnswersWithin, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
+        using var timeout = new CancellationTokenSource(ProbeTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(question.Address.Host, question.Address.Port, either.Token);
-            await socket.SendAsync(Encoding.ASCII.GetBytes(GatewaySettings.Question), either.Token);
+            await socket.ConnectAsync(probe.Address.Host, probe.Address.Port, either.Token);
+            await socket.SendAsync(Encoding.ASCII.GetBytes(GatewaySettings.ProbeRequest), either.Token);
             var (buffer, length) = (new byte[MaxAnswerLength], 0);
             while (length < buffer.Length && !buffer.Contains((byte)'\n') && await socket.ReceiveAsync(buffer.AsMemory(length), either.Token) is > 0 and var count)
             {
@@ -118,29 +118,29 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
             }
 
             // A load balancer without a healthy target accepts a connection and closes it.
-            var answer = OfGateway().Match(Encoding.ASCII.GetString(buffer, 0, length)).Value;
-            return length == 0 ? new(question, RouteResult.NoAnswer)
-                : answer.StartsWith(question.Expected, StringComparison.Ordinal) ? new(question, RouteResult.Confirmed)
-                : new(question, RouteResult.OtherAnswer, answer);
+            var answer = GatewayReply().Match(Encoding.ASCII.GetString(buffer, 0, length)).Value;
+            return length == 0 ? new(probe, RouteResult.NoReply)
+                : answer.StartsWith(probe.Expected, StringComparison.Ordinal) ? new(probe, RouteResult.Confirmed)
+                : new(probe, RouteResult.UnexpectedReply, answer);
         }
         catch (Exception error) when (error is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } or ArgumentException)
         {
-            return new(question, RouteResult.UnknownName);
+            return new(probe, RouteResult.UnknownName);
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            return new(question, RouteResult.NoAnswer);
+            return new(probe, RouteResult.NoReply);
         }
     }
 
     [GeneratedRegex(@"^\+slotwise [0-9a-f]+ [0-9a-f]+")]
-    private static partial Regex OfGateway();
+    private static partial Regex GatewayReply();
 
     [SuppressMessage("Design", "CA1001", Justification = "a source without a timer or a wait handle holds nothing to dispose")]
-    sealed class Followed
+    sealed class ProbeLoop
     {
         public required RouteCheck Latest { get; set; }
 
-        public CancellationTokenSource End { get; } = new();
+        public CancellationTokenSource Cancellation { get; } = new();
     }
 }

@@ -11,17 +11,17 @@ namespace Slotwise.Operator.Telemetry;
 /// instruments are recreated when spare capacity runs low: memory follows the fleet's size, and churn never drops a
 /// cluster. That happens at the start of a collection, because only a collection frees the old instruments.
 /// </remarks>
-sealed class ClusterMetrics : IFigureStore, IDisposable
+sealed class ClusterMetrics : IMetricsStore, IDisposable
 {
     /// <summary>The minimum spare capacity, for clusters that appear during a collection.</summary>
-    const int LeastSpare = 16;
+    const int MinSpare = 16;
 
-    readonly ConcurrentDictionary<NamespacedName, ClusterFigures> _clusters = [];
+    readonly ConcurrentDictionary<NamespacedName, ClusterMetricValues> _clusters = [];
     readonly Lock _gate = new();
     readonly Meter _fleet = new("Slotwise.Fleet");
     readonly TimeProvider _time;
     Meter? _meter;
-    Dictionary<string, int> _places = [];
+    Dictionary<string, int> _cardinalityLimits = [];
     int _spare;
 
     public ClusterMetrics(TimeProvider time)
@@ -33,11 +33,11 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     }
 
     /// <summary>Returns an instrument's cardinality limit; null if it is not a cluster metric.</summary>
-    public int? PlacesFor(Instrument instrument) => _places.TryGetValue(instrument.Name, out var places) ? places : null;
+    public int? CardinalityLimitFor(Instrument instrument) => _cardinalityLimits.TryGetValue(instrument.Name, out var limit) ? limit : null;
 
-    public ClusterFigures? Find(NamespacedName cluster) => _clusters.GetValueOrDefault(cluster);
+    public ClusterMetricValues? Find(NamespacedName cluster) => _clusters.GetValueOrDefault(cluster);
 
-    public void Keep(NamespacedName cluster, ClusterFigures figures)
+    public void Set(NamespacedName cluster, ClusterMetricValues figures)
     {
         lock (_gate)
         {
@@ -61,9 +61,9 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     {
         lock (_gate)
         {
-            if (_spare < LeastSpare)
+            if (_spare < MinSpare)
             {
-                Renew();
+                RecreateInstruments();
             }
 
             return _clusters.Count;
@@ -71,12 +71,12 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     }
 
     /// <summary>Recreates the instruments. Every new cluster adds a shard, so one spare count covers both.</summary>
-    void Renew()
+    void RecreateInstruments()
     {
         var clusters = _clusters.Count;
         var shards = _clusters.Sum(cluster => cluster.Value.Shards.Count);
-        _spare = (2 * LeastSpare) + (clusters / 8);
-        _places = ClusterSeries.All.ToDictionary(series => series.Name, series => series.Width * ((series.IsByShard ? shards : clusters) + _spare));
+        _spare = (2 * MinSpare) + (clusters / 8);
+        _cardinalityLimits = ClusterSeries.All.ToDictionary(series => series.Name, series => series.MaxSeries * ((series.IsByShard ? shards : clusters) + _spare));
         _meter?.Dispose();
         _meter = new Meter("Slotwise.Clusters");
         foreach (var series in ClusterSeries.All)
@@ -90,10 +90,10 @@ sealed class ClusterMetrics : IFigureStore, IDisposable
     IEnumerable<Measurement<long>> Measure(ClusterSeries series)
     {
         var now = _time.GetUtcNow();
-        foreach (var (name, figures) in _clusters)
+        foreach (var (name, values) in _clusters)
         {
             KeyValuePair<string, object?> ns = new("namespace", name.Namespace), cluster = new("rediscluster", name.Name);
-            foreach (var (label, value) in series.Read(figures, now))
+            foreach (var (label, value) in series.Read(values, now))
             {
                 // Sort the labels by name, because OpenTelemetry stores them twice in any other order.
                 yield return series.Label is null ? new Measurement<long>(value, ns, cluster)

@@ -12,7 +12,7 @@ namespace Slotwise.Operator.Telemetry;
 /// <param name="Unit">The OpenTelemetry unit; null for a plain number.</param>
 /// <param name="Help">What it measures.</param>
 /// <param name="Read">Returns one cluster's values at a given time, by <see cref="Label"/>.</param>
-sealed record ClusterSeries(string Name, string? Unit, string Help, Func<ClusterFigures, DateTimeOffset, IEnumerable<(string? Label, long Value)>> Read)
+sealed record ClusterSeries(string Name, string? Unit, string Help, Func<ClusterMetricValues, DateTimeOffset, IEnumerable<(string? Label, long Value)>> Read)
 {
     const string Bytes = "By";
     const string ShardLabel = "shard";
@@ -20,13 +20,13 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     /// <summary>
     /// The label length limit. Scattered slots can take 40 KB, and an oversized label fails a scrape.
     /// </summary>
-    const int LongestLabel = 200;
+    const int MaxLabelLength = 200;
 
     /// <summary>An upper bound on the number of conditions in a status.</summary>
     const int MaxConditions = 24;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
-        [("process_ended", MasterChange.ProcessEnded), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
+        [("process_ended", MasterChange.ProcessExited), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
 
     static readonly (string Cause, Intervention Kind)[] Disconnections =
     [
@@ -41,7 +41,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         new("slotwise.cluster.condition", null, "1 if the condition is True.", (cluster, _) => cluster.Conditions.Select(condition => ((string?)condition.Type, condition.IsTrue ? 1L : 0)))
         {
             Label = "condition",
-            Width = MaxConditions,
+            MaxSeries = MaxConditions,
         },
         Gauge("paused", "1 while spec.paused is true.", cluster => cluster.IsPaused ? 1 : 0),
         Gauge("shards", "Shards that exist.", cluster => cluster.ShardCount),
@@ -60,27 +60,27 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         {
             IsCounter = true,
             Label = "cause",
-            Width = Failovers.Length,
+            MaxSeries = Failovers.Length,
         },
         Counter("handovers", "Masters that handed over to a replica.", cluster => cluster.MasterChanges[(int)MasterChange.Handover]),
         Counter("writes_paused", "Time for which masters paused writes to stay within their memory.", cluster =>
             (long)Math.Ceiling(cluster.Memory.Paused.TotalSeconds)) with { Unit = "s" },
-        Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Memory.GivenUp),
+        Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Memory.AbortedCopies),
         new("slotwise.cluster.disconnections", null, "Connections that a memory safeguard has closed.", (cluster, _) =>
             Disconnections.Select(one => ((string?)one.Cause, cluster.Interventions[(int)one.Kind])))
         {
             IsCounter = true,
             Label = "cause",
-            Width = Disconnections.Length,
+            MaxSeries = Disconnections.Length,
         },
-        ByShard("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
-        ByShard("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),
-        ByShard("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),
-        ByShard("memory_fragmented", "The most that a server of a shard loses to fragmentation.", one =>
+        ShardGauge("replication_lag", "What the slowest replica of a shard lacks.", shard => shard.Lag),
+        ShardGauge("memory_used", "Memory that the master of a shard uses.", shard => shard.UsedMemory),
+        ShardGauge("memory_limit", "Memory that the master of a shard may use.", shard => shard.MemoryLimit),
+        ShardGauge("memory_fragmented", "The most that a server of a shard loses to fragmentation.", one =>
             one.Fragmentation),
         new("slotwise.cluster.not_whole", "s",
             "Time since all slots were served and all servers were ready; 0 while they are.", (cluster, now) =>
-            [(null, cluster.NotWholeSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
+            [(null, cluster.DegradedSince is { } since ? Math.Max(1, (long)(now - since).TotalSeconds) : 0)]),
         new("slotwise.cluster.archive_lag", "s", "Age of the newest second that is known to be in the store.",
             (cluster, _) => cluster.ArchiveLag is { } lag ? [(null, (long)lag.Length.TotalSeconds)] : []),
         new("slotwise.cluster.archive_base_age", "s", "Age of the oldest base that the newest second needs.",
@@ -90,7 +90,7 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         new("slotwise.cluster.keys_lost_age", "s", "Time since a shard last lost keys.", (cluster, now) =>
             cluster.KeysLostAt is { } lost ? [(null, (long)(now - lost).TotalSeconds)] : []),
         new("slotwise.cluster.keys_lost_slots", null, "Slots that last lost keys.", (cluster, _) =>
-            cluster.LostSlots is { } slots && $"{slots}" is { Length: <= LongestLabel } text
+            cluster.LostSlots is { } slots && $"{slots}" is { Length: <= MaxLabelLength } text
                 ? [(text, slots.Count)]
                 : [])
         {
@@ -98,11 +98,11 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         },
         new("slotwise.cluster.follow_lag", "s", "Age of the oldest write of the source that may be missing.",
             (cluster, _) => cluster.FollowLag is { } lag ? [(null, (long)lag.TotalSeconds)] : []),
-        OfFollower("pending", "Writes of the source that are not applied.", one => one.LagBytes) with { Unit = Bytes },
-        OfFollower("phase", "0 checking, 1 copying, 2 streaming, 3 scanning, more switching over.", one =>
+        FollowerGauge("pending", "Writes of the source that are not applied.", one => one.LagBytes) with { Unit = Bytes },
+        FollowerGauge("phase", "0 checking, 1 copying, 2 streaming, 3 scanning, more switching over.", one =>
             (int)one.Phase),
-        OfFollower("keys_left", "Keys that the running copies still lack.", one => one.TotalKeys - one.CopiedKeys),
-        OfFollower("recopies", "Times that slots were copied again.", one => one.Recopies) with { IsCounter = true },
+        FollowerGauge("keys_left", "Keys that the running copies still lack.", one => one.TotalKeys - one.CopiedKeys),
+        FollowerGauge("recopies", "Times that slots were copied again.", one => one.Recopies) with { IsCounter = true },
     ];
 
     public bool IsCounter { get; init; }
@@ -111,19 +111,19 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     public string? Label { get; init; }
 
     /// <summary>How many series a cluster has at most, or a shard if <see cref="IsByShard"/>.</summary>
-    public int Width { get; init; } = 1;
+    public int MaxSeries { get; init; } = 1;
 
     public bool IsByShard => Label == ShardLabel;
 
-    static ClusterSeries Gauge(string name, string help, Func<ClusterFigures, long> read) => new($"slotwise.cluster.{name}", null, help, (cluster, _) => [(null, read(cluster))]);
+    static ClusterSeries Gauge(string name, string help, Func<ClusterMetricValues, long> read) => new($"slotwise.cluster.{name}", null, help, (cluster, _) => [(null, read(cluster))]);
 
-    static ClusterSeries Counter(string name, string help, Func<ClusterFigures, long> read) => Gauge(name, help, read) with { IsCounter = true };
+    static ClusterSeries Counter(string name, string help, Func<ClusterMetricValues, long> read) => Gauge(name, help, read) with { IsCounter = true };
 
-    static ClusterSeries OfFollower(string name, string help, Func<FollowReport, long> read) =>
+    static ClusterSeries FollowerGauge(string name, string help, Func<FollowReport, long> read) =>
         new($"slotwise.cluster.follow_{name}", null, help,
             (cluster, _) => cluster.Follower is { } report ? [(null, read(report))] : []);
 
-    static ClusterSeries ByShard(string name, string help, Func<ShardFigures, long?> read) =>
+    static ClusterSeries ShardGauge(string name, string help, Func<ShardMetricValues, long?> read) =>
         new($"slotwise.cluster.{name}", Bytes, help, (cluster, _) =>
             from shard in cluster.Shards
             let value = read(shard)

@@ -11,20 +11,20 @@ public static class AddressWarnings
 {
     public static IReadOnlyList<(string Reason, string Message)> Find(ClusterView view) =>
         view.Observation.Published is { } published
-            ? [.. published.Reachable.SelectMany(way => FindMisleading(view, published, way)), .. FindUncertified(view)]
+            ? [.. published.Reachable.SelectMany(entry => FindMisleading(view, published, entry)), .. FindNotInCertificate(view)]
             : [];
 
-    static IEnumerable<(string, string)> FindMisleading(ClusterView view, PublishedRoutes published, GatewayRoute way)
+    static IEnumerable<(string, string)> FindMisleading(ClusterView view, PublishedRoutes published, GatewayRoute entry)
     {
-        if (view.Observation.Gateway.CheckOf(published.Ask(way)) is not { IsLasting: true } check)
+        if (view.Observation.Gateway.CheckOf(published.ProbeFor(entry)) is not { IsPersistent: true } check)
         {
             return [];
         }
 
-        var service = $"Service {ExternalServices.NameOf(view.Observation.Key.Name, way)}";
-        var balancer = Routes.BalancerOf(Routes.Of(view).FirstOrDefault(route => route.Way.Pod == way.Pod)?.Service);
+        var service = $"Service {ExternalServices.NameOf(view.Observation.Key.Name, entry)}";
+        var balancer = Routes.BalancerOf(Routes.Of(view).FirstOrDefault(route => route.Entry.Pod == entry.Pod)?.Service);
         var right = balancer is null ? "the nodes" : $"{balancer} ({service})";
-        var subject = $"{check.Question.Address}, the address for {Route.TargetOf(way)},";
+        var subject = $"{check.Probe.Address}, the address for {Route.TargetOf(entry)},";
         var remedy = view.Spec.Access!.Hostname is { } name
             ? $"make the name lead to {right}, or correct spec.access.hostname, which is {name}"
             : check.Result == RouteResult.UnknownName
@@ -33,22 +33,22 @@ public static class AddressWarnings
         return check.Result switch
         {
             RouteResult.UnknownName => [("HostnameNotResolved", $"{subject} does not resolve: {remedy}")],
-            RouteResult.OtherAnswer => [("WrongPod", $"{subject} leads to {Reached(published, check)}: {remedy}")],
+            RouteResult.UnexpectedReply => [("WrongPod", $"{subject} leads to {DescribeReached(published, check)}: {remedy}")],
             _ => [],
         };
     }
 
-    static string Reached(PublishedRoutes published, RouteCheck check)
+    static string DescribeReached(PublishedRoutes published, RouteCheck check)
     {
-        var reached = published.Settings.Routes.FirstOrDefault(way =>
-            check.Answer.Contains(published.Settings.MarkOf(way), StringComparison.Ordinal));
+        var reached = published.Settings.Routes.FirstOrDefault(entry =>
+            check.Reply.Contains(published.Settings.RouteIdOf(entry), StringComparison.Ordinal));
         return reached is { Pod: { } pod } ? $"pod {pod}"
             : reached is not null ? "any pod"
-            : check.Answer.Length > 0 ? "another RedisCluster"
+            : check.Reply.Length > 0 ? "another RedisCluster"
             : "another program";
     }
 
-    static List<(string, string)> FindUncertified(ClusterView view)
+    static List<(string, string)> FindNotInCertificate(ClusterView view)
     {
         if (view.Observation.Published is not { Settings.Tls: { } tls } published || view.Spec.Tls is not { } spec)
         {
@@ -58,15 +58,15 @@ public static class AddressWarnings
         var remedy = spec.CertManager is null
             ? $"put one with that name into Secret {spec.SecretName}, or set spec.access.hostname to a name that it has"
             : "cert-manager is asked for one with that name";
-        return view.Lasting.GetOrDerive<List<(string, string)>>(nameof(AddressWarnings), published.Stamp, () =>
+        return view.Cache.GetOrCompute<List<(string, string)>>(nameof(AddressWarnings), published.Stamp, () =>
         {
             using var certificate = X509Certificate2.CreateFromPem(tls.Certificate);
             return
             [
-                .. from way in published.Reachable
-                   where Uri.CheckHostName(way.Host) == UriHostNameType.Unknown
-                       || !certificate.MatchesHostname(way.Host!, allowCommonName: false)
-                   let subject = $"{way.Host}, the address for {Route.TargetOf(way)}"
+                .. from entry in published.Reachable
+                   where Uri.CheckHostName(entry.Host) == UriHostNameType.Unknown
+                       || !certificate.MatchesHostname(entry.Host!, allowCommonName: false)
+                   let subject = $"{entry.Host}, the address for {Route.TargetOf(entry)}"
                    select ("NotInCertificate", $"the certificate is not valid for {subject}: {remedy}"),
             ];
         });

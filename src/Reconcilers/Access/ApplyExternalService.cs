@@ -32,7 +32,7 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
                     "NodePortTaken")
                 : StepOutcome.Refused(
                     $"the Service for {Target} was refused ({e.Message}): {Remedy(e)}", "ServiceRefused");
-            return outcome with { MayChange = true };
+            return outcome with { RetriesEveryReconcile = true };
         }
     }
 
@@ -49,7 +49,7 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Applies(view, Desired) with { Reason = "spec.access" }];
+        [this.AsApply(view, Desired) with { Reason = "spec.access" }];
 
     string Remedy(KubernetesApiException e) =>
         ServiceRefusals.RemedyFor(e) is { } remedy ? remedy

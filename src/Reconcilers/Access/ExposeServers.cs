@@ -36,28 +36,28 @@ public static class ExposeServers
     static GatewaySettings? Settings(ClusterView view)
     {
         var (seen, tls) = (view.Observation, TlsState.Of(view));
-        var password = Credentials.InUse(seen.CredentialsSecret, GatewaySettings.User);
-        if (password is null || Protection.FindPending(view) is not null)
+        var password = Credentials.CurrentPassword(seen.CredentialsSecret, GatewaySettings.User);
+        if (password is null || ExposureProtection.FindPending(view) is not null)
         {
             return null;
         }
 
-        IReadOnlyList<GatewayRoute> ways = [.. Routes.Of(view).Select(route => route.Way)];
+        IReadOnlyList<GatewayRoute> entries = [.. Routes.Of(view).Select(route => route.Entry)];
         var (name, uid) = (seen.Key, seen.Cluster.Metadata.Uid!);
         var needsLogin = view.Spec.Auth is { Enabled: true };
-        var settings = new GatewaySettings(name.Namespace, name.Name, uid, password, ways, RequiresLogin: needsLogin);
+        var settings = new GatewaySettings(name.Namespace, name.Name, uid, password, entries, RequiresLogin: needsLogin);
 
         // The gateway takes TLS from the servers' configuration file, which has TLS once every server does.
-        if (tls.NextConfig()?.Settings is not { } shown)
+        if (tls.NextConfig()?.Settings is not { } presented)
         {
             return settings;
         }
 
         // Servers see only the gateway's certificate, so the gateway must verify clients once the spec demands it.
         var mode = view.Spec.Tls?.Mode ?? TlsMode.Optional;
-        var clients = view.Spec.Tls?.ClientCertificates ?? shown.ClientCertificates;
-        var roots = clients == ClientCertificates.None ? tls.Stored.AllRoots : tls.Stored.RootsOfClients;
-        return tls.Stored.Find(shown.Certificate) is var (certificate, key)
+        var clients = view.Spec.Tls?.ClientCertificates ?? presented.ClientCertificates;
+        var roots = clients == ClientCertificates.None ? tls.Stored.AllRoots : tls.Stored.ClientRoots;
+        return tls.Stored.Find(presented.Certificate) is var (certificate, key)
             ? settings with { Tls = new(certificate, key, roots, mode, clients) }
             : null;
     }
@@ -79,15 +79,15 @@ public static class ExposeServers
         var cluster = view.Observation.Cluster;
         foreach (var route in Routes.Of(view).Where(route => route.Service?.Metadata.DeletionTimestamp is null))
         {
-            if (route.Service is { } live && view.Lasting.GetOrDerive(
+            if (route.Service is { } live && view.Cache.GetOrCompute(
                 $"Service {route.ServiceName}",
                 (live.Metadata.Uid, live.Metadata.ResourceVersion),
-                () => ObjectApplier.IsApplied(ExternalServices.Build(cluster, route.Way), live)))
+                () => ObjectApplier.IsApplied(ExternalServices.Build(cluster, route.Entry), live)))
             {
                 continue;
             }
 
-            var desired = ExternalServices.Build(cluster, route.Way);
+            var desired = ExternalServices.Build(cluster, route.Entry);
             yield return route.Service is { } other && NeedsOtherClass(desired, other)
                 ? Delete(other)
                 : new ApplyExternalService(desired, route.Target, cluster.Metadata.Uid!);
@@ -102,13 +102,13 @@ public static class ExposeServers
         desired.Spec!.LoadBalancerClass is { } wanted
         && live.Spec?.Type == desired.Spec.Type
         && live.Spec?.LoadBalancerClass != wanted
-        && !ObjectApplier.IsMadeFrom(desired, live);
+        && !ObjectApplier.WasAppliedFrom(desired, live);
 
     static IEnumerable<IStep> DeleteSurplusServices(ClusterView view)
     {
         var wanted = new SortedSet<string>(Routes.Of(view).Select(route => route.ServiceName), StringComparer.Ordinal);
         return from service in view.Observation.Objects.Services
-               where ExternalServices.IsOne(service) && view.IsOurs(service)
+               where ExternalServices.IsExternal(service) && view.IsOurs(service)
                where service.Metadata.DeletionTimestamp is null && !wanted.Contains(service.Metadata.Name!)
                select Delete(service);
     }
@@ -136,7 +136,7 @@ public static class ExposeServers
         if (seen.Gateway.IsRead && Image(view) is { } image)
         {
             var deployment = GatewayObjects.BuildDeployment(seen.Cluster, image);
-            foreach (var step in Deployments.Keep(seen, deployment, seen.Gateway.Deployment))
+            foreach (var step in Deployments.EnsureApplied(seen, deployment, seen.Gateway.Deployment))
             {
                 yield return step;
             }

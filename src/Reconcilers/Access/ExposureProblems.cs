@@ -10,22 +10,22 @@ namespace Slotwise.Reconcilers.Access;
 public static class ExposureProblems
 {
     /// <summary>How long to wait for a load balancer. Cloud providers take up to three minutes.</summary>
-    static readonly TimeSpan BalancedWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan LoadBalancerTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a gateway pod may take to start, including a new node and the image pull.</summary>
-    static readonly TimeSpan StartedWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>The requeue interval. Watches report every change, so it only detects expired timeouts.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(15);
 
     /// <summary>Returns the problems as waits and refusals, without any steps.</summary>
-    public static RuleResult Find(ClusterView view) => view.GetOrDerive(
+    public static RuleResult Find(ClusterView view) => view.GetOrCompute(
         nameof(ExposureProblems),
         view => RuleResult.Join(
         [
             FindSharedAddresses(view),
-            Protection.FindPending(view) is { } pending
-                ? Local(new Wait("AwaitingProtection", $"the cluster is not exposed yet: {pending}", Slow))
+            ExposureProtection.FindPending(view) is { } pending
+                ? NonBlocking(new Wait("AwaitingProtection", $"the cluster is not exposed yet: {pending}", RequeueDelay))
                 : FindStoppedGateway(view),
             .. Routes.Of(view).Select(route => FindMissingAddress(view, route)),
             FindOutdatedGateway(view),
@@ -40,10 +40,10 @@ public static class ExposureProblems
         return RuleResult.Of(
         [
             .. from route in Routes.Of(view)
-               where route.Way.Host is not null
-               orderby route.Way.Pod is null
-               let wanted = name is null ? null : ExternalServices.Fill(name, view.Observation.Key.Name, route.Way)
-               group route.Target by new RedisEndpoint(wanted ?? route.Way.Host!, route.Way.Port) into sharing
+               where route.Entry.Host is not null
+               orderby route.Entry.Pod is null
+               let wanted = name is null ? null : ExternalServices.ExpandPodName(name, view.Observation.Key.Name, route.Entry)
+               group route.Target by new RedisEndpoint(wanted ?? route.Entry.Host!, route.Entry.Port) into sharing
                where sharing.Count() > 1
                let more = sharing.Count() > 2 ? $" and {sharing.Count() - 2} more" : ""
                let who = string.Join(more.Length == 0 ? " and " : ", ", sharing.Take(2))
@@ -57,13 +57,13 @@ public static class ExposureProblems
         if (route.Service is not { Metadata.DeletionTimestamp: null } service)
         {
             var state = route.Service is null ? "does not exist yet" : "is being deleted, and is then created again";
-            return Local(new Wait("AddressPending", $"{subject} {state}", Slow));
+            return NonBlocking(new Wait("AddressPending", $"{subject} {state}", RequeueDelay));
         }
 
         if (view.Spec.Access!.Type != AccessType.LoadBalancer)
         {
-            return route.Way.Host is null
-                ? Local(new Wait("AddressPending", $"{subject} has no ready node to forward its traffic yet", Slow))
+            return route.Entry.Host is null
+                ? NonBlocking(new Wait("AddressPending", $"{subject} has no ready node to forward its traffic yet", RequeueDelay))
                 : RuleResult.Nothing;
         }
 
@@ -72,8 +72,8 @@ public static class ExposureProblems
             + "Check spec.access.loadBalancerClass and the cloud's quota, or set spec.access.type to NodePort. "
             + "On k3s and k3d, set spec.access.firstLoadBalancerPort";
         return Routes.BalancerOf(service) is not null ? RuleResult.Nothing
-            : PendingSince(view, service) + BalancedWithin > view.Observation.At
-                ? Local(new Wait("LoadBalancerPending", message, Slow))
+            : PendingSince(view, service) + LoadBalancerTimeout > view.Observation.At
+                ? NonBlocking(new Wait("LoadBalancerPending", message, RequeueDelay))
                 : RuleResult.Refuse("LoadBalancerPending", message);
     }
 
@@ -117,7 +117,7 @@ public static class ExposureProblems
         var failures = gateway.Pods.Except(gateway.ReadyPods).Select(pod => Explain(seen, pod, image)).OfType<string>();
         return failures.FirstOrDefault() is { } failure ? RuleResult.Refuse("GatewayFailing", failure)
             : gateway.ReadyPods.Any() ? RuleResult.Nothing
-            : Local(new Wait("GatewayStarting", $"no pod of Deployment {name} is ready yet", Slow));
+            : NonBlocking(new Wait("GatewayStarting", $"no pod of Deployment {name} is ready yet", RequeueDelay));
     }
 
     /// <summary>Explains an unready gateway pod; null if it is starting, or has no server to reach yet.</summary>
@@ -132,7 +132,7 @@ public static class ExposureProblems
                 + "correct spec.access.gateway.image, or add its Secret to spec.imagePullSecrets";
         }
 
-        var isLate = pod.Metadata.CreationTimestamp + StartedWithin <= seen.At;
+        var isLate = pod.Metadata.CreationTimestamp + StartTimeout <= seen.At;
         var isStuck = status?.Phase == "Pending" || (status?.Phase == "Running" && seen.Members.Any());
         return waiting is not null || (isLate && isStuck)
             ? $"gateway pod {name} is not ready ({waiting ?? status?.Phase}): see why with kubectl describe pod {name} "
@@ -145,14 +145,14 @@ public static class ExposureProblems
         var (published, gateway) = (view.Observation.Published, view.Observation.Gateway);
         var behind =
             from pod in gateway.ReadyPods
-            let check = published is null ? null : gateway.CheckOf(published.Ask(pod))
-            where check?.Result == RouteResult.OtherAnswer
+            let check = published is null ? null : gateway.CheckOf(published.ProbeFor(pod))
+            where check?.Result == RouteResult.UnexpectedReply
             let message = $"gateway pod {pod.Metadata.Name} has not read its new settings"
-            select check.IsLasting
-                ? new Wait("Publishing", $"{message}: if that lasts for two minutes, see its log", Slow)
+            select check.IsPersistent
+                ? new Wait("Publishing", $"{message}: if that lasts for two minutes, see its log", RequeueDelay)
                 : new Wait("Publishing", $"{message} yet", TimeSpan.FromSeconds(1));
-        return behind.FirstOrDefault() is { } wait ? Local(wait) : RuleResult.Nothing;
+        return behind.FirstOrDefault() is { } wait ? NonBlocking(wait) : RuleResult.Nothing;
     }
 
-    static RuleResult Local(Wait wait) => RuleResult.Of(wait with { IsLocal = true });
+    static RuleResult NonBlocking(Wait wait) => RuleResult.Of(wait with { IsLocal = true });
 }

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Access;
 static class RefreshGateways
 {
     /// <summary>The delay before another refresh, as the kubelet may still have had the old Secret.</summary>
-    static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(3);
 
     public static IEnumerable<IStep> Plan(ClusterObservation seen) =>
         from pod in seen.Gateway.Pods
@@ -18,18 +18,18 @@ static class RefreshGateways
         let what = $"refresh the files of {pod.Metadata.Name}"
         select new AnnotatePod(
             ObjectReference.Of(pod),
-            FileRequest.Files.To(new(seen.Published!.Stamp, seen.At)),
+            FileSyncRequest.Files.To(new(seen.Published!.Stamp, seen.At)),
             what,
             new(StepResult.Done, what));
 
     /// <summary>Whether to refresh a pod: for a while if it reports old settings, once if unresponsive.</summary>
     static bool IsDue(ClusterObservation seen, PublishedRoutes published, V1Pod pod)
     {
-        var told = published.ToldAt(pod);
-        return !seen.Gateway.ReadyPods.Contains(pod) ? told is null : seen.Gateway.CheckOf(published.Ask(pod)) switch
+        var refreshedAt = published.SyncRequestedAt(pod);
+        return !seen.Gateway.ReadyPods.Contains(pod) ? refreshedAt is null : seen.Gateway.CheckOf(published.ProbeFor(pod)) switch
         {
-            { Result: RouteResult.OtherAnswer, IsLasting: false } => !(told + AgainAfter > seen.At),
-            { Result: RouteResult.OtherAnswer or RouteResult.NoAnswer } => told is null,
+            { Result: RouteResult.UnexpectedReply, IsPersistent: false } => !(refreshedAt + RetryDelay > seen.At),
+            { Result: RouteResult.UnexpectedReply or RouteResult.NoReply } => refreshedAt is null,
             _ => false,
         };
     }

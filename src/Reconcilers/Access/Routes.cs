@@ -11,7 +11,7 @@ public static class Routes
     /// Returns the bootstrap route, for clients' first connections, and one route for each pod. A pod gets its route
     /// before it exists, as a load balancer takes minutes, and keeps it until the pod is gone.
     /// </summary>
-    public static IReadOnlyList<Route> Of(ClusterView view) => view.GetOrDerive(nameof(Routes), Find);
+    public static IReadOnlyList<Route> Of(ClusterView view) => view.GetOrCompute(nameof(Routes), Find);
 
     /// <summary>The routes of the pods that the spec asks for.</summary>
     public static IEnumerable<GatewayRoute> Wanted(ClusterView view) =>
@@ -38,16 +38,16 @@ public static class Routes
             where shard is not null
             from ordinal in Enumerable.Range(0, Math.Min(set.Spec?.Replicas ?? 0, MaxPods))
             select (Shard: shard.Value, Ordinal: ordinal));
-        var ways = existing.Where(pod => pod.Ordinal < MaxPods)
+        var entries = existing.Where(pod => pod.Ordinal < MaxPods)
             .Select(pod => ExternalServices.RouteTo(name, pod.Shard, pod.Ordinal))
             .Union(Wanted(view))
-            .Append(ExternalServices.FirstRoute);
+            .Append(ExternalServices.BootstrapRoute);
         return
         [
-            .. from way in ways
-               orderby way.ListenPort
-               let service = services.GetValueOrDefault(ExternalServices.NameOf(name, way))
-               select new Route(WithAddress(view, way, service), ExternalServices.NameOf(name, way), service),
+            .. from entry in entries
+               orderby entry.ListenPort
+               let service = services.GetValueOrDefault(ExternalServices.NameOf(name, entry))
+               select new Route(WithAddress(view, entry, service), ExternalServices.NameOf(name, entry), service),
         ];
     }
 
@@ -55,25 +55,25 @@ public static class Routes
     /// Returns the route with its external address. A hostname is published only once the Service has an address. While
     /// a former NodePort Service waits for its load balancer, clients keep using the node port.
     /// </summary>
-    static GatewayRoute WithAddress(ClusterView view, GatewayRoute way, V1Service? service)
+    static GatewayRoute WithAddress(ClusterView view, GatewayRoute entry, V1Service? service)
     {
         var (seen, access) = (view.Observation, view.Spec.Access!);
-        var name = access.Hostname is { } text ? ExternalServices.Fill(text, seen.Key.Name, way) : null;
-        var before = seen.Published?.Find(way.Pod);
+        var name = access.Hostname is { } text ? ExternalServices.ExpandPodName(text, seen.Key.Name, entry) : null;
+        var before = seen.Published?.Find(entry.Pod);
         var nodePort = service?.Metadata.DeletionTimestamp is null ? service?.Spec?.Ports?[0].NodePort : null;
         if (access.Type == AccessType.LoadBalancer)
         {
             // One hostname for all pods would cause redirect loops, unless their ports differ.
             var own = name == access.Hostname && access.FirstLoadBalancerPort is null ? null : name;
             var balancer = BalancerOf(service);
-            return balancer is not null ? way with { Host = own ?? balancer, Port = service!.Spec!.Ports![0].Port }
+            return balancer is not null ? entry with { Host = own ?? balancer, Port = service!.Spec!.Ports![0].Port }
                 : before is not null && before.Port == nodePort ? before
-                : way;
+                : entry;
         }
 
-        return nodePort is not null && (name ?? ChooseNodeAddress(view, way, before)) is { } host
-            ? way with { Host = host, Port = nodePort.Value }
-            : way;
+        return nodePort is not null && (name ?? ChooseNodeAddress(view, entry, before)) is { } host
+            ? entry with { Host = host, Port = nodePort.Value }
+            : entry;
     }
 
     /// <summary>Returns the IP or hostname of the Service's load balancer; null while it has none.</summary>
@@ -87,7 +87,7 @@ public static class Routes
     /// Returns the address of the node to publish for a NodePort route. The pod's own node is preferred: if that node
     /// is lost, so is the server, and clients learn of its successor. Otherwise the address is kept while it works.
     /// </summary>
-    static string? ChooseNodeAddress(ClusterView view, GatewayRoute way, GatewayRoute? before)
+    static string? ChooseNodeAddress(ClusterView view, GatewayRoute entry, GatewayRoute? before)
     {
         var (seen, gateway) = (view.Observation, view.Observation.Gateway);
         if (!gateway.IsRead && before is not null)
@@ -99,21 +99,21 @@ public static class Routes
             ? gateway.Nodes.Where(node => gateway.ReadyPods.Any(pod => pod.Spec?.NodeName == node.Name))
             : seen.Nodes.Union(gateway.Nodes);
         var nodes = candidates.Where(node => node is { IsReady: true, Address: not null }).ToList();
-        var own = seen.Pods.FirstOrDefault(pod => pod.Name == way.Pod)?.NodeName;
+        var own = seen.Pods.FirstOrDefault(pod => pod.Name == entry.Pod)?.NodeName;
         var chosen = nodes.Find(node => node.Name == own)
             ?? nodes.Find(node => node.Address == before?.Host)
-            ?? (nodes.Count == 0 ? null : nodes[way.ListenPort % nodes.Count]);
+            ?? (nodes.Count == 0 ? null : nodes[entry.ListenPort % nodes.Count]);
         return chosen?.Address ?? before?.Host;
     }
 }
 
 /// <summary>One route by which external clients reach the cluster.</summary>
-/// <param name="Way">The route's entry in the gateway's settings.</param>
+/// <param name="Entry">The route's entry in the gateway's settings.</param>
 /// <param name="Service">The route's Service; null while it does not exist.</param>
-public sealed record Route(GatewayRoute Way, string ServiceName, V1Service? Service)
+public sealed record Route(GatewayRoute Entry, string ServiceName, V1Service? Service)
 {
     /// <summary>What the route leads to, for messages.</summary>
-    public string Target => TargetOf(Way);
+    public string Target => TargetOf(Entry);
 
-    public static string TargetOf(GatewayRoute way) => way.Pod is { } pod ? $"pod {pod}" : "the first connection";
+    public static string TargetOf(GatewayRoute entry) => entry.Pod is { } pod ? $"pod {pod}" : "the first connection";
 }

@@ -13,10 +13,10 @@ public static class WaitForAddresses
     /// How long to wait for a new address to pass its probe. Clouds report a load balancer minutes before it works, but
     /// a firewall may block the operator from some addresses permanently, and that must not stop all changes.
     /// </summary>
-    static readonly TimeSpan WorksWithin = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan ProbeTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>The requeue interval. Watches and probes report changes, so it only detects the timeout.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(15);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -27,18 +27,18 @@ public static class WaitForAddresses
         }
 
         var isBehind = gateway.ReadyPods.Any(pod =>
-            gateway.CheckOf(published.Ask(pod))?.Result is RouteResult.NotAskedYet or RouteResult.OtherAnswer);
-        var canCheck = published.Reachable.Any(way => Check(way) == RouteResult.Confirmed);
+            gateway.CheckOf(published.ProbeFor(pod))?.Result is RouteResult.NotProbedYet or RouteResult.UnexpectedReply);
+        var canCheck = published.Reachable.Any(entry => Check(entry) == RouteResult.Confirmed);
         var fresh = new SortedSet<string?>(
             from route in Routes.Of(view)
-            where route.Service?.Metadata.CreationTimestamp + WorksWithin > view.Observation.At
-            select route.Way.Pod,
+            where route.Service?.Metadata.CreationTimestamp + ProbeTimeout > view.Observation.At
+            select route.Entry.Pod,
             StringComparer.Ordinal);
-        var leftOut = Routes.Wanted(view).FirstOrDefault(wanted => published.Find(wanted.Pod) is not { } way
-            || (fresh.Contains(way.Pod) && (isBehind || (canCheck && Check(way) != RouteResult.Confirmed))));
+        var leftOut = Routes.Wanted(view).FirstOrDefault(wanted => published.Find(wanted.Pod) is not { } entry
+            || (fresh.Contains(entry.Pod) && (isBehind || (canCheck && Check(entry) != RouteResult.Confirmed))));
         var message = $"no slot moves and no pod is replaced until clients outside can reach {leftOut?.Pod}";
-        return leftOut is null ? RuleResult.Nothing : RuleResult.Of(new Wait("AwaitingAddress", message, Slow));
+        return leftOut is null ? RuleResult.Nothing : RuleResult.Of(new Wait("AwaitingAddress", message, RequeueDelay));
 
-        RouteResult? Check(GatewayRoute way) => gateway.CheckOf(published.Ask(way))?.Result;
+        RouteResult? Check(GatewayRoute entry) => gateway.CheckOf(published.ProbeFor(entry))?.Result;
     }
 }

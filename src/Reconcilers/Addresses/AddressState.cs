@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Addresses;
 public sealed class AddressState
 {
     /// <summary>How long a cluster bus ping may go unanswered before the server counts as unreachable.</summary>
-    static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(2);
 
     readonly ClusterView _view;
 
@@ -22,7 +22,7 @@ public sealed class AddressState
         File = StartAddresses.Of(view.ConfigMap) is var file && file.ClusterUid == seen.ServersUid
             ? file
             : StartAddresses.Of(map: null);
-        IsWanted = view.Spec.AnnouncesServices && ScriptState.Of(view).KnowServices;
+        IsWanted = view.Spec.AnnouncesServices && ScriptState.Of(view).SupportsServices;
         Canary = IsWanted && !File.AreAnnounced && view.HadAllSlotsAssigned ? DescribeCanary() : null;
     }
 
@@ -59,7 +59,7 @@ public sealed class AddressState
     }
 
     public static AddressState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(AddressState), view => new AddressState(view));
+        view.GetOrCompute(nameof(AddressState), view => new AddressState(view));
 
     /// <summary>Returns the cluster IP of a member's Service; null if its pod has none.</summary>
     public string? ServiceOf(Member member) => Services.GetValueOrDefault(member.Pod.Name)?.Spec!.ClusterIP;
@@ -68,7 +68,7 @@ public sealed class AddressState
     public bool MayAnnounce(Member member) =>
         ServiceOf(member) is { } address
         && File.ByPod.GetValueOrDefault(member.Pod.Name) == address
-        && !_view.Observation.UnreachedServices.ContainsKey(member.Id);
+        && !_view.Observation.UnreachableServices.ContainsKey(member.Id);
 
     public bool IsUsed(string address) =>
         _view.Members.Any(member => member.AnnouncedAddress == address || member.Server.Info.MasterHost == address);
@@ -78,11 +78,11 @@ public sealed class AddressState
     /// A network that masquerades Service traffic blocks the bus, as the NetworkPolicy admits only the cluster's pods.
     /// </summary>
     public string? FindUnansweredPing(Member member, TimeSpan within) => (
-        from witness in IsPinged(member) ? _view.Members : []
-        let line = witness.Server.NodeTable.Find(member.Id)
-        where witness != member && line is { PingSentMs: > 0 }
-        where witness.Server.Info.ClockMilliseconds - line.PingSentMs > within.TotalMilliseconds
-        select $"was not reached by the gossip of {witness} at {line.Ip}:{line.BusPort}").FirstOrDefault();
+        from observer in IsPinged(member) ? _view.Members : []
+        let line = observer.Server.NodeTable.Find(member.Id)
+        where observer != member && line is { PingSentMs: > 0 }
+        where observer.Server.Info.ClockMilliseconds - line.PingSentMs > within.TotalMilliseconds
+        select $"was not reached by the gossip of {observer} at {line.Ip}:{line.BusPort}").FirstOrDefault();
 
     bool IsPinged(Member member) => _view.Tables.Any(table => table.Find(member.Id) is { PingSentMs: > 0 });
 
@@ -93,14 +93,14 @@ public sealed class AddressState
             "spec.announce",
             nameof(AnnouncedAddresses.ServiceAddresses),
             servers,
-            [.. _view.Members.Where(member => ServiceOf(member) is not { } address || !member.IsSettledAt(address))],
+            [.. _view.Members.Where(member => ServiceOf(member) is not { } address || !member.IsAnnouncedAt(address))],
             first => AnnounceAddress.Of(first, MayAnnounce(first) ? ServiceOf(first) : null))
         {
             IsDue = servers.Count > 0,
 
             // Every server pings every other one within half of cluster-node-timeout.
-            Watch = (RedisConfig.NodeTimeout(_view.Spec) / 2) + (2 * AnswersWithin),
-            FindHarm = first => FindUnansweredPing(first, AnswersWithin),
+            ObservationPeriod = (RedisConfig.NodeTimeout(_view.Spec) / 2) + (2 * PingTimeout),
+            FindHarm = first => FindUnansweredPing(first, PingTimeout),
         };
     }
 }

@@ -12,19 +12,19 @@ namespace Slotwise.Reconcilers.Addresses;
 public static class AnnounceAddresses
 {
     /// <summary>How long a Service may take to route to its pod. Nodes usually need less than a second.</summary>
-    static readonly TimeSpan LeadsWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RoutingTimeout = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
     {
         var state = AddressState.Of(view);
-        var isGivenUp = InvalidSpec.Of(view).Count == 0 && (!state.IsWanted || state.Canary?.Refuse(view) is not null);
-        return RuleResult.Join(view.Members.Select(member => Plan(view, member, isGivenUp)));
+        var isAbandoned = InvalidSpec.Of(view).Count == 0 && (!state.IsWanted || state.Canary?.Refuse(view) is not null);
+        return RuleResult.Join(view.Members.Select(member => Plan(view, member, isAbandoned)));
     }
 
-    static RuleResult Plan(ClusterView view, Member member, bool isGivenUp)
+    static RuleResult Plan(ClusterView view, Member member, bool isAbandoned)
     {
         var state = AddressState.Of(view);
-        var service = isGivenUp ? null : state.ServiceOf(member);
+        var service = isAbandoned ? null : state.ServiceOf(member);
         if (member.AnnouncedAddress != member.Address && member.AnnouncedAddress != service)
         {
             return RuleResult.Of([AnnounceAddress.Of(member, service: null)]);
@@ -32,19 +32,19 @@ public static class AnnounceAddresses
 
         // Skip a terminating pod, because new connections would disturb its handover.
         return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
-            : member.IsSettledAt(service) && !view.Observation.UnreachedServices.ContainsKey(member.Id)
-                ? ReportClosedBus(view, member) with { Waits = AwaitNews(view, member) }
-            : Settle(view, member, state.Services[member.Pod.Name]);
+            : member.IsAnnouncedAt(service) && !view.Observation.UnreachableServices.ContainsKey(member.Id)
+                ? ReportBlockedBus(view, member) with { Waits = AwaitGossip(view, member) }
+            : SwitchToService(view, member, state.Services[member.Pod.Name]);
     }
 
     /// <summary>
     /// Moves a server to its Service's address. Until then it gets no slots and is not promoted, because clients may
     /// not reach it.
     /// </summary>
-    static RuleResult Settle(ClusterView view, Member member, V1Service service)
+    static RuleResult SwitchToService(ClusterView view, Member member, V1Service service)
     {
         var (state, name) = (AddressState.Of(view), service.Metadata.Name);
-        var why = view.Observation.UnreachedServices.GetValueOrDefault(member.Id);
+        var why = view.Observation.UnreachableServices.GetValueOrDefault(member.Id);
         var isAtPod = member.AnnouncedAddress == member.Address;
         var age = new[] { member.Server.Info.Uptime, view.Observation.At - service.Metadata.CreationTimestamp }.Min();
         var message = why is null
@@ -52,10 +52,10 @@ public static class AnnounceAddresses
             : $"Service {name} does not route to {member} yet";
         var wait = new Wait("AwaitingService", message, view.IntervalAfter(age!.Value))
         {
-            HoldsReady = true,
+            BlocksReady = true,
             IsLocal = isAtPod,
         };
-        if (why is not null && age > LeadsWithin)
+        if (why is not null && age > RoutingTimeout)
         {
             var refusal = Refuse($"the operator does not reach {member} through Service {name} ({why})");
             return new RuleResult(isAtPod ? [] : [AnnounceAddress.Of(member, service: null)], [wait], [refusal]);
@@ -73,16 +73,16 @@ public static class AnnounceAddresses
         view.MemberAnnotations.All(recorded => recorded.Id != member.Id || recorded.PodUid == member.Pod.Uid);
 
     /// <summary>Delays Ready until all servers know the new address, because replicas reconnect then.</summary>
-    static Wait[] AwaitNews(ClusterView view, Member member) =>
-        view.Tables.Any(table => table.Find(member.Id) is { } line && !member.IsAt(line))
-            ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval) { HoldsReady = true }]
+    static Wait[] AwaitGossip(ClusterView view, Member member) =>
+        view.Tables.Any(table => table.Find(member.Id) is { } line && !member.MatchesAddress(line))
+            ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval) { BlocksReady = true }]
             : [];
 
     /// <summary>Reports a blocked cluster bus without a canary: new clusters have none, and networks change.</summary>
-    static RuleResult ReportClosedBus(ClusterView view, Member member) =>
+    static RuleResult ReportBlockedBus(ClusterView view, Member member) =>
         AddressState.Of(view) is { Canary: null } state
-        && member.Server.Info.Uptime > LeadsWithin
-        && state.FindUnansweredPing(member, LeadsWithin) is { } harm
+        && member.Server.Info.Uptime > RoutingTimeout
+        && state.FindUnansweredPing(member, RoutingTimeout) is { } harm
             ? RuleResult.Of([Refuse($"{member} {harm}")])
             : RuleResult.Nothing;
 
@@ -118,7 +118,7 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
         // A deleted Service's address must be dropped even if the fence cannot be lifted.
         if (!await context.TryLiftFencesAsync(Servers) && Service is not null)
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
         var answer = await context.ExecuteAsync(Server, _ => null, [command], cancellationToken);
@@ -130,5 +130,5 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         Service is not null && AddressState.Of(view).File.AreAnnounced
             ? []
-            : [this.Configures("spec.announce", "change the address that servers announce")];
+            : [this.AsConfigure("spec.announce", "change the address that servers announce")];
 }

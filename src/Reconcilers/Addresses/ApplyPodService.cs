@@ -12,7 +12,7 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
     /// <summary>
     /// The retry delay. Hundreds of Services may be rejected, and reconciles can be milliseconds apart.
     /// </summary>
-    static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>The cluster IP of the deleted Service, which clients know. It is reused if it is still free.</summary>
     public string? FormerAddress { get; init; }
@@ -39,7 +39,7 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
         {
             var message = $"spec.announce: Service {Desired.Metadata.Name} was refused ({e.Message}), so its server "
                 + $"announces the address of its pod: {remedy}, or set spec.announce to PodAddresses";
-            return StepOutcome.Refused(message, "ServiceRefused") with { StandsFor = AskAgainAfter };
+            return StepOutcome.Refused(message, "ServiceRefused") with { RetryAfter = RetryDelay };
         }
     }
 
@@ -54,5 +54,5 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Applies(view, Desired) with { Reason = "spec.announce" }];
+        [this.AsApply(view, Desired) with { Reason = "spec.announce" }];
 }

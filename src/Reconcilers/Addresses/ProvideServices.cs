@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Addresses;
 public static class ProvideServices
 {
     static readonly Wait NoService =
-        new("AwaitingService", "no pod has a Service yet", TimeSpan.FromSeconds(10)) { HoldsReady = true };
+        new("AwaitingService", "no pod has a Service yet", TimeSpan.FromSeconds(10)) { BlocksReady = true };
 
     public static RuleResult Plan(ClusterView view) => view.Spec.AnnouncesServices
         ? new RuleResult([.. Apply(view)], AddressState.Of(view).Services.Count == 0 ? [NoService] : [], [])
@@ -27,7 +27,7 @@ public static class ProvideServices
                      select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
         return from pod in wanted.Union(state.Services.Keys)
                let live = state.Services.GetValueOrDefault(pod)
-               where live is null || !view.Lasting.GetOrDerive(
+               where live is null || !view.Cache.GetOrCompute(
                    PodServices.NameOf(pod),
                    (live.Metadata.Uid, live.Metadata.ResourceVersion, hasModules),
                    () => ObjectApplier.IsApplied(PodServices.Build(cluster, pod, hasModules), live))
@@ -56,7 +56,7 @@ public static class ProvideServices
                 var unused = PodServices.Build(seen.Cluster, pod, view.HasModules, seen.At);
                 yield return new ApplyPodService(unused, seen.Cluster.Metadata.Uid!);
             }
-            else if (seen.At - since > ConfigMaps.FilesAreUpdatedWithin)
+            else if (seen.At - since > ConfigMaps.MaxFileSyncDelay)
             {
                 var (name, uid) = (service.Metadata.Name!, service.Metadata.Uid!);
                 yield return new DeleteObject<V1Service>(seen.Key.Namespace, name, uid);

@@ -11,15 +11,15 @@ public static class Autoscale
     public const int RetrySeconds = 300;
 
     /// <summary>The time after which a pod that does not exist is assumed to be rejected, as by a quota.</summary>
-    static readonly TimeSpan CreatedWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a new pod may take to run: long enough to provision a node.</summary>
-    static readonly TimeSpan RunsWithin = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// How long to wait for new shards to get their slots before adding more, in case a move is stuck.
     /// </summary>
-    static readonly TimeSpan FillsWithin = TimeSpan.FromMinutes(15);
+    static readonly TimeSpan FillTimeout = TimeSpan.FromMinutes(15);
 
     /// <param name="isSettled">Whether no other rule has anything to do.</param>
     public static RuleResult Plan(ClusterView view, bool isSettled) =>
@@ -34,45 +34,45 @@ public static class Autoscale
         var map = view.ConfigMap!.Metadata;
         if (view.Spec.Autoscaling is null)
         {
-            return recorded is not null && shards == seen.AskedShards ? new(map, null, "forget autoscaling") : null;
+            return recorded is not null && shards == seen.SpecShards ? new(map, null, "forget autoscaling") : null;
         }
 
         // A restore has checked that its keys fit the current shards, so their number must not change.
-        if (Demand.Of(view) is not { } demand || RestoreState.Of(view).WasClosed
-            || WriteState.Of(view).Now.IsRestoring)
+        if (ShardDemand.Of(view) is not { } demand || RestoreState.Of(view).WasLocked
+            || WriteState.Of(view).Current.IsRestoring)
         {
             return null;
         }
 
-        if (recorded?.Shards != shards || recorded.Asked != seen.AskedShards)
+        if (recorded?.Shards != shards || recorded.SpecShards != seen.SpecShards)
         {
-            var kept = recorded?.Shards == shards ? recorded with { Asked = seen.AskedShards } : null;
-            return new(map, kept ?? new(shards, seen.AskedShards, seen.At), "record the number of shards");
+            var kept = recorded?.Shards == shards ? recorded with { SpecShards = seen.SpecShards } : null;
+            return new(map, kept ?? new(shards, seen.SpecShards, seen.At), "record the number of shards");
         }
 
         if (FindUnstarted(view, seen.At - recorded.At) is { } unstarted && unstarted >= demand.Range.MinShards)
         {
             // Later shards may have taken the capacity that one shard needs, so retry soon after removing several.
-            var rest = shards - unstarted > 1 ? 1 : RetrySeconds;
-            return To(unstarted, $"the pods of shard {unstarted} do not start", rest);
+            var retrySeconds = shards - unstarted > 1 ? 1 : RetrySeconds;
+            return ScaleTo(unstarted, $"the pods of shard {unstarted} do not start", retrySeconds);
         }
 
-        if (Math.Min(demand.Needed, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
+        if (Math.Min(demand.NeededShards, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
         {
             // No slot moves while pods start, so further shards would keep the newly added ones empty.
-            return demand.IsScalingOut && seen.At - recorded.At < FillsWithin ? null
-                : recorded.RetryAfter is not { } seconds ? To(needed, demand.Figures)
-                : demand.IsAtRest && seen.At > recorded.At.AddSeconds(seconds)
-                    ? To(shards + 1, demand.Figures, needed > shards + 1 ? 0 : null)
+            return demand.IsScalingOut && seen.At - recorded.At < FillTimeout ? null
+                : recorded.RetryAfter is not { } seconds ? ScaleTo(needed, demand.Summary)
+                : demand.IsIdle && seen.At > recorded.At.AddSeconds(seconds)
+                    ? ScaleTo(shards + 1, demand.Summary, needed > shards + 1 ? 0 : null)
                 : null;
         }
 
-        return isSettled && demand.HasBeenCalm() && demand.FitsFewer() ? To(shards - 1, demand.Figures) : null;
+        return isSettled && demand.HasStayedLow() && demand.FitsInFewerShards() ? ScaleTo(shards - 1, demand.Summary) : null;
 
-        RecordShardCount To(int next, string why, int? retryAfter = null) =>
+        RecordShardCount ScaleTo(int next, string why, int? retryAfter = null) =>
             new(
                 map,
-                new(next, seen.AskedShards, seen.At, retryAfter),
+                new(next, seen.SpecShards, seen.At, retryAfter),
                 $"scale from {shards} to {Plural.Of(next, "shard")}")
             {
                 Reason = why,
@@ -88,7 +88,7 @@ public static class Autoscale
         from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
         let pod = view.Observation.Pod(shard, ordinal)
         let age = view.Observation.At - view.StatefulSet(shard)?.Metadata.CreationTimestamp
-        let patience = pod is null ? CreatedWithin : RunsWithin
-        where pod?.Server is null && waited > patience && age > patience
+        let timeout = pod is null ? CreationTimeout : StartTimeout
+        where pod?.Server is null && waited > timeout && age > timeout
         select (int?)shard).Min();
 }

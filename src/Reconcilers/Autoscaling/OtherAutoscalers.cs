@@ -5,16 +5,16 @@ namespace Slotwise.Reconcilers.Autoscaling;
 /// <summary>Finds a HorizontalPodAutoscaler that scales a cluster with <c>spec.autoscaling</c> too.</summary>
 static class OtherAutoscalers
 {
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMinutes(1);
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
 
     public static async Task<ClusterObservation> AddToAsync(
-        ClusterObservation seen, LastingResults lasting, IKubernetesApi api, TimeProvider time)
+        ClusterObservation seen, ResultCache lasting, IKubernetesApi api, TimeProvider time)
     {
         var name = seen.Cluster.Spec.Autoscaling is null
             ? null
-            : await lasting.GetOrDerive(
-                nameof(OtherAutoscalers), seen.At.Ticks / LooksEvery.Ticks, () => FindAsync(seen, api, time));
+            : await lasting.GetOrCompute(
+                nameof(OtherAutoscalers), seen.At.Ticks / PollInterval.Ticks, () => FindAsync(seen, api, time));
         return name is null ? seen : seen with { Usage = seen.Usage with { OtherAutoscaler = name } };
     }
 
@@ -25,9 +25,9 @@ static class OtherAutoscalers
     {
         try
         {
-            using var bound = new CancellationTokenSource(AnswerWithin, time);
+            using var timeout = new CancellationTokenSource(RequestTimeout, time);
             var all = await api.ListAsync<V1HorizontalPodAutoscaler>(
-                seen.Key.Namespace, new() { ResourceVersion = "0" }, bound.Token);
+                seen.Key.Namespace, new() { ResourceVersion = "0" }, timeout.Token);
             var target = new V1ScaleTarget(seen.Cluster.Kind, seen.Key.Name);
             return all.Items.FirstOrDefault(one => one.Spec?.ScaleTargetRef == target)?.Metadata.Name;
         }

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Autoscaling;
 /// <summary>
 /// Writes the <see cref="AutoscaledShards"/> annotation, unless the ConfigMap changed since it was read.
 /// </summary>
-public sealed record RecordShardCount(V1ObjectMeta Map, AutoscaledShards? Annotation, string Description) : IObjectStep
+public sealed record RecordShardCount(V1ObjectMeta ConfigMap, AutoscaledShards? Annotation, string Description) : IObjectStep
 {
     /// <summary>The explanation of the scaling decision; null if the shard count stays the same.</summary>
     public string? Reason { get; init; }
@@ -16,8 +16,8 @@ public sealed record RecordShardCount(V1ObjectMeta Map, AutoscaledShards? Annota
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = AnnotationChanges.Patch([AutoscaledShards.Annotation.To(Annotation)], Map.ResourceVersion);
-        await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
+        var metadata = AnnotationChanges.Patch([AutoscaledShards.Annotation.To(Annotation)], ConfigMap.ResourceVersion);
+        await ObjectReference.Of(ConfigMap).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Reason is null
             ? new(StepResult.Done, Description)
             : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}") with { IsWarning = Annotation!.RetryAfter > 0 };
@@ -25,7 +25,7 @@ public sealed record RecordShardCount(V1ObjectMeta Map, AutoscaledShards? Annota
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Objects.Annotate<V1ConfigMap>(Map.Name!, AutoscaledShards.Annotation.To(Annotation));
+        cluster.Objects.Annotate<V1ConfigMap>(ConfigMap.Name!, AutoscaledShards.Annotation.To(Annotation));
         if (Annotation is { Shards: var shards } && cluster.Seen is { Cluster: var resource } seen)
         {
             cluster.Change(seen with { Cluster = resource with { Spec = resource.Spec with { Shards = shards } } });
@@ -33,5 +33,5 @@ public sealed record RecordShardCount(V1ObjectMeta Map, AutoscaledShards? Annota
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        Reason is null ? [] : [this.Configures($"spec.autoscaling: {Reason}")];
+        Reason is null ? [] : [this.AsConfigure($"spec.autoscaling: {Reason}")];
 }

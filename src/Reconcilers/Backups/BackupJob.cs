@@ -11,22 +11,22 @@ public static class BackupJob
     public static V1Job Build(RedisCluster cluster, RedisBackup backup, JobObservation seen, bool isOpenShift)
     {
         var spec = cluster.Spec.Backup!;
-        var spare = SpareOf(cluster, seen.Backups, seen.KeysLostAt);
-        var keep = seen.MayBeRead ? null : spec.Keep;
+        var exempt = ExemptionsOf(cluster, seen.Backups, seen.KeysLostAt);
+        var keep = seen.MayBeRestoredFrom ? null : spec.Keep;
         var task = new JobTask(cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, spec.Store)
         {
             ClusterCreatedAt = cluster.Metadata.CreationTimestamp!.Value,
-            Keep = spare.Pinned is [] ? keep : null,
-            KeepBesidePins = spare.Pinned is [] ? null : keep,
-            Spare = spare,
+            Keep = exempt.Pinned is [] ? keep : null,
+            KeepUnpinned = exempt.Pinned is [] ? null : keep,
+            Exemptions = exempt,
             IsPinned = backup.Spec.Pinned == true,
-            Remark = seen.MayBeRead ? "spec.backup.keep was suspended, as a restore may read from here" : null,
+            Remark = seen.MayBeRestoredFrom ? "spec.backup.keep was suspended, as a restore may read from here" : null,
         };
-        var job = JobObjects.Build(cluster, backup, task, seen.Complete(spec.Job)!, isOpenShift);
+        var job = JobObjects.Build(cluster, backup, task, seen.WithDefaultImage(spec.Job)!, isOpenShift);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
-        var spared = keep is null ? null : ContentHash.Of($"{keep} {spare.LostAt:O} {string.Join(' ', spare.Pinned)}");
-        var metadata = job.Metadata.With(JobAnnotations.MadeFrom.To(ContentHash.Of(pod)), JobAnnotations.Deletes.To(spared));
-        return StoreAffinity.Prefer(job with { Metadata = metadata }, task.Store, seen.HeldStores);
+        var retentionHash = keep is null ? null : ContentHash.Of($"{keep} {exempt.LostAt:O} {string.Join(' ', exempt.Pinned)}");
+        var metadata = job.Metadata.With(JobAnnotations.InputHash.To(ContentHash.Of(pod)), JobAnnotations.RetentionHash.To(retentionHash));
+        return StoreAffinity.Prefer(job with { Metadata = metadata }, task.Store, seen.MountedStores);
     }
 
     /// <summary>
@@ -36,15 +36,15 @@ public static class BackupJob
     public static bool IsOutdated(JobRun run, V1Job wanted)
     {
         // Jobs of an earlier operator (commit f3a98a99) have "true" in this annotation instead of a hash.
-        var isSpareChanged = JobAnnotations.Deletes.Read(run.Job) == "true"
-            ? !JobAnnotations.Deletes.IsOn(wanted)
-            : Differs(JobAnnotations.Deletes);
-        return isSpareChanged || (!run.IsRunning && run.EndedAt is null && Differs(JobAnnotations.MadeFrom));
+        var isRetentionChanged = JobAnnotations.RetentionHash.Read(run.Job) == "true"
+            ? !JobAnnotations.RetentionHash.IsOn(wanted)
+            : Differs(JobAnnotations.RetentionHash);
+        return isRetentionChanged || (!run.IsRunning && run.FinishedAt is null && Differs(JobAnnotations.InputHash));
 
         bool Differs(Annotation<string> annotation) => annotation.Read(run.Job) is { } hash && hash != annotation.Read(wanted);
     }
 
-    public static BackupsToSpare SpareOf(
+    public static RetentionExemptions ExemptionsOf(
         RedisCluster? cluster, IReadOnlyList<RedisBackup> backups, DateTimeOffset? lostAt) => new(
         IdsOf(backups.Where(one => one.Spec.Pinned == true)),
         IdsOf(backups.Where(one => one is { Spec.Pinned: not true, Metadata.Generation: > 1 })),

@@ -8,16 +8,16 @@ namespace Slotwise.Reconcilers.Backups;
 public sealed class BackupPlan
 {
     /// <summary>How many completed scheduled RedisBackups are kept. The store is the actual catalogue.</summary>
-    const int MostCompleted = 30;
-    const int MostFailed = 3;
+    const int MaxCompleted = 30;
+    const int MaxFailed = 3;
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>How long a backup may wait while a restore or a follower fills the cluster.</summary>
-    static readonly TimeSpan FillsWithin = TimeSpan.FromDays(1);
+    static readonly TimeSpan FillTimeout = TimeSpan.FromDays(1);
 
     /// <summary>How long to wait for a finished Job's report, as the pod cache may lag behind the Job cache.</summary>
-    static readonly TimeSpan ReportsWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(30);
 
     readonly JobObservation _seen;
     readonly DateTimeOffset _now;
@@ -37,8 +37,8 @@ public sealed class BackupPlan
         if (seen.Find(JobObjects.BackupName(name)) is { } run)
         {
             Current = open.Find(backup => run.Job.Metadata.IsControlledBy(backup.Metadata.Uid));
-            var mayBuild = Current is not null && FindMistake(name, cluster) is null;
-            Follow(run, mayBuild ? BackupJob.Build(cluster!, Current!, seen, isOpenShift) : null);
+            var mayBuild = Current is not null && FindSpecError(name, cluster) is null;
+            TrackJob(run, mayBuild ? BackupJob.Build(cluster!, Current!, seen, isOpenShift) : null);
         }
         else if (open is [var first, ..])
         {
@@ -50,15 +50,15 @@ public sealed class BackupPlan
             Schedule(cluster, secret!.Metadata.CreationTimestamp!.Value);
         }
 
-        Steps.AddRange(seen.Pods.Where(EndFailedPod.IsNeeded).Select(pod => new EndFailedPod(ObjectReference.Of(pod))));
-        var awaitsCluster = LookAgain is null && cluster?.Spec.Backup?.Schedule is not null;
-        LookAgain = open.Count > 0 || awaitsCluster || Steps.Count > 0 ? TimeSpan.FromSeconds(2) : LookAgain;
+        Steps.AddRange(seen.Pods.Where(TerminateFailedPod.IsNeeded).Select(pod => new TerminateFailedPod(ObjectReference.Of(pod))));
+        var awaitsCluster = RequeueAfter is null && cluster?.Spec.Backup?.Schedule is not null;
+        RequeueAfter = open.Count > 0 || awaitsCluster || Steps.Count > 0 ? TimeSpan.FromSeconds(2) : RequeueAfter;
         RemoveOldResources();
     }
 
     public List<IObjectStep> Steps { get; } = [];
 
-    public TimeSpan? LookAgain { get; private set; }
+    public TimeSpan? RequeueAfter { get; private set; }
 
     /// <summary>The backup that is running or next in line.</summary>
     public RedisBackup? Current { get; }
@@ -72,7 +72,7 @@ public sealed class BackupPlan
     public string Message { get; private set; } = "";
 
     /// <summary>Whether retention has deleted the backup's files.</summary>
-    public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Kept?.Lack(backup) == true);
+    public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Kept?.Excludes(backup) == true);
 
     /// <summary>
     /// Whether another cluster may be restoring from the source's store, which suspends retention. Only its first day
@@ -118,28 +118,28 @@ public sealed class BackupPlan
         backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
 
     /// <summary>Tracks the Job. It is deleted only after its result is in the cache, so no backup runs twice.</summary>
-    void Follow(JobRun run, V1Job? wanted)
+    void TrackJob(JobRun run, V1Job? wanted)
     {
         IsRunning = run.IsRunning || run.Report is not null;
         Message = run.Report is { IsTransient: true } failed ? $"the Job tries again, after: {failed.Message}"
             : IsRunning ? $"Job {run.Job.Metadata.Name} is running; its log shows the progress"
             : run.DescribeWait("backup", _now);
-        var hasFailed = _now - run.EndedAt > ReportsWithin || (!run.IsRunning && _now - run.ChangedAt > StartsWithin);
+        var hasFailed = _now - run.FinishedAt > ReportTimeout || (!run.IsRunning && _now - run.ChangedAt > StartTimeout);
         if (Current is null)
         {
-            Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
+            Steps.Add(new DeleteJob(ObjectReference.Of(run.Job)));
         }
         else if (hasFailed || run.Report is { IsTransient: false })
         {
-            Steps.Add(new RecordBackupResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Trouble)));
+            Steps.Add(new RecordBackupResult(ObjectReference.Of(Current), run.Report ?? new("JobFailed", run.Problem)));
         }
-        else if (wanted is not null && (BackupJob.IsOutdated(run, wanted) || run.IsStranded(_now)))
+        else if (wanted is not null && (BackupJob.IsOutdated(run, wanted) || run.IsStuckTerminating(_now)))
         {
-            Steps.Add(new RemoveJob(ObjectReference.Of(run.Job)));
+            Steps.Add(new DeleteJob(ObjectReference.Of(run.Job)));
         }
     }
 
-    string? FindMistake(string name, RedisCluster? cluster)
+    string? FindSpecError(string name, RedisCluster? cluster)
     {
         if (cluster?.Spec.Backup is not { } spec)
         {
@@ -153,7 +153,7 @@ public sealed class BackupPlan
         var error = errors.FirstOrDefault(one => one.Field.StartsWith("spec.backup", StringComparison.Ordinal)
             && one.Field is not ("spec.backup.schedule" or "spec.backup.timeZone"));
         return error is not null ? $"RedisCluster {name}: {error}"
-            : _seen.Complete(spec.Job) is null
+            : _seen.WithDefaultImage(spec.Job) is null
                 ? "the operator does not run in a pod: set spec.backup.job.image to an image of Slotwise"
             : null;
     }
@@ -164,9 +164,9 @@ public sealed class BackupPlan
         var following = ConditionOf(cluster, "Following")?.Reason;
         var isPartial =
             following is "Copying" or "FollowerStarting" || ConditionOf(cluster, "Promotable")?.Reason == "Copying";
-        var obstacle = FindMistake(name, cluster) switch
+        var obstacle = FindSpecError(name, cluster) switch
         {
-            { } mistake => mistake,
+            { } specError => specError,
             _ when Credentials.Read(secret, Credentials.BackupUser) is null =>
                 $"RedisCluster {name} is not ready for its first backup: see its conditions",
             _ when _seen.IsRestoring => $"RedisCluster {name} is being restored: see its condition Restoring",
@@ -181,8 +181,8 @@ public sealed class BackupPlan
         // The wait restarts when a restore finishes, because the backup may have been waiting for that restore.
         DateTimeOffset?[] times =
             [Current!.Metadata.CreationTimestamp, ConditionOf(cluster, "Restored")?.LastTransitionTime];
-        var patience = following == "Copying" || _seen.HasLivePod(_now) ? FillsWithin : StartsWithin;
-        IsOverdue = obstacle is not null && _now - times.Max() > patience;
+        var timeout = following == "Copying" || _seen.HasLivePod(_now) ? FillTimeout : StartTimeout;
+        IsOverdue = obstacle is not null && _now - times.Max() > timeout;
         return obstacle ?? $"Job {JobObjects.BackupName(name)} starts";
     }
 
@@ -204,7 +204,7 @@ public sealed class BackupPlan
             due = cluster.Spec.Backup!.NextAfter(time);
         }
 
-        LookAgain = due is null ? null : TimeSpan.FromSeconds(Math.Clamp((due.Value - _now).TotalSeconds, 1, 600));
+        RequeueAfter = due is null ? null : TimeSpan.FromSeconds(Math.Clamp((due.Value - _now).TotalSeconds, 1, 600));
         if (due <= _now)
         {
             // No owner reference, because a backup is needed most after its cluster is deleted.
@@ -227,15 +227,15 @@ public sealed class BackupPlan
         Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new RecordBackupResult(
             ObjectReference.Of(one.Resource),
             new JobReport(JobReport.Expired, "spec.backup.keep has deleted the files"))));
-        var ended = _backups.FindAll(one => IsScheduled(one.Resource) && one.Report is not null);
+        var finished = _backups.FindAll(one => IsScheduled(one.Resource) && one.Report is not null);
         var held = (_seen.LastKept?.Held ?? []).Select(backup => backup.Id).ToList();
-        var unprotected = ended.Where(one =>
+        var unprotected = finished.Where(one =>
             one is (Resource: { Spec.Pinned: not true }, Report: { Backup.Id: var id }) && !held.Contains(id));
-        var oldFailed = ended.Where(one => one.Report!.Backup is null).SkipLast(MostFailed);
-        var oldCompleted = unprotected.SkipLast(MostCompleted);
+        var oldFailed = finished.Where(one => one.Report!.Backup is null).SkipLast(MaxFailed);
+        var oldCompleted = unprotected.SkipLast(MaxCompleted);
 
         // Keep the newest one, because the next scheduled time is computed from it.
-        var oldExpired = ended.SkipLast(1).Intersect(expired);
+        var oldExpired = finished.SkipLast(1).Intersect(expired);
         var old = oldFailed.Union(oldCompleted).Union(oldExpired).Select(one => ObjectReference.Of(one.Resource));
         Steps.AddRange(old.Select(one => new DeleteObject<RedisBackup>(one.Namespace, one.Name, one.Uid)));
     }

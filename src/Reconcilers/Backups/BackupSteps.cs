@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Backups;
 /// Terminates the pod of a failed backup or restore that a sidecar keeps running, so that Kubernetes retries. It sets a
 /// deadline, because deleting the pod would lose its report and log.
 /// </summary>
-public sealed record EndFailedPod(ObjectReference Pod) : IObjectStep, IRepair
+public sealed record TerminateFailedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
     public StepLabel Label => new("delete-failed-job-pod");
 

@@ -20,22 +20,22 @@ public static class RecordLoss
     {
         var (secret, now) = (view.Observation.CredentialsSecret, view.Observation.At);
         var recorded = KeyLossAnnotation.Of(secret);
-        var losers = view.Members.Select(member => member.Server)
+        var serversWithLoss = view.Members.Select(member => member.Server)
             .Where(server => server.Start is StartDecision.Emptied or StartDecision.Resigned or StartDecision.Restored)
             .ToList();
-        var fresh = losers.ExceptBy(recorded?.Processes ?? [], one => one.Info.RunId).ToList();
-        var givenUp = steps.Where(step => IsLoss(view, step)).Select(step => SlotsOf(view, step)).ToList();
+        var fresh = serversWithLoss.ExceptBy(recorded?.RunIds ?? [], one => one.Info.RunId).ToList();
+        var lostSlots = steps.Where(step => IsLoss(view, step)).Select(step => SlotsOf(view, step)).ToList();
         var isRepeated = now - recorded?.At < SameLossWithin
-            && SlotSet.UnionOf(givenUp).IsSubsetOf(recorded!.Lost?.Slots ?? SlotSet.Full);
-        var lostAt = givenUp.Count > 0 && !isRepeated ? now : fresh.Max(one => (DateTimeOffset?)now - one.Info.Uptime);
+            && SlotSet.UnionOf(lostSlots).IsSubsetOf(recorded!.Lost?.Slots ?? SlotSet.Full);
+        var lostAt = lostSlots.Count > 0 && !isRepeated ? now : fresh.Max(one => (DateTimeOffset?)now - one.Info.Uptime);
         if (secret is null || lostAt is not { } at)
         {
             return RuleResult.Nothing;
         }
 
         var earlier = at - recorded?.At < SameAlertWithin ? recorded!.Lost : null;
-        var slots = SlotSet.UnionOf([.. givenUp, .. fresh.Select(ShardSlotsOf), earlier?.Slots ?? SlotSet.Empty]);
-        var annotation = new KeyLossAnnotation(recorded?.At > at ? recorded.At : at, [.. losers.Select(one => one.Info.RunId)])
+        var slots = SlotSet.UnionOf([.. lostSlots, .. fresh.Select(ShardSlotsOf), earlier?.Slots ?? SlotSet.Empty]);
+        var annotation = new KeyLossAnnotation(recorded?.At > at ? recorded.At : at, [.. serversWithLoss.Select(one => one.Info.RunId)])
         {
             Lost = slots.IsEmpty ? null : new(earlier?.Since ?? at, slots),
         };

@@ -15,17 +15,17 @@ public static class ServeJobs
     /// How long a backup may defer changes. After its snapshot it needs only the servers that it reads from, so a slow
     /// store must not block a change for long.
     /// </summary>
-    static readonly TimeSpan BackupHoldsFor = TimeSpan.FromHours(1);
+    static readonly TimeSpan MaxBackupBlockTime = TimeSpan.FromHours(1);
 
     /// <summary>Keeps the <see cref="JobSecret"/> up to date.</summary>
     public static RuleResult Plan(ClusterView view)
     {
         var seen = view.Observation;
         var live = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);
-        var user = RestoreState.Of(view).WasClosed ? Credentials.RestoreUser
+        var user = RestoreState.Of(view).WasLocked ? Credentials.RestoreUser
             : view.Spec.Backup is not null ? Credentials.BackupUser
             : null;
-        var restorer = WriteState.Of(view).Now.Restore is { NeedsJob: true } ? RestoreGrant.User : null;
+        var restorer = WriteState.Of(view).Current.Restore is { NeedsJob: true } ? RestoreGrant.User : null;
         var users = new[] { user, restorer }.OfType<string>().ToList();
         if ((users is [] && live is null) || !seen.WasFormed || view.Members.Count == 0)
         {
@@ -41,11 +41,11 @@ public static class ServeJobs
     /// <summary>
     /// Returns the wait that blocks slot moves and the replacement of healthy pods, or null. Repairs never wait.
     /// </summary>
-    public static Wait? FindHold(ClusterView view) =>
-        RestoreState.Of(view).Runs.Any(run => run.IsRunning) || RestoreInPlace.HoldsChanges(view)
+    public static Wait? FindBlockingWait(ClusterView view) =>
+        RestoreState.Of(view).Runs.Any(run => run.IsRunning) || RestoreInPlace.BlocksChanges(view)
             ? new Wait("Restoring", "changes wait for the restore", TimeSpan.FromSeconds(5))
         : view.Observation.Jobs?.Find(JobObjects.BackupName(view.Observation.Key.Name)) is { IsRunning: true } backup
-            && view.Observation.At - backup.Job.Metadata.CreationTimestamp < BackupHoldsFor
+            && view.Observation.At - backup.Job.Metadata.CreationTimestamp < MaxBackupBlockTime
             ? new Wait("BackingUp", "changes wait for the running backup, at most an hour", TimeSpan.FromSeconds(5))
         : null;
 
@@ -65,7 +65,7 @@ public static class ServeJobs
             endpoint.Tls is { } tls ? tls with { ServerName = null } : null,
             [.. present.UnionBy(pods, pod => pod.Name).OrderBy(pod => pod.Name, StringComparer.Ordinal)])
         {
-            IsStandby = WriteState.Of(view).Now.Stage == FollowStage.Following,
+            IsStandby = WriteState.Of(view).Current.Stage == FollowStage.Following,
             RestoredFrom = RestoreState.Of(view).Result?.Origin,
             LackCpuRequest = view.Spec.Resources.Requests?.ContainsKey("cpu") != true
                 && view.Spec.Resources.Limits?.ContainsKey("cpu") != true,
@@ -74,7 +74,7 @@ public static class ServeJobs
 
     /// <summary>Returns a user's credentials; null until all servers know the user, so the first Job waits.</summary>
     internal static RedisCredentials? FindLogin(ClusterView view, string user, V1Secret? live) =>
-        Credentials.InUse(view.Observation.CredentialsSecret, user) is { } password
+        Credentials.CurrentPassword(view.Observation.CredentialsSecret, user) is { } password
         && (Credentials.Read(live, user) is not null
             || view.Members.All(member => member.Server.Users?.Any(known => known.Name == user) == true))
             ? new RedisCredentials(user, password)

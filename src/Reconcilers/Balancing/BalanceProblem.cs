@@ -7,9 +7,9 @@ namespace Slotwise.Reconcilers.Balancing;
 /// </summary>
 /// <param name="Shards">The shards, each numbered by its index in this list.</param>
 /// <param name="Bytes">The size of each slot, which is the cost of moving it.</param>
-/// <param name="Rooms">The bytes that each shard can receive. Outgoing slots free none, as they may move last.</param>
+/// <param name="Headroom">The bytes that each shard can receive. Outgoing slots free none, as they may move last.</param>
 public sealed record BalanceProblem(
-    IReadOnlyList<ShardShare> Shards, SlotWeights Weights, SlotWeights Bytes, IReadOnlyList<double> Rooms)
+    IReadOnlyList<ShardShare> Shards, SlotWeights Weights, SlotWeights Bytes, IReadOnlyList<double> Headroom)
 {
     /// <summary>Slots that move only if their shard is removed.</summary>
     public SlotSet Pinned { get; init; } = SlotSet.Empty;
@@ -35,27 +35,27 @@ public sealed record BalanceProblem(
     /// <summary>
     /// Zeroes the weights of slots that are negligible even in total, so that moves do not scatter them.
     /// </summary>
-    internal BalanceProblem WithoutDust()
+    internal BalanceProblem WithoutNegligible()
     {
         var (weight, bytes) = (Weights.Total / Shards.Count, Bytes.Total / Shards.Count);
-        var dust = SlotSet.Of([.. SlotSet.Full.Where(slot => Weights[slot] < weight / 10_000)]);
-        return Weights.Of(dust) > weight / 100 || Bytes.Of(dust) > bytes / 100
+        var negligible = SlotSet.Of([.. SlotSet.Full.Where(slot => Weights[slot] < weight / 10_000)]);
+        return Weights.Of(negligible) > weight / 100 || Bytes.Of(negligible) > bytes / 100
             ? this
-            : this with { Weights = new(slot => dust.Contains(slot) ? 0 : Weights[slot]) };
+            : this with { Weights = new(slot => negligible.Contains(slot) ? 0 : Weights[slot]) };
     }
 
     /// <summary>Returns the slots plus the short runs of empty slots between them, so that they form ranges.</summary>
-    internal SlotSet WithGaps(SlotSet slots)
+    internal SlotSet FillGaps(SlotSet slots)
     {
-        const int LongestGap = 32;
+        const int MaxGap = 32;
         var gaps = slots.Ranges
             .Zip(slots.Ranges.Skip(1), (one, next) => SlotSet.FromRange(one.Last + 1, next.First - 1));
-        return gaps.Where(gap => gap.Count <= LongestGap && Weights.Of(gap) == 0)
+        return gaps.Where(gap => gap.Count <= MaxGap && Weights.Of(gap) == 0)
             .Aggregate(slots, (a, b) => a.Union(b));
     }
 
     /// <summary>Caps an oversized slot's weight at one share, so that the slot gets a shard to itself.</summary>
-    internal BalanceProblem WithoutOversized()
+    internal BalanceProblem CapOversized()
     {
         var (slots, share) = FindOversized(Weights, Shards.Count(shard => shard.Stays));
         var (all, counted) = (SlotSet.Of([.. slots]), Math.Max(share, 1));

@@ -6,27 +6,27 @@ namespace Slotwise.Reconcilers.Balancing;
 /// </summary>
 sealed class ExactBalance(SlotLayout layout)
 {
-    const int MostSlots = 64;
-    const int FewSlots = 12;
+    const int MaxHeavySlots = 64;
+    const int MaxSlotsWithLight = 12;
 
     readonly int[] _slots =
     [
         .. layout.Movable.OrderByDescending(slot => layout.Problem.Weights[slot])
-            .TakeWhile((slot, rank) => rank < (layout.IsHeavy(slot) ? MostSlots : FewSlots)),
+            .TakeWhile((slot, rank) => rank < (layout.IsHeavy(slot) ? MaxHeavySlots : MaxSlotsWithLight)),
     ];
 
-    readonly int[] _chosen = new int[MostSlots];
-    readonly double[] _rooms = [.. layout.Problem.Rooms];
+    readonly int[] _chosen = new int[MaxHeavySlots];
+    readonly double[] _headroom = [.. layout.Problem.Headroom];
 
     /// <summary>Per shard: the weight placed so far, and the weight of its own slots that are not placed yet.</summary>
-    readonly (double Placed, double Open)[] _weights = new (double, double)[layout.Problem.Shards.Count];
+    readonly (double Placed, double Unplaced)[] _weights = new (double, double)[layout.Problem.Shards.Count];
 
     (double Excess, double Bytes, int[] Owners) _best = (layout.Excess, layout.MovedBytes, []);
 
     /// <summary>The lowest cost, in bytes, of moving one unit of weight.</summary>
-    double _price;
+    double _minBytesPerWeight;
 
-    int _effort = 1_500_000;
+    int _searchBudget = 1_500_000;
 
     public void Run()
     {
@@ -36,14 +36,14 @@ sealed class ExactBalance(SlotLayout layout)
         }
 
         var (weights, movable) = (layout.Problem.Weights, SlotSet.Of(_slots));
-        _price = _slots.Min(slot => layout.Problem.Bytes[slot] / weights[slot]);
+        _minBytesPerWeight = _slots.Min(slot => layout.Problem.Bytes[slot] / weights[slot]);
         var bytes = _best.Bytes;
         foreach (var (shard, slots, _) in layout.Problem.Shards)
         {
             var present = layout.MovableOf(shard).Intersect(movable);
             var cost = present.Sum(slot => layout.CostOf(slot, shard));
             _weights[shard] = (layout[shard] - weights.Of(present), weights.Of(slots.Intersect(movable)));
-            _rooms[shard] = Math.Max(0, layout.RoomOf(shard) + cost);
+            _headroom[shard] = Math.Max(0, layout.HeadroomOf(shard) + cost);
             bytes -= cost;
         }
 
@@ -54,8 +54,8 @@ sealed class ExactBalance(SlotLayout layout)
     void Place(int index, double left, double bytes)
     {
         var (excess, toMove) = FindBounds(left);
-        var isCheaper = bytes + (Math.Max(0, toMove - _best.Excess) * _price) < _best.Bytes * 0.99;
-        if ((_effort -= layout.Staying.Length) < 0 || excess > _best.Excess + (isCheaper ? 1 : -1) * layout.Grain)
+        var isCheaper = bytes + (Math.Max(0, toMove - _best.Excess) * _minBytesPerWeight) < _best.Bytes * 0.99;
+        if ((_searchBudget -= layout.Staying.Length) < 0 || excess > _best.Excess + (isCheaper ? 1 : -1) * layout.Epsilon)
         {
             return;
         }
@@ -68,22 +68,22 @@ sealed class ExactBalance(SlotLayout layout)
 
         var slot = _slots[index];
         var (weight, origin) = (layout.Problem.Weights[slot], layout.OriginOf(slot));
-        _weights[origin].Open -= weight;
+        _weights[origin].Unplaced -= weight;
         for (var turn = 0; turn < layout.Staying.Length; turn++)
         {
             var shard = _chosen[index] = layout.Staying[(origin + turn) % layout.Staying.Length];
-            var (cost, room, before) = (layout.CostOf(slot, shard), _rooms[shard], _weights[shard].Placed);
-            if (cost <= room)
+            var (cost, headroom, before) = (layout.CostOf(slot, shard), _headroom[shard], _weights[shard].Placed);
+            if (cost <= headroom)
             {
-                _rooms[shard] = room - cost;
+                _headroom[shard] = headroom - cost;
                 _weights[shard].Placed = before + weight;
                 Place(index + 1, left - weight, bytes + cost);
-                _rooms[shard] = room;
+                _headroom[shard] = headroom;
                 _weights[shard].Placed = before;
             }
         }
 
-        _weights[origin].Open += weight;
+        _weights[origin].Unplaced += weight;
     }
 
     /// <summary>Returns lower bounds for the final excess, and for the weight that must move to eliminate it.</summary>
@@ -92,11 +92,11 @@ sealed class ExactBalance(SlotLayout layout)
         var (over, under, surplus, lack) = (0.0, 0.0, 0.0, 0.0);
         foreach (var shard in layout.Staying)
         {
-            var (placed, open) = _weights[shard];
+            var (placed, unplaced) = _weights[shard];
             over += Math.Max(0, placed - layout.High);
             under += Math.Max(0, layout.Low - placed);
-            surplus += Math.Max(0, placed + open - layout.High);
-            lack += Math.Max(0, layout.Low - placed - open);
+            surplus += Math.Max(0, placed + unplaced - layout.High);
+            lack += Math.Max(0, layout.Low - placed - unplaced);
         }
 
         return (over + Math.Max(0, under - left), Math.Max(surplus, lack));

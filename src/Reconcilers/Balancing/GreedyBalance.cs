@@ -6,15 +6,15 @@ sealed class GreedyBalance(SlotLayout layout)
     const int NoSlot = -1;
 
     /// <summary>How many more slots or slot pairs may be examined. This bounds the duration of a reconcile.</summary>
-    int _effort = 2_000_000;
+    int _searchBudget = 2_000_000;
 
     public void Run()
     {
         Drain();
-        while (Pairs().Any(pair => Pour(pair.From, pair.To) || Trade(pair.From, pair.To, [NoSlot]))
-            || Pairs().Any(pair => Trade(pair.From, pair.To, Fitting(pair.To, pair.From))))
+        while (Pairs().Any(pair => Transfer(pair.From, pair.To) || Swap(pair.From, pair.To, [NoSlot]))
+            || Pairs().Any(pair => Swap(pair.From, pair.To, FindFittingSlots(pair.To, pair.From))))
         {
-            _effort--;
+            _searchBudget--;
         }
     }
 
@@ -38,7 +38,7 @@ sealed class GreedyBalance(SlotLayout layout)
         {
             if (RankOf(slot) > 0 || layout[to] >= until || !layout.Fits(slot, to))
             {
-                to = layout.Staying.MinBy(one => layout.Fits(slot, one) ? (0, layout[one]) : (1, -layout.RoomOf(one)));
+                to = layout.Staying.MinBy(one => layout.Fits(slot, one) ? (0, layout[one]) : (1, -layout.HeadroomOf(one)));
                 until = layout[to] + Math.Max(layout.Mean / 100, (layout.Mean - layout[to]) / 2);
             }
 
@@ -52,18 +52,18 @@ sealed class GreedyBalance(SlotLayout layout)
         return from heavy in Enumerable.Reverse(lightest)
                from light in lightest.TakeWhile(light => layout[light] < layout[heavy]
                    && (layout[heavy] > layout.High || layout[light] < layout.Low)
-                   && _effort-- > 0)
+                   && _searchBudget-- > 0)
                select (heavy, light);
     }
 
     /// <summary>Moves slots between two shards without overshooting on either. Returns whether any moved.</summary>
-    bool Pour(int from, int to)
+    bool Transfer(int from, int to)
     {
         double[] bounds = [layout[from] - layout.High, layout.Low - layout[to]];
         var left = bounds.Where(bound => bound > 0).Append((layout[from] - layout[to]) / 2).Min();
         var slots = layout.MovableOf(from).Where(slot => WeightOf(slot) <= left && layout.Fits(slot, to)).ToList();
-        var usual = slots.Sum(WeightOf) / slots.Sum(slot => 1 + BytesOf(slot));
-        _effort -= layout.MovableOf(from).Count;
+        var averageYield = slots.Sum(WeightOf) / slots.Sum(slot => 1 + BytesOf(slot));
+        _searchBudget -= layout.MovableOf(from).Count;
         foreach (var slot in slots.OrderByDescending(slot => (layout.HasMoved(slot), YieldOf(slot), RankOf(slot))))
         {
             if (WeightOf(slot) <= left && layout.Fits(slot, to))
@@ -76,24 +76,24 @@ sealed class GreedyBalance(SlotLayout layout)
         return slots.Count > 0;
 
         // The slot's weight per byte, in coarse steps.
-        double YieldOf(int slot) => Math.Round(Math.Log2(WeightOf(slot) / (1 + BytesOf(slot)) / usual));
+        double YieldOf(int slot) => Math.Round(Math.Log2(WeightOf(slot) / (1 + BytesOf(slot)) / averageYield));
     }
 
     /// <summary>
     /// Swaps one slot for one of <paramref name="returns"/>, choosing the pair with the best gain per byte.
     /// </summary>
-    bool Trade(int from, int to, List<int> returns)
+    bool Swap(int from, int to, List<int> returns)
     {
         var before = layout.ExcessOf(layout[from]) + layout.ExcessOf(layout[to]);
         var best = (Yield: 0.0, Out: NoSlot, Back: NoSlot);
-        foreach (var one in Fitting(from, to).TakeWhile(_ => (_effort -= returns.Count) > 0))
+        foreach (var one in FindFittingSlots(from, to).TakeWhile(_ => (_searchBudget -= returns.Count) > 0))
         {
             foreach (var back in returns)
             {
                 var shift = WeightOf(one) - WeightOf(back);
                 var gain = before - layout.ExcessOf(layout[from] - shift) - layout.ExcessOf(layout[to] + shift);
                 var yield = gain / (1 + BytesOf(one) + BytesOf(back));
-                best = gain > layout.Grain && yield > best.Yield ? (yield, one, back) : best;
+                best = gain > layout.Epsilon && yield > best.Yield ? (yield, one, back) : best;
             }
         }
 
@@ -102,5 +102,5 @@ sealed class GreedyBalance(SlotLayout layout)
         return best.Out != NoSlot;
     }
 
-    List<int> Fitting(int from, int to) => [.. layout.MovableOf(from).Where(slot => layout.Fits(slot, to))];
+    List<int> FindFittingSlots(int from, int to) => [.. layout.MovableOf(from).Where(slot => layout.Fits(slot, to))];
 }

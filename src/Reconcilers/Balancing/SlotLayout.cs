@@ -7,13 +7,13 @@ sealed class SlotLayout
     readonly short[] _owners = new short[SlotSet.SlotCount];
     readonly SlotSet[] _movable;
     readonly double[] _weights;
-    readonly double[] _rooms;
+    readonly double[] _headroom;
 
     /// <param name="tolerance">How far a shard's weight may be from the mean, as a fraction of the mean.</param>
     public SlotLayout(BalanceProblem problem, double tolerance)
     {
         Problem = problem;
-        _rooms = [.. problem.Rooms];
+        _headroom = [.. problem.Headroom];
         _weights = [.. problem.Shards.Select(shard => problem.Weights.Of(shard.Slots))];
         _movable =
         [
@@ -43,12 +43,12 @@ sealed class SlotLayout
     public double High { get; }
 
     /// <summary>The threshold below which weight differences count as rounding errors.</summary>
-    public double Grain => Mean / 1e7;
+    public double Epsilon => Mean / 1e7;
 
     public IEnumerable<int> Movable => _movable.SelectMany(slots => slots);
 
     /// <summary>The total weight outside the tolerance; infinite if a shard lacks the memory for its slots.</summary>
-    public double Excess => Staying.Sum(shard => _rooms[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
+    public double Excess => Staying.Sum(shard => _headroom[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
 
     public double MovedBytes => Movable.Where(HasMoved).Sum(slot => Problem.Bytes[slot]);
 
@@ -67,7 +67,7 @@ sealed class SlotLayout
 
     public int OriginOf(int slot) => _origins[slot];
 
-    public double RoomOf(int shard) => _rooms[shard];
+    public double HeadroomOf(int shard) => _headroom[shard];
 
     public bool IsHeavy(int slot) => Problem.Weights[slot] > Mean / 100;
 
@@ -77,15 +77,15 @@ sealed class SlotLayout
 
     public double CostOf(int slot, int shard) => shard == _origins[slot] ? 0 : Problem.Bytes[slot];
 
-    public bool Fits(int slot, int shard) => shard == _origins[slot] || Problem.Bytes[slot] <= _rooms[shard];
+    public bool Fits(int slot, int shard) => shard == _origins[slot] || Problem.Bytes[slot] <= _headroom[shard];
 
     public void Move(int slot, int to)
     {
         var (from, one) = (_owners[slot], SlotSet.Of(slot));
         _weights[from] -= Problem.Weights[slot];
         _weights[to] += Problem.Weights[slot];
-        _rooms[from] += CostOf(slot, from);
-        _rooms[to] -= CostOf(slot, to);
+        _headroom[from] += CostOf(slot, from);
+        _headroom[to] -= CostOf(slot, to);
         _movable[from] = _movable[from].Except(one);
         _movable[to] = _movable[to].Union(one);
         _owners[slot] = (short)to;

@@ -6,35 +6,35 @@ public static class WeightBalancer
     /// <summary>
     /// The target deviation from the mean: below the tolerated skew, so that a skew does not recur at once.
     /// </summary>
-    public const double Aim = 0.09;
+    public const double TargetDeviation = 0.09;
 
     /// <summary>A closer balance is chosen if it moves at most this many times the bytes.</summary>
-    const double Allowance = 1.2;
+    const double MaxCostFactor = 1.2;
 
-    static readonly double[] CloserAims = [0.01, 0.04, 0.07];
+    static readonly double[] TighterDeviations = [0.01, 0.04, 0.07];
 
     /// <summary>
     /// Plans moves that bring every shard close to the mean weight. Slots without weight are ignored.
     /// </summary>
-    /// <returns>The moves, and how much they reduce the weight that lies outside <see cref="Aim"/>.</returns>
+    /// <returns>The moves, and how much they reduce the weight that lies outside <see cref="TargetDeviation"/>.</returns>
     public static (IReadOnlyList<SlotTransfer> Transfers, double Gain) Plan(BalanceProblem problem)
     {
-        problem = problem.WithoutDust().WithoutOversized();
-        var least = Solve(problem, Aim);
+        problem = problem.WithoutNegligible().CapOversized();
+        var cheapest = Solve(problem, TargetDeviation);
 
         // Prefer moving a few heavy slots to thousands of light ones, which would fragment the slot ranges.
-        var light = SlotSet.Of([.. least.Movable.Where(slot => !least.IsHeavy(slot))]);
+        var light = SlotSet.Of([.. cheapest.Movable.Where(slot => !cheapest.IsHeavy(slot))]);
         var coarse = problem with { Pinned = problem.Pinned.Union(light) };
-        var closer = CloserAims.Append(Aim).Where(_ => !light.IsEmpty).Select(aim => (Problem: coarse, Aim: aim))
-            .Concat(CloserAims.Select(aim => (Problem: problem, Aim: aim)))
-            .Where(_ => least.Excess <= least.Grain)
-            .Select(other => Solve(other.Problem, other.Aim))
-            .FirstOrDefault(one => one.Excess <= one.Grain && one.MovedBytes <= Allowance * least.MovedBytes);
+        var closer = TighterDeviations.Append(TargetDeviation).Where(_ => !light.IsEmpty).Select(deviation => (Problem: coarse, TargetDeviation: deviation))
+            .Concat(TighterDeviations.Select(deviation => (Problem: problem, TargetDeviation: deviation)))
+            .Where(_ => cheapest.Excess <= cheapest.Epsilon)
+            .Select(other => Solve(other.Problem, other.TargetDeviation))
+            .FirstOrDefault(one => one.Excess <= one.Epsilon && one.MovedBytes <= MaxCostFactor * cheapest.MovedBytes);
         var moves =
-            from move in (closer ?? least).Transfers
+            from move in (closer ?? cheapest).Transfers
             let free = problem.Shards[move.From].Slots.Except(problem.Pinned).Union(move.Slots)
-            select move with { Slots = problem.WithGaps(move.Slots).Intersect(free) };
-        return ([.. moves], new SlotLayout(problem, Aim).Excess - least.Excess);
+            select move with { Slots = problem.FillGaps(move.Slots).Intersect(free) };
+        return ([.. moves], new SlotLayout(problem, TargetDeviation).Excess - cheapest.Excess);
     }
 
     /// <summary>
@@ -43,12 +43,12 @@ public static class WeightBalancer
     /// <param name="rebalance">See <see cref="SlotBalancer.Targets"/>.</param>
     public static IReadOnlyList<SlotTransfer> PlanScaling(BalanceProblem problem, bool rebalance)
     {
-        var (shards, plain) = (problem.Shards, problem.WithoutDust());
+        var (shards, plain) = (problem.Shards, problem.WithoutNegligible());
         var keeping = shards.Where(shard => shard.Stays && !rebalance);
         var (moves, _) = Plan(problem with { Pinned = keeping.Aggregate(problem.Pinned, (a, b) => a.Union(b.Slots)) });
         var weighty = SlotSet.Of([.. SlotSet.Full.Where(slot => plain.Weights[slot] > 0)]);
         var placed = SlotBalancer.After(shards, moves).Aggregate(
-            SlotSet.Empty, (all, one) => all.Union(plain.WithGaps(one.Slots.Intersect(weighty)).Intersect(one.Slots)));
+            SlotSet.Empty, (all, one) => all.Union(plain.FillGaps(one.Slots.Intersect(weighty)).Intersect(one.Slots)));
         return Join(moves, SlotBalancer.Plan(Only(shards, placed.Complement()), rebalance));
     }
 
@@ -56,9 +56,9 @@ public static class WeightBalancer
     /// Gives every shard the slot count that <see cref="SlotBalancer"/> would. Heavy slots are placed by weight, and
     /// light ones make up the counts. Returns null if no slot is heavy, or too few are light.
     /// </summary>
-    public static IReadOnlyList<SlotTransfer>? PlanEvenNumbers(BalanceProblem problem, bool rebalance)
+    public static IReadOnlyList<SlotTransfer>? PlanEqualCounts(BalanceProblem problem, bool rebalance)
     {
-        problem = problem.WithoutDust();
+        problem = problem.WithoutNegligible();
         var (shards, notable) = (problem.Shards, 4 * problem.Weights.Total / SlotSet.SlotCount);
         var light = SlotSet.Of([.. SlotSet.Full.Where(at => problem.Weights[at] <= notable)]).Except(problem.Pinned);
         if (light.IsFull)
@@ -74,22 +74,22 @@ public static class WeightBalancer
         {
             Shards = SlotBalancer.After(shards, expected),
             Pinned = keeping.Aggregate(light.Union(problem.Pinned), (pinned, shard) => pinned.Union(shard.Slots)),
-            Rooms = [.. problem.Rooms.Select(RoomForHeavy)],
+            Headroom = [.. problem.Headroom.Select(HeadroomForHeavy)],
         });
 
         var placed = SlotBalancer.After(shards, heavy);
         List<int> wanted = [.. placed.Select(shard => targets[shard.Shard] - shard.Slots.Except(light).Count)];
         return wanted.Min() < 0 ? null : Join(heavy, SlotBalancer.Plan(Only(shards, light), wanted));
 
-        double RoomForHeavy(double room, int shard) =>
+        double HeadroomForHeavy(double headroom, int shard) =>
             expected.FindAll(move => move.To == shard) is [_, ..] incoming
-                ? Math.Max(0, room - incoming.Sum(move => problem.Bytes.Of(move.Slots)))
+                ? Math.Max(0, headroom - incoming.Sum(move => problem.Bytes.Of(move.Slots)))
                 : 0;
     }
 
-    static SlotLayout Solve(BalanceProblem problem, double aim)
+    static SlotLayout Solve(BalanceProblem problem, double deviation)
     {
-        var layout = new SlotLayout(problem, aim);
+        var layout = new SlotLayout(problem, deviation);
         new GreedyBalance(layout).Run();
         new ExactBalance(layout).Run();
         return layout;

@@ -19,12 +19,12 @@ public static class AnnounceServers
         }
 
         var message = "servers redirect clients to hostnames once they have all heard each other's";
-        var wait = new Wait("AwaitingHostnames", message, view.GossipInterval) { IsLocal = true, HoldsReady = true };
-        return new([.. GiveHostnames(view)], AreHostnamesAwaited(view) ? [wait] : [], []);
+        var wait = new Wait("AwaitingHostnames", message, view.GossipInterval) { IsLocal = true, BlocksReady = true };
+        return new([.. SetHostnames(view)], AreHostnamesAwaited(view) ? [wait] : [], []);
     }
 
     public static RuleResult PlanZones(ClusterView view) =>
-        InvalidSpec.Of(view).Count > 0 ? RuleResult.Nothing : RuleResult.Of([.. GiveZones(view)]);
+        InvalidSpec.Of(view).Count > 0 ? RuleResult.Nothing : RuleResult.Of([.. SetZones(view)]);
 
     /// <summary>Whether redirects to hostnames must wait for gossip, as servers would send clients to "?".</summary>
     public static bool AreHostnamesAwaited(ClusterView view) =>
@@ -32,7 +32,7 @@ public static class AnnounceServers
         && view.Members.SelectMany(member => member.Server.NodeTable.Nodes).Any(node =>
             node.Hostname.Length == 0 && (view.Find(node.Id) is not null || !node.Slots.IsEmpty));
 
-    static IEnumerable<IStep> GiveHostnames(ClusterView view)
+    static IEnumerable<IStep> SetHostnames(ClusterView view)
     {
         var (key, config) = (view.Observation.Key, ConfigState.Of(view));
         var names = new NodeNames(key);
@@ -45,20 +45,20 @@ public static class AnnounceServers
                where member.Server.Myself.Hostname.Length == 0
                where areNeeded || names.PodOf(member.Server.Myself) != member.Pod.Name
                let hostname = ClusterNames.StableHost(key, member.Pod.Name)
-               select new Announce(member.Reference, NodeNames.HostnameDirective, hostname);
+               select new SetServerDirective(member.Reference, NodeNames.HostnameDirective, hostname);
     }
 
     /// <summary>Sets the zone on servers that support the directive, unless <c>spec.config</c> sets it.</summary>
-    static IEnumerable<IStep> GiveZones(ClusterView view) =>
+    static IEnumerable<IStep> SetZones(ClusterView view) =>
         from member in view.Members
         let zone = view.Observation.FindNode(member.Pod.NodeName)?.Zone
         where zone is not null && member.Server.Config.GetValueOrDefault(RedisConfig.Zone, zone) != zone
         where ConfigState.Of(view).LiveValues.All(directive => directive.Key != RedisConfig.Zone)
-        select new Announce(member.Reference, RedisConfig.Zone, zone);
+        select new SetServerDirective(member.Reference, RedisConfig.Zone, zone);
 }
 
 /// <summary>Sets a directive whose value differs from server to server.</summary>
-public sealed record Announce(ServerReference Server, string Directive, string Value) : IStep
+public sealed record SetServerDirective(ServerReference Server, string Directive, string Value) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 
@@ -76,5 +76,5 @@ public sealed record Announce(ServerReference Server, string Directive, string V
     public void Project(ProjectedCluster cluster) => cluster.Configure(Servers, [new(Directive, Value)]);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        Directive == CopyHold.Delay ? [] : [this.Configures("clients need it", $"give each server its {Directive}")];
+        Directive == CopyHold.DelayDirective ? [] : [this.AsConfigure("clients need it", $"give each server its {Directive}")];
 }

@@ -24,14 +24,14 @@ public static class ClientLimits
         var present = member.Server.Config.GetValueOrDefault(name);
         return name switch
         {
-            "maxclients" when DirectiveText.Amount(value) is > 0 and var most
-                && most < info.MaxClients
-                && most < info.Connections + FatalDirectives.OwnConnections =>
+            "maxclients" when DirectiveValues.ParseBytes(value) is > 0 and var limit
+                && limit < info.MaxClients
+                && limit < info.Connections + FatalDirectives.ReservedConnections =>
                 $"{member} has about as many connections or more, and would refuse new clients, its replicas and its "
                 + "probes: raise it, or close connections first",
-            MemoryDefaults.Clients when BytesOf(value, info) is > 0 and var most
-                && !(BytesOf(present ?? "0", info) is > 0 and var before && before <= most)
-                && most < info.ClientMemory =>
+            MemoryDefaults.ClientsDirective when BytesOf(value, info) is > 0 and var limit
+                && !(BytesOf(present ?? "0", info) is > 0 and var before && before <= limit)
+                && limit < info.ClientMemory =>
                 $"the clients of {member} use more memory, and would be disconnected: raise it, or write 0",
             _ => null,
         };
@@ -39,5 +39,5 @@ public static class ClientLimits
 
     /// <summary>Converts a size, or a percentage of <c>maxmemory</c>, to bytes.</summary>
     static long? BytesOf(string value, RedisInfo info) =>
-        value.EndsWith('%') ? info.MaxMemory / 100 * DirectiveText.Amount(value[..^1]) : DirectiveText.Amount(value);
+        value.EndsWith('%') ? info.MaxMemory / 100 * DirectiveValues.ParseBytes(value[..^1]) : DirectiveValues.ParseBytes(value);
 }

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Configuration;
 /// <remarks>
 /// A restarted container rereads the file, so one bad value would keep every server from starting again. Therefore a
 /// value enters the file only after its canary test, and after every responding server has accepted it. Startup-only
-/// directives never enter the file (<see cref="ConfigState.FixedLines"/>).
+/// directives never enter the file (<see cref="ConfigState.StartupOnlyLines"/>).
 /// </remarks>
 public static class ConfigFile
 {
@@ -15,7 +15,7 @@ public static class ConfigFile
     /// Directives that are not reset when servers fail to start for an unknown reason. With another value, a starting
     /// server could leave the keys on its volume unread.
     /// </summary>
-    static readonly string[] AboutKeys = ["appendonly", "save", MemoryLimit.Directive];
+    static readonly string[] KeyPreserving = ["appendonly", "save", MemoryLimit.Directive];
 
     public static SortedDictionary<string, string> Next(ClusterView view)
     {
@@ -31,36 +31,36 @@ public static class ConfigFile
         var file = Copy(config.File?.AsEnumerable() ?? []);
         if (view.Members.Count > 0)
         {
-            FollowServers(view, file);
+            AddAppliedValues(view, file);
         }
 
         // No replica is left to canary-test a correction, and the file itself may be the cause.
-        if (!view.Members.Any(member => CanarySelector.IsSpare(view, member)))
+        if (!view.Members.Any(member => CanarySelector.IsExpendable(view, member)))
         {
-            Correct(view, file);
+            RepairAfterFailedStart(view, file);
         }
 
         return file;
     }
 
-    static void FollowServers(ClusterView view, SortedDictionary<string, string> file)
+    static void AddAppliedValues(ClusterView view, SortedDictionary<string, string> file)
     {
         var config = ConfigState.Of(view);
         foreach (var (name, value) in config.LiveValues)
         {
-            if ((name == MemoryLimit.Directive && KeptVolumes.KeepFileUnlimited(view)) || config.AwaitsVolumes(name))
+            if ((name == MemoryLimit.Directive && ExistingVolumes.KeepFileUnlimited(view)) || config.AwaitsVolumes(name))
             {
                 continue;
             }
 
-            var isHidden = config.IsRaised(name) && config.File is not null;
-            if (!isHidden && config.Lacking(name, value).Count == 0 && NewDirectives.Of(view).IsProven(name))
+            var isOverridden = config.IsRaisedTimeout(name) && config.File is not null;
+            if (!isOverridden && config.ServersLacking(name, value).Count == 0 && NewDirectives.Of(view).IsProven(name))
             {
                 Put(file, name, config.Wanted.GetValueOrDefault(name));
             }
         }
 
-        foreach (var name in file.Keys.Where(config.IsLeftToNextStart).ToList())
+        foreach (var name in file.Keys.Where(config.ResetsAtNextStart).ToList())
         {
             file.Remove(name);
         }
@@ -70,28 +70,28 @@ public static class ConfigFile
     /// Repairs the file while servers fail to start. A directive that their termination message names gets the spec's
     /// value. If none is named, directives that the user has changed revert to defaults, and are canary-tested later.
     /// </summary>
-    static void Correct(ClusterView view, SortedDictionary<string, string> file)
+    static void RepairAfterFailedStart(ClusterView view, SortedDictionary<string, string> file)
     {
         var config = ConfigState.Of(view);
-        var failures = FailedStarts.Of(view);
-        var ends = view.Members.Count > 0 ? failures : view.Observation.Pods.Select(pod => pod.LastEnd);
-        var words = string.Join('\n', ends.Select(end => end?.Message));
-        if (failures.Count == 0 && words.Length == 0)
+        var failures = StartupCrashes.Of(view);
+        var exits = view.Members.Count > 0 ? failures : view.Observation.Pods.Select(pod => pod.LastExit);
+        var messages = string.Join('\n', exits.Select(exit => exit?.Message));
+        if (failures.Count == 0 && messages.Length == 0)
         {
             return;
         }
 
         var names = file.Keys.Union(config.Wanted.Keys).ToList();
-        var isCauseUnknown = failures.Count > 0 && !names.Exists(name => IsBlamed(name, words));
+        var isCauseUnknown = failures.Count > 0 && !names.Exists(name => IsMentioned(name, messages));
         foreach (var name in names)
         {
-            var wanted = config.IsFixed(name) ? null : config.Wanted.GetValueOrDefault(name);
-            if (IsBlamed(name, words) && !NewDirectives.Of(view).IsRefused(name))
+            var wanted = config.IsStartupOnly(name) ? null : config.Wanted.GetValueOrDefault(name);
+            if (IsMentioned(name, messages) && !NewDirectives.Of(view).IsRefused(name))
             {
                 Put(file, name, wanted);
             }
             else if (isCauseUnknown
-                && !AboutKeys.Contains(name)
+                && !KeyPreserving.Contains(name)
                 && file.TryGetValue(name, out var value)
                 && value != config.Wanted.GetValueOrDefault(name))
             {
@@ -106,10 +106,10 @@ public static class ConfigFile
     /// or a hint (<c>set the 'aof-load-truncated' configuration option to yes</c>). A name without a hyphen counts only
     /// in quotes, as it is also an ordinary word.
     /// </summary>
-    static bool IsBlamed(string name, string words) =>
-        words.Contains($"'{name}'", StringComparison.Ordinal)
-        || words.Contains($"'{name} ", StringComparison.Ordinal)
-        || (name.Contains('-', StringComparison.Ordinal) && words.Contains($" {name} ", StringComparison.Ordinal));
+    static bool IsMentioned(string name, string messages) =>
+        messages.Contains($"'{name}'", StringComparison.Ordinal)
+        || messages.Contains($"'{name} ", StringComparison.Ordinal)
+        || (name.Contains('-', StringComparison.Ordinal) && messages.Contains($" {name} ", StringComparison.Ordinal));
 
     static void Put(SortedDictionary<string, string> file, string name, string? value)
     {

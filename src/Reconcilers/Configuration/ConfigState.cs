@@ -14,12 +14,12 @@ namespace Slotwise.Reconcilers.Configuration;
 public sealed class ConfigState
 {
     const string EvictionPolicy = "maxmemory-policy";
-    const long UsualMemory = 32 << 20;
+    const long MinNormalMemory = 32 << 20;
 
     readonly ClusterView _view;
 
     /// <summary>Directives that servers accept only at startup.</summary>
-    readonly SortedSet<string> _fixed;
+    readonly SortedSet<string> _startupOnly;
 
     /// <summary>
     /// Directives that the user removed and whose defaults are unknown, so only a restart resets them.
@@ -39,23 +39,23 @@ public sealed class ConfigState
             directives[EvictionPolicy] = "noeviction";
         }
 
-        Wanted = BusProtection.WithoutNeedlessOff(directives, Map);
+        Wanted = BusProtection.WithoutRedundantOff(directives, Map);
 
         // Also read these from the pod templates. Otherwise deleting the ConfigMap would replace every pod.
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
-        var lines = sets.SelectMany(set => FixedConfig.Parse(set.Spec?.Template)).ToList();
-        _fixed = new SortedSet<string>(Learned.Fixed, StringComparer.Ordinal);
-        _fixed.UnionWith(lines.Where(line => line.Value is not null).Select(line => line.Name));
+        var lines = sets.SelectMany(set => StartupConfig.Parse(set.Spec?.Template)).ToList();
+        _startupOnly = new SortedSet<string>(Learned.StartupOnly, StringComparer.Ordinal);
+        _startupOnly.UnionWith(lines.Where(line => line.Value is not null).Select(line => line.Name));
         _removed = new SortedSet<string>(Learned.Removed, StringComparer.Ordinal);
         _removed.UnionWith(lines.Where(line => line.Value is null).Select(line => line.Name));
         File = ReadFile();
-        FixedLines = WriteFixedLines(lines);
+        StartupOnlyLines = BuildStartupOnlyLines(lines);
         LiveValues =
         [
             .. from name in Wanted.Keys.Union(File?.Keys ?? []).Union(CanaryAnnotation.Of(view).Directives)
                    .Order(StringComparer.Ordinal)
                let value = Wanted.GetValueOrDefault(name) ?? DefaultOf(name)
-               where value is not null && !IsFixed(name)
+               where value is not null && !IsStartupOnly(name)
                select KeyValuePair.Create(name, value),
         ];
     }
@@ -70,7 +70,7 @@ public sealed class ConfigState
     public IReadOnlyDictionary<string, string> Wanted { get; }
 
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
-    public long MaxMemory => DirectiveText.Amount(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
+    public long MaxMemory => DirectiveValues.ParseBytes(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
 
     /// <summary>Whether clients need hostnames, or a gateway of another release may need them.</summary>
     public bool KeepsHostnames => RedisConfig.RedirectsToHostnames(Wanted)
@@ -89,7 +89,7 @@ public sealed class ConfigState
     /// rollback, that release would replace every pod to remove the line.
     /// </summary>
     public bool LacksClientDefault =>
-        File?.ContainsKey(MemoryDefaults.Clients) == false && !Learned.Defaults.ContainsKey(MemoryDefaults.Clients);
+        File?.ContainsKey(MemoryDefaults.ClientsDirective) == false && !Learned.Defaults.ContainsKey(MemoryDefaults.ClientsDirective);
 
     /// <summary>The directives in redis.conf; null if the file does not exist yet.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
@@ -98,7 +98,7 @@ public sealed class ConfigState
     /// The startup-only directives, as lines that the pod template adds to redis.conf. The first pod of a new template
     /// is their canary. A removed directive is named in a comment, which changes the template and so replaces the pods.
     /// </summary>
-    public string FixedLines { get; }
+    public string StartupOnlyLines { get; }
 
     /// <summary>
     /// The desired values of directives that CONFIG SET can change. Removed ones have their defaults.
@@ -111,7 +111,7 @@ public sealed class ConfigState
         .Any(set => VolumeClaims.TemplateOf(set) is not null);
 
     public static ConfigState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(ConfigState), view => new ConfigState(view));
+        view.GetOrCompute(nameof(ConfigState), view => new ConfigState(view));
 
     /// <summary>Directives that the user removed and whose defaults are unknown.</summary>
     public IReadOnlyList<string> RemovedWithoutDefault() =>
@@ -125,7 +125,7 @@ public sealed class ConfigState
     public IReadOnlyList<DirectiveChange> Changes() =>
     [
         .. from entry in LiveValues
-           let lacking = Lacking(entry.Key, entry.Value)
+           let lacking = ServersLacking(entry.Key, entry.Value)
            where lacking.Count > 0
            select Change(entry.Key, entry.Value, lacking),
     ];
@@ -140,10 +140,10 @@ public sealed class ConfigState
     public bool NeedsNoCanary(string name) => name switch
     {
         EvictionPolicy => WriteState.Of(_view).Next?.Stage == FollowStage.Cleaning,
-        MemoryLimit.Directive or MemoryLimit.Backlog => MaxMemory >= UsualMemory
+        MemoryLimit.Directive or MemoryLimit.Backlog => MaxMemory >= MinNormalMemory
             && !_view.Spec.Config.Keys.Any(own => own.Equals(name, StringComparison.OrdinalIgnoreCase)
-                || own.Equals(MemoryDefaults.Clients, StringComparison.OrdinalIgnoreCase)),
-        _ when MemoryDefaults.Names.Contains(name) => !IsGiven(name),
+                || own.Equals(MemoryDefaults.ClientsDirective, StringComparison.OrdinalIgnoreCase)),
+        _ when MemoryDefaults.Names.Contains(name) => !IsSetInSpec(name),
         _ => ComesWithVolumes(name),
     };
 
@@ -154,41 +154,41 @@ public sealed class ConfigState
     public bool AwaitsVolumes(string name) => ComesWithVolumes(name) && !CreatesVolumes;
 
     /// <summary>Whether servers accept the directive only at startup.</summary>
-    public bool IsFixed(string name) => _fixed.Contains(name);
+    public bool IsStartupOnly(string name) => _startupOnly.Contains(name);
 
     /// <summary>Whether the user removed the directive, and only new pods bring its default back.</summary>
-    public bool IsLeftToNextStart(string name) =>
+    public bool ResetsAtNextStart(string name) =>
         !Wanted.ContainsKey(name) && _removed.Contains(name) && DefaultOf(name) is null;
 
     /// <summary>Returns the value with which a server would start now; null if that is unknown.</summary>
-    public string? FormerValue(string name) => File?.GetValueOrDefault(name) ?? DefaultOf(name);
+    public string? StartupValue(string name) => File?.GetValueOrDefault(name) ?? DefaultOf(name);
 
     /// <summary>
     /// Returns a directive's default; null if unknown. Some are hard-coded: servers that started with TLS never
     /// reported their non-TLS default, and without TLS they reject their own default of <see cref="BusProtection"/>.
     /// </summary>
     public string? DefaultOf(string name) => name == BusProtection.Directive ? BusProtection.Off
-        : Fence.Periods.Contains(name) ? Fence.DefaultPeriod
+        : Fence.PeriodDirectives.Contains(name) ? Fence.DefaultPeriod
         : MemoryDefaults.ServerDefaultOf(name)
             ?? Learned.Defaults.GetValueOrDefault(name)
             ?? (name == RedisConfig.EndpointType ? "ip" : null);
 
     /// <summary>Returns the responding servers that do not have this value.</summary>
-    public List<Member> Lacking(string name, string value) => _view.GetOrDerive<List<Member>>(
-        $"{nameof(Lacking)} {name} {value}",
-        view => IsRaised(name) ? [] : [.. view.Members.Where(member => !Has(member, name, value))]);
+    public List<Member> ServersLacking(string name, string value) => _view.GetOrCompute<List<Member>>(
+        $"{nameof(ServersLacking)} {name} {value}",
+        view => IsRaisedTimeout(name) ? [] : [.. view.Members.Where(member => !Has(member, name, value))]);
 
     /// <summary>
     /// Whether this is <c>cluster-node-timeout</c> while it is raised on purpose to move a large key.
     /// </summary>
-    public bool IsRaised(string name) => name == NodeTimeouts.Directive
+    public bool IsRaisedTimeout(string name) => name == NodeTimeouts.Directive
         && _view.Observation.Objects.StatefulSets.Any(set =>
             _view.IsOurs(set) && RaisedTimeout.Annotation.Read(set) is not null);
 
     /// <summary>Whether a server's current value must stay, because a safeguard or a change relies on it.</summary>
     bool MustNotOverwrite(Member member, string name, string value)
     {
-        return CopyHold.Needs(member.Server, name)
+        return CopyHold.DependsOn(member.Server, name)
             || IsSetByMemoryGuard()
             || (ComesWithVolumes(name) && member.Pod.LacksVolume)
             || DelaysFullSyncs()
@@ -196,13 +196,13 @@ public sealed class ConfigState
             || FencesFormerMaster();
 
         bool IsSetByMemoryGuard() => MemoryPolicy.Overrides(_view, member, name, value)
-            && !(name == MemoryDefaults.Clients && LacksClientDefault);
+            && !(name == MemoryDefaults.ClientsDirective && LacksClientDefault);
 
         bool DelaysFullSyncs() =>
-            name == CopyHold.Delay && _view.Observation.Memory.Of(member.Shard)?.Cause == SlowCause.CopiesDelayed;
+            name == CopyHold.DelayDirective && _view.Observation.Memory.Of(member.Shard)?.Cause == ThrottleCause.CopiesDelayed;
 
         bool FencesFormerMaster() =>
-            (name == ReadOnlyMarker.Directive || Fence.Periods.Contains(name)) && IsReplacedBehindFence(member);
+            (name == ReadOnlyMarker.Directive || Fence.PeriodDirectives.Contains(name)) && IsFencedFormerMaster(member);
     }
 
     /// <summary>Whether the server needs no CONFIG SET for this value.</summary>
@@ -213,19 +213,19 @@ public sealed class ConfigState
             return true;
         }
 
-        if (member.Server.Config.TryGetValue(name, out var reading))
+        if (member.Server.Config.TryGetValue(name, out var reported))
         {
-            return DirectiveText.IsSame(name, value, reading)
-                || (Learned.Readings.GetValueOrDefault(name) is { } recorded
+            return DirectiveValues.AreEqual(name, value, reported)
+                || (Learned.Reported.GetValueOrDefault(name) is { } recorded
                     && recorded.Value == value
-                    && recorded.Readings.Contains(reading, StringComparer.Ordinal));
+                    && recorded.Reported.Contains(reported, StringComparer.Ordinal));
         }
 
         // Assume that an unreported directive has the file's value. Otherwise it would be set in every reconcile.
         return File?.GetValueOrDefault(name) == value;
     }
 
-    bool IsGiven(string name) => _view.Spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase);
+    bool IsSetInSpec(string name) => _view.Spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Whether this is a persistence directive that each server gets only with its volume, while volumes are added. The
@@ -233,7 +233,7 @@ public sealed class ConfigState
     /// </summary>
     bool ComesWithVolumes(string name) => name is "appendonly" or "rdb-del-sync-files"
         && _view is { Spec.Storage: not null, LacksVolumes: true }
-        && !IsGiven(name);
+        && !IsSetInSpec(name);
 
     /// <summary>
     /// Whether to leave <c>min-replicas-to-write</c> as it is, because a switchover or a fence is using it, or because
@@ -241,13 +241,13 @@ public sealed class ConfigState
     /// </summary>
     bool KeepsMinReplicas(Member member, string wanted) =>
         WriteState.Of(_view).NeedsMarker(member)
-        || (ReadOnlyMarker.Read(member.Server.Config) == Fence.Raised && FenceAnnotation.AreKept(_view))
+        || (ReadOnlyMarker.Read(member.Server.Config) == Fence.MinReplicas && FenceAnnotation.AreInUse(_view))
         || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
 
     /// <summary>
     /// Whether a fenced master was failed over. It stays fenced until demoted, whatever nodeLoss says.
     /// </summary>
-    bool IsReplacedBehindFence(Member member) =>
+    bool IsFencedFormerMaster(Member member) =>
         member.Server is { IsMaster: true, Slots.IsEmpty: false, Info.GoodReplicas: 0 }
         && _view.MemberAnnotations.Any(annotation => annotation.Id == member.Id && !annotation.IsMaster);
 
@@ -261,7 +261,7 @@ public sealed class ConfigState
 
         var found = RedisConfig.Parse(text);
         var settled = Copy(Wanted);
-        foreach (var name in _fixed.Where(Wanted.ContainsKey))
+        foreach (var name in _startupOnly.Where(Wanted.ContainsKey))
         {
             settled.Remove(name);
             if (found.TryGetValue(name, out var value))
@@ -276,23 +276,23 @@ public sealed class ConfigState
         var written = ConfigMaps.Build(
             cluster, settled, TlsConfig.Of(map), scripts, WantsHostnames, StartAddresses.Of(map), _view.LacksVolumes);
         var source = (map.Metadata.Uid, map.Metadata.ResourceVersion, written.Data![ConfigMaps.RedisConfKey]);
-        return _view.Lasting.GetOrDerive(nameof(ReadFile), source, () => ObjectApplier.IsMadeFrom(written, map))
+        return _view.Cache.GetOrCompute(nameof(ReadFile), source, () => ObjectApplier.WasAppliedFrom(written, map))
             ? settled
             : found;
     }
 
     /// <summary>
-    /// Builds <see cref="FixedLines"/>. A directive is omitted if redis.conf has the same value, unless the pods
+    /// Builds <see cref="StartupOnlyLines"/>. A directive is omitted if redis.conf has the same value, unless the pods
     /// already have its line: dropping that line would replace them.
     /// </summary>
-    string WriteFixedLines(IReadOnlyList<FixedDirective> lines)
+    string BuildStartupOnlyLines(IReadOnlyList<StartupDirective> lines)
     {
         var set =
-            from name in _fixed.Where(Wanted.ContainsKey)
+            from name in _startupOnly.Where(Wanted.ContainsKey)
             let value = Wanted[name]
             where File?.GetValueOrDefault(name) != value || lines.Any(line => line.Name == name && line.Value == value)
             select (name, (string?)value);
-        return FixedConfig.Write([.. set, .. _removed.Select(name => (name, (string?)null))], lines);
+        return StartupConfig.Write([.. set, .. _removed.Select(name => (name, (string?)null))], lines);
     }
 
     /// <summary>Drops <c>spec.tls</c> until a usable certificate exists, as its directives affect clients.</summary>

@@ -26,7 +26,7 @@ public static class ConfigureRunningServers
             yield return new RestoreNodeTimeout(
                 ObjectReference.Of(raised),
                 [.. view.Members.Select(member => member.Reference)],
-                AreAll: view.Unreachable.Count == 0);
+                AreAllResponsive: view.Unreachable.Count == 0);
         }
     }
 
@@ -66,8 +66,8 @@ public static class ConfigureRunningServers
 
         if (config.LacksClientDefault)
         {
-            var learned = config.Learned.WithDefault(MemoryDefaults.Clients, "0");
-            yield return new RecordDirectives(map, learned, $"record the default of {MemoryDefaults.Clients}");
+            var learned = config.Learned.WithDefault(MemoryDefaults.ClientsDirective, "0");
+            yield return new RecordDirectives(map, learned, $"record the default of {MemoryDefaults.ClientsDirective}");
             yield break;
         }
 

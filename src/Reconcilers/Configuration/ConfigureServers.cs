@@ -16,7 +16,7 @@ public sealed record ConfigureServers(
     DirectiveAnnotation Learned) : IStep
 {
     /// <summary>The errors with which CONFIG SET rejects a startup-only directive.</summary>
-    static readonly string[] StartOnly = ["can't set immutable config", "can't set protected config"];
+    static readonly string[] StartupOnlyErrors = ["can't set immutable config", "can't set protected config"];
 
     /// <summary>Empty, so that a value that is rejected in every reconcile blocks no other step on a server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
@@ -51,20 +51,20 @@ public sealed record ConfigureServers(
                 return StepOutcome.Failed(refusal);
             }
 
-            if (changes.Find(change => IsStartOnly(change, refusal)) is not { } startOnly)
+            if (changes.Find(change => IsStartupOnly(change, refusal)) is not { } startupOnly)
             {
                 return StepOutcome.Refused(
-                    $"spec.config: {first} refuses {Words(changes)}: {refusal}; "
+                    $"spec.config: {first} refuses {Format(changes)}: {refusal}; "
                     + "nothing is changed: correct or remove it",
                     "BadConfig");
             }
 
-            changes.Remove(startOnly);
-            learned = learned.WithFixed(startOnly.Name);
+            changes.Remove(startupOnly);
+            learned = learned.WithStartupOnly(startupOnly.Name);
         }
 
         var readings = changes.Count == 0 ? before : await ReadAsync(context, first, cancellationToken) ?? before;
-        learned = AddReadings(learned, changes, readings);
+        learned = AddReportedValues(learned, changes, readings);
         if (learned.ToString() != Learned.ToString()
             && await RecordAsync(context, learned, "record how servers take settings", cancellationToken) is { } failure)
         {
@@ -81,27 +81,27 @@ public sealed record ConfigureServers(
     public void Project(ProjectedCluster cluster)
     {
         var version = cluster.Find(Changes[0].Servers[0].Pod)?.Version;
-        var startOnly = Changes.Where(change => DirectiveOutlook.IsStartOnly(change.Name, version)).ToList();
-        foreach (var change in Changes.Except(startOnly))
+        var startupOnly = Changes.Where(change => DirectiveForecast.IsStartupOnly(change.Name, version)).ToList();
+        foreach (var change in Changes.Except(startupOnly))
         {
             cluster.Configure(change.Servers, [new(change.Name, change.Value)]);
         }
 
-        var learned = startOnly.Aggregate(Learned, (known, change) => known.WithFixed(change.Name));
+        var learned = startupOnly.Aggregate(Learned, (known, change) => known.WithStartupOnly(change.Name));
         new RecordDirectives(Map, learned, Description).Project(cluster);
     }
 
     /// <summary>Lists the live changes. A startup-only directive appears as the reason for new pods instead.</summary>
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         from change in Changes
-        where !DirectiveOutlook.IsStartOnly(change.Name, ServerVersion.Of(FirstServer(view).Server.Info))
-        let lacking = ConfigState.Of(view).Lacking(change.Name, change.Value)
+        where !DirectiveForecast.IsStartupOnly(change.Name, ServerVersion.Of(FirstServer(view).Server.Info))
+        let lacking = ConfigState.Of(view).ServersLacking(change.Name, change.Value)
         let servers = lacking is [var only] ? only.Pod.Name : $"{lacking.Count} running servers"
         let topic = $"set {change.Name} {ConfigSyntax.Write(change.Name, change.Value)}"
         let reason = view.Spec.Config.Keys.Contains(change.Name, StringComparer.OrdinalIgnoreCase) ? "spec.config"
             : ConfigState.Of(view).Wanted.ContainsKey(change.Name) ? "the operator's value for this spec"
             : "the server's default applies again"
-        select this.Configures(reason, $"{topic} on {servers}") with { Topic = topic };
+        select this.AsConfigure(reason, $"{topic} on {servers}") with { Topic = topic };
 
     /// <summary>Returns the server that is configured first, whose replies are taken to hold for all.</summary>
     public Member FirstServer(ClusterView view) => view.Members.First(one => one.Pod.Name == Changes[0].Servers[0].Pod);
@@ -117,7 +117,7 @@ public sealed record ConfigureServers(
             if (isNew
                 && !Learned.Defaults.ContainsKey(name)
                 && readings.TryGetValue(name, out var reading)
-                && !DirectiveText.IsSame(name, value, reading))
+                && !DirectiveValues.AreEqual(name, value, reading))
             {
                 learned = learned.WithDefault(name, reading);
             }
@@ -126,16 +126,16 @@ public sealed record ConfigureServers(
         return learned;
     }
 
-    static DirectiveAnnotation AddReadings(
+    static DirectiveAnnotation AddReportedValues(
         DirectiveAnnotation learned,
         IReadOnlyList<DirectiveChange> changes,
         IReadOnlyDictionary<string, string> readings)
     {
         foreach (var (name, value, _, _) in changes)
         {
-            if (readings.TryGetValue(name, out var reading) && !DirectiveText.IsSame(name, value, reading))
+            if (readings.TryGetValue(name, out var reading) && !DirectiveValues.AreEqual(name, value, reading))
             {
-                learned = learned.WithReading(name, value, reading);
+                learned = learned.WithReported(name, value, reading);
             }
         }
 
@@ -180,7 +180,7 @@ public sealed record ConfigureServers(
         {
             if (await SetAsync(context, server, changes, cancellationToken) is { } refusal)
             {
-                return $"{server} does not take {Words(changes)}, which another server took: {refusal}";
+                return $"{server} does not take {Format(changes)}, which another server took: {refusal}";
             }
 
             var (replies, objection) = await context.ExecuteAsync(server, _ => null, [Get(changes)], cancellationToken);
@@ -190,7 +190,7 @@ public sealed record ConfigureServers(
             }
 
             var readings = Get(changes).Read(replies[0]);
-            return changes.FirstOrDefault(change => !IsTaken(change, readings, expected)) is var (name, value, _, _)
+            return changes.FirstOrDefault(change => !IsApplied(change, readings, expected)) is var (name, value, _, _)
                 ? $"{server} reports {name} as {readings.GetValueOrDefault(name)} after it was set to {value}"
                 : null;
         }
@@ -200,14 +200,14 @@ public sealed record ConfigureServers(
         }
     }
 
-    static bool IsTaken(
+    static bool IsApplied(
         DirectiveChange change,
         IReadOnlyDictionary<string, string> readings,
         IReadOnlyDictionary<string, string> expected)
     {
         var reading = readings.GetValueOrDefault(change.Name);
         return reading == expected.GetValueOrDefault(change.Name)
-            || (reading is not null && DirectiveText.IsSame(change.Name, change.Value, reading));
+            || (reading is not null && DirectiveValues.AreEqual(change.Name, change.Value, reading));
     }
 
     /// <summary>Sets all directives in one atomic CONFIG SET. Returns the error, or null on success.</summary>
@@ -244,8 +244,8 @@ public sealed record ConfigureServers(
         return outcome.Result == StepResult.Done ? null : outcome;
     }
 
-    static bool IsStartOnly(DirectiveChange change, string refusal) =>
-        StartOnly.Any(words => refusal.Contains(words, StringComparison.OrdinalIgnoreCase))
+    static bool IsStartupOnly(DirectiveChange change, string refusal) =>
+        StartupOnlyErrors.Any(error => refusal.Contains(error, StringComparison.OrdinalIgnoreCase))
         && refusal.Contains($"'{change.Name}'", StringComparison.Ordinal);
 
     static RedisCommand<IReadOnlyDictionary<string, string>> Get(IReadOnlyList<DirectiveChange> changes) =>
@@ -254,6 +254,6 @@ public sealed record ConfigureServers(
     static string Names(IReadOnlyList<DirectiveChange> changes) =>
         string.Join(", ", changes.Select(change => change.Name));
 
-    static string Words(IReadOnlyList<DirectiveChange> changes) =>
+    static string Format(IReadOnlyList<DirectiveChange> changes) =>
         string.Join(", ", changes.Select(change => $"{change.Name} {ConfigSyntax.Write(change.Name, change.Value)}"));
 }

@@ -9,24 +9,24 @@ namespace Slotwise.Reconcilers.Configuration;
 /// What the operator has learned from the servers about directives, stored in an annotation on the ConfigMap. There is
 /// no built-in list of the directives that CONFIG SET accepts: the operator finds out by trying.
 /// </summary>
-/// <param name="Fixed">Directives that a server accepts only at startup.</param>
+/// <param name="StartupOnly">Directives that a server accepts only at startup.</param>
 /// <param name="Removed">Removed directives with unknown defaults, which only a restart brings back.</param>
 /// <param name="Defaults">The values from before the user set each directive, to restore on its removal.</param>
-/// <param name="Readings">How CONFIG GET reports values that it spells differently than they were set.</param>
+/// <param name="Reported">How CONFIG GET reports values that it spells differently than they were set.</param>
 public sealed record DirectiveAnnotation(
-    IReadOnlyCollection<string> Fixed,
+    IReadOnlyCollection<string> StartupOnly,
     IReadOnlyCollection<string> Removed,
     IReadOnlyDictionary<string, string> Defaults,
-    IReadOnlyDictionary<string, DirectiveReading> Readings)
+    IReadOnlyDictionary<string, ReportedValue> Reported)
 {
     public static readonly Annotation<DirectiveAnnotation> Annotation =
-        new("slotwise.dev/directives", Carrier.ConfigMap, Lasts.WithObject, Codecs.Of(Parse));
+        new("slotwise.dev/directives", StoredOn.ConfigMap, Lasts.WithObject, Codecs.Of(Parse));
 
     static readonly DirectiveAnnotation None = new(
         [],
         [],
         new SortedDictionary<string, string>(StringComparer.Ordinal),
-        new SortedDictionary<string, DirectiveReading>(StringComparer.Ordinal));
+        new SortedDictionary<string, ReportedValue>(StringComparer.Ordinal));
 
     /// <summary>Reads the annotation from a ConfigMap. The result is empty if it is missing or malformed.</summary>
     public static DirectiveAnnotation Of(V1ConfigMap? map) => Annotation.Read(map) ?? None;
@@ -39,7 +39,7 @@ public sealed record DirectiveAnnotation(
                 ReadNames(learned["fixed"]),
                 ReadNames(learned["removed"]),
                 ReadEntries(learned["defaults"], value => value!.GetValue<string>()),
-                ReadEntries(learned["readings"], ReadReading));
+                ReadEntries(learned["readings"], ParseReported));
         }
         catch (Exception e)
             when (e is JsonException or InvalidOperationException or NullReferenceException or ArgumentException)
@@ -51,15 +51,15 @@ public sealed record DirectiveAnnotation(
     /// <summary>The text of the annotation.</summary>
     public override string ToString() => new JsonObject
     {
-        ["fixed"] = WriteNames(Fixed.Order(StringComparer.Ordinal)),
+        ["fixed"] = WriteNames(StartupOnly.Order(StringComparer.Ordinal)),
         ["removed"] = WriteNames(Removed.Order(StringComparer.Ordinal)),
         ["defaults"] = new JsonObject(Defaults.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value))),
         ["readings"] = new JsonObject(
-            Readings.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)WriteReading(entry.Value)))),
+            Reported.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)WriteReported(entry.Value)))),
     }.ToJsonString();
 
     /// <summary>Adds a directive that a server accepts only at startup.</summary>
-    public DirectiveAnnotation WithFixed(string name) => this with { Fixed = [.. Fixed.Union([name])] };
+    public DirectiveAnnotation WithStartupOnly(string name) => this with { StartupOnly = [.. StartupOnly.Union([name])] };
 
     /// <summary>Adds directives that the user removed and whose defaults are unknown.</summary>
     public DirectiveAnnotation WithRemoved(IEnumerable<string> names) => this with { Removed = [.. Removed.Union(names)] };
@@ -69,12 +69,12 @@ public sealed record DirectiveAnnotation(
         this with { Defaults = With(Defaults, name, value) };
 
     /// <summary>Adds how a server reports a value. Servers of different versions may report it differently.</summary>
-    public DirectiveAnnotation WithReading(string name, string value, string reading)
+    public DirectiveAnnotation WithReported(string name, string value, string reading)
     {
-        var known = Readings.GetValueOrDefault(name) is { } recorded && recorded.Value == value ? recorded.Readings : [];
+        var known = Reported.GetValueOrDefault(name) is { } recorded && recorded.Value == value ? recorded.Reported : [];
         return known.Contains(reading, StringComparer.Ordinal)
             ? this
-            : this with { Readings = With(Readings, name, new DirectiveReading(value, [.. known, reading])) };
+            : this with { Reported = With(Reported, name, new ReportedValue(value, [.. known, reading])) };
     }
 
     static SortedDictionary<string, T> With<T>(IReadOnlyDictionary<string, T> entries, string name, T value) =>
@@ -89,18 +89,18 @@ public sealed record DirectiveAnnotation(
         return new(found.ToDictionary(entry => entry.Key, entry => read(entry.Value)), StringComparer.Ordinal);
     }
 
-    static DirectiveReading ReadReading(JsonNode? node) => new(
+    static ReportedValue ParseReported(JsonNode? node) => new(
         node!["value"]!.GetValue<string>(),
         [node["reading"]!.GetValue<string>(), .. ReadNames(node["others"])]);
 
     static JsonArray WriteNames(IEnumerable<string> names) => new([.. names.Select(name => (JsonNode)name)]);
 
-    static JsonObject WriteReading(DirectiveReading reading)
+    static JsonObject WriteReported(ReportedValue reading)
     {
-        var node = new JsonObject { ["value"] = reading.Value, ["reading"] = reading.Readings[0] };
-        if (reading.Readings.Count > 1)
+        var node = new JsonObject { ["value"] = reading.Value, ["reading"] = reading.Reported[0] };
+        if (reading.Reported.Count > 1)
         {
-            node["others"] = WriteNames(reading.Readings.Skip(1));
+            node["others"] = WriteNames(reading.Reported.Skip(1));
         }
 
         return node;
@@ -108,7 +108,7 @@ public sealed record DirectiveAnnotation(
 }
 
 /// <summary>A value of a directive, and the ways in which servers report it.</summary>
-public sealed record DirectiveReading(string Value, IReadOnlyList<string> Readings);
+public sealed record ReportedValue(string Value, IReadOnlyList<string> Reported);
 
 /// <summary>Writes what was learned about directives to the ConfigMap's annotation.</summary>
 /// <param name="Learned">The complete new content of the annotation.</param>
@@ -128,7 +128,7 @@ public sealed record RecordDirectives(ObjectReference Map, DirectiveAnnotation L
         }
         catch (KubernetesApiException e)
         {
-            return LiveObjects.Explain(e, Description);
+            return LiveObjects.ToOutcome(e, Description);
         }
     }
 

@@ -9,21 +9,21 @@ namespace Slotwise.Reconcilers.Configuration;
 public static class FatalDirectives
 {
     /// <summary>The connections reserved on each server for the operator, the probes and the preStop hook.</summary>
-    public const int OwnConnections = 8;
+    public const int ReservedConnections = 8;
 
     /// <summary>
     /// The highest allowed <c>maxclients</c>. A server allocates memory for every possible client, and lowers its open
     /// file limit in steps of 16.
     /// </summary>
-    const long MostClients = 10_000_000;
+    const long MaxClients = 10_000_000;
 
     /// <summary>The lowest buffer limit. Buffers grow in 16kb blocks, and exceeding it closes the connection.</summary>
-    const long LeastBuffer = 64 << 10;
+    const long MinBuffer = 64 << 10;
 
     /// <summary>
     /// The lowest <c>maxmemory-clients</c>. A client needs about 20kb, so less would keep only a few.
     /// </summary>
-    const long LeastClientMemory = 1 << 20;
+    const long MinClientMemory = 1 << 20;
 
     /// <summary>Returns a refusal for a value that is known to be fatal; null if a canary may try it.</summary>
     /// <param name="maxMemory">The desired <c>maxmemory</c>; 0 for no limit.</param>
@@ -36,16 +36,16 @@ public static class FatalDirectives
     {
         // The two cluster bus links to every other server count as clients, and so do replicas.
         var shards = spec.Autoscaling?.MaxShards ?? spec.Shards;
-        var leastClients = (2 * shards * spec.NodesPerShard) + spec.ReplicasPerShard + OwnConnections;
+        var minClients = (2 * shards * spec.NodesPerShard) + spec.ReplicasPerShard + ReservedConnections;
         return name switch
         {
-            "maxclients" when DirectiveText.Amount(value) is > 0 and var clients && clients < leastClients =>
-                $"the servers, the probes and the operator need {leastClients} connections to each server: raise it",
-            "maxclients" when DirectiveText.Amount(value) > MostClients =>
-                $"a server would stop answering while it prepares for so many: write at most {MostClients}",
-            "maxmemory-clients" when DirectiveText.Amount(value) is > 0 and < LeastClientMemory =>
+            "maxclients" when DirectiveValues.ParseBytes(value) is > 0 and var clients && clients < minClients =>
+                $"the servers, the probes and the operator need {minClients} connections to each server: raise it",
+            "maxclients" when DirectiveValues.ParseBytes(value) > MaxClients =>
+                $"a server would stop answering while it prepares for so many: write at most {MaxClients}",
+            "maxmemory-clients" when DirectiveValues.ParseBytes(value) is > 0 and < MinClientMemory =>
                 "servers would disconnect almost all clients: write 0, at least 1mb, or a percentage such as 10%",
-            MemoryLimit.Backlog when maxMemory > 0 && DirectiveText.Amount(value) > maxMemory / 2
+            MemoryLimit.Backlog when maxMemory > 0 && DirectiveValues.ParseBytes(value) > maxMemory / 2
                 && spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase) =>
                 $"the backlog counts towards maxmemory ({ByteText.Of(maxMemory)}), so masters would evict their keys "
                 + "or refuse writes as it fills: write at most half of maxmemory",
@@ -61,5 +61,5 @@ public static class FatalDirectives
         };
     }
 
-    static bool IsTiny(string limit) => DirectiveText.Amount(limit) is > 0 and < LeastBuffer;
+    static bool IsTiny(string limit) => DirectiveValues.ParseBytes(limit) is > 0 and < MinBuffer;
 }

@@ -14,24 +14,24 @@ public static class KeepHostnames
     /// <summary>
     /// How many masters get CLIENT LIST. Clients connect to nearly all, and a reply can be megabytes.
     /// </summary>
-    const int MastersAsked = 3;
+    const int MaxMastersQueried = 3;
 
     /// <summary>The annotation that records whether a client needs the hostnames of an earlier release.</summary>
     public static readonly Annotation<bool?> AreNeeded = new(
         "slotwise.dev/hostnames",
-        Carrier.ConfigMap,
+        StoredOn.ConfigMap,
         Lasts.WithObject,
         new(text => text == "yes", areNeeded => areNeeded == true ? "yes" : "no"));
 
     /// <summary>Checks once for Lettuce clients, after release 1's pods, which deny CLIENT LIST, are gone.</summary>
     public static RuleResult Plan(ClusterView view) =>
-        AreEnding(view) && ReadAnnotation(view) is null && view.ConfigMap is { } map && ScriptState.Of(view).KnowServices
-            ? RuleResult.Of([new LookForLettuce(
-                [.. view.Masters.Take(MastersAsked).Select(master => master.Reference)], ObjectReference.Of(map))])
+        AreBeingDropped(view) && ReadAnnotation(view) is null && view.ConfigMap is { } map && ScriptState.Of(view).SupportsServices
+            ? RuleResult.Of([new DetectLettuce(
+                [.. view.Masters.Take(MaxMastersQueried).Select(master => master.Reference)], ObjectReference.Of(map))])
             : RuleResult.Nothing;
 
     /// <summary>Whether masters announce hostnames but new pods will not, with <c>spec.announce</c> unset.</summary>
-    public static bool AreEnding(ClusterView view) =>
+    public static bool AreBeingDropped(ClusterView view) =>
         view.Spec is { Announce: null, Tls: null }
         && view.Masters.Any() && view.Masters.All(master => master.Server.Myself.Hostname.Length > 0)
         && !ConfigState.Of(view).KeepsHostnames;
@@ -42,7 +42,7 @@ public static class KeepHostnames
 }
 
 /// <summary>Records on the ConfigMap whether a Lettuce client is connected to one of the masters.</summary>
-public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, ObjectReference Map) : IStep
+public sealed record DetectLettuce(IReadOnlyList<ServerReference> Masters, ObjectReference Map) : IStep
 {
     public static readonly RedisCommand Clients = new("CLIENT", "LIST", "TYPE", "normal");
 
@@ -56,7 +56,7 @@ public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, Obje
     /// Whether a CLIENT LIST reply includes a Lettuce client. Redis 7.0 reports no <c>lib-name</c>, so there any RESP3
     /// client counts, unless StackExchange.Redis, which names its connections, is also present.
     /// </summary>
-    public static bool IsAmong(ReadOnlySpan<byte> clients)
+    public static bool HasLettuce(ReadOnlySpan<byte> clients)
     {
         var mayGuess = clients.IndexOf(" lib-name="u8) < 0 && clients.IndexOf("SE.Redis"u8) < 0;
         var sign = mayGuess ? " resp=3"u8 : " lib-name=Lettuce"u8;
@@ -76,13 +76,13 @@ public sealed record LookForLettuce(IReadOnlyList<ServerReference> Masters, Obje
         var isFound = false;
         foreach (var master in Masters)
         {
-            if (await context.AskWithBorrowedRightAsync(master, Clients, cancellationToken) is not { } reply)
+            if (await context.QueryWithPermissionAsync(master, Clients, cancellationToken) is not { } reply)
             {
                 return StepOutcome.Skipped($"{master} was replaced");
             }
 
             // If a server will never allow CLIENT LIST, assume Lettuce and keep the hostnames.
-            isFound |= reply.ErrorCode is "ERR" or "NOPERM" || IsAmong(reply.ThrowIfError().AsMemory().Span);
+            isFound |= reply.ErrorCode is "ERR" or "NOPERM" || HasLettuce(reply.ThrowIfError().AsMemory().Span);
         }
 
         await Map.AnnotateAsync<V1ConfigMap>(context.Kubernetes, KeepHostnames.AreNeeded.To(isFound), cancellationToken);

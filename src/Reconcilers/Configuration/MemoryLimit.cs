@@ -16,14 +16,14 @@ public static class MemoryLimit
     public static IReadOnlyList<string> Postponed(ClusterView view)
     {
         var isUnsafe = RefuseMaxMemory(view) is not null
-            || MaySqueezeSilentShard(view)
-            || KeptVolumes.AwaitMaster(view);
+            || MayShrinkUnreachableShard(view)
+            || ExistingVolumes.AwaitMaster(view);
         if (!isUnsafe)
         {
             return [];
         }
 
-        return HasUsersBacklog(view.Spec) ? [Directive, Backlog] : [Directive];
+        return HasCustomBacklog(view.Spec) ? [Directive, Backlog] : [Directive];
     }
 
     /// <summary>Returns why servers may not get the desired <c>maxmemory</c>; null if they may.</summary>
@@ -34,7 +34,7 @@ public static class MemoryLimit
         consequence: "maxmemory stays as it is");
 
     /// <summary>
-    /// Adjusts the directives for the servers of a new cluster. On <see cref="KeptVolumes"/>, they start with
+    /// Adjusts the directives for the servers of a new cluster. On <see cref="ExistingVolumes"/>, they start with
     /// <c>maxmemory 0</c>. If the user's <c>maxmemory</c> is above the pods' memory limit, they start with the value
     /// derived from that limit, except on kept volumes, where that might evict keys.
     /// </summary>
@@ -47,11 +47,11 @@ public static class MemoryLimit
         }
 
         var exceededLimit = FindExceededLimit(view);
-        if (exceededLimit is null && KeptVolumes.Exist(view) && !view.AllowsEviction)
+        if (exceededLimit is null && ExistingVolumes.Exist(view) && !view.AllowsEviction)
         {
             directives[Directive] = "0";
         }
-        else if (exceededLimit is not null && !KeptVolumes.Exist(view))
+        else if (exceededLimit is not null && !ExistingVolumes.Exist(view))
         {
             directives[Directive] = $"{RedisConfig.MaxMemory(view.Spec, exceededLimit)}";
         }
@@ -63,7 +63,7 @@ public static class MemoryLimit
     /// Returns a warning if servers already run with a <c>maxmemory</c> above their limit; else null.
     /// </summary>
     public static string? WarnAboveLimit(ClusterView view) =>
-        FindExceededLimit(view) is { } limit && view.Members.Count > 0 && IsCarriedOut(view, limit)
+        FindExceededLimit(view) is { } limit && view.Members.Count > 0 && IsAlreadyApplied(view, limit)
             ? Describe(view, limit, consequence: "")
             : null;
 
@@ -72,7 +72,7 @@ public static class MemoryLimit
     /// operator upgrade does not make a working cluster fail.
     /// </summary>
     static Refusal? RefuseAboveLimit(ClusterView view) =>
-        FindExceededLimit(view) is { } limit && !IsCarriedOut(view, limit)
+        FindExceededLimit(view) is { } limit && !IsAlreadyApplied(view, limit)
             ? new Refusal("MaxMemoryAboveLimit", Describe(view, limit, ", so servers do not get this value"))
             : null;
 
@@ -83,7 +83,7 @@ public static class MemoryLimit
         view.Spec.Config.Keys.Contains(Directive, StringComparer.OrdinalIgnoreCase)
         && InvalidSpec.Of(view).Count == 0
         && (RedisConfig.MemoryLimit(view.Spec.Resources) ?? FindImposedLimit(view)) is > 0 and var limit
-        && DirectiveText.Amount(ConfigState.Of(view).Wanted[Directive]) is { } wanted
+        && DirectiveValues.ParseBytes(ConfigState.Of(view).Wanted[Directive]) is { } wanted
         && (wanted == 0 || wanted > limit)
             ? limit
             : null;
@@ -103,7 +103,7 @@ public static class MemoryLimit
     static string Describe(ClusterView view, decimal limit, string consequence)
     {
         var value = ConfigState.Of(view).Wanted[Directive];
-        var meaning = DirectiveText.Amount(value) is > 0 and var wanted ? ByteText.Of(wanted) : "no limit";
+        var meaning = DirectiveValues.ParseBytes(value) is > 0 and var wanted ? ByteText.Of(wanted) : "no limit";
         var source = RedisConfig.MemoryLimit(view.Spec.Resources) is null ? " (by a LimitRange or a webhook)" : "";
         return $"spec.config.maxmemory is {value} ({meaning}), "
             + $"but the memory limit of a pod is {ByteText.Of((long)limit)}{source}: "
@@ -113,7 +113,7 @@ public static class MemoryLimit
     }
 
     /// <summary>Whether all pods have this limit, and all servers already have the spec's <c>maxmemory</c>.</summary>
-    static bool IsCarriedOut(ClusterView view, decimal limit) =>
+    static bool IsAlreadyApplied(ClusterView view, decimal limit) =>
         view.Observation.Pods.All(pod => LimitOf(pod) == limit)
         && !ConfigState.Of(view).Changes().Any(change => change.Name == Directive);
 
@@ -127,21 +127,21 @@ public static class MemoryLimit
         string consequence)
     {
         var value = directives.GetValueOrDefault(Directive) ?? "";
-        var mayHaveKeys = view.Observation.WasFormed || KeptVolumes.Exist(view);
-        if (!mayHaveKeys || view.AllowsEviction || DirectiveText.Amount(value) is not (> 0 and var wanted))
+        var mayHaveKeys = view.Observation.WasFormed || ExistingVolumes.Exist(view);
+        if (!mayHaveKeys || view.AllowsEviction || DirectiveValues.ParseBytes(value) is not (> 0 and var wanted))
         {
             return null;
         }
 
-        var losers =
+        var tooFull =
             from master in view.Masters
             let info = master.Server.Info
             let needed = info.UsedMemory + Math.Max(0, BacklogOf(view, directives) - info.BacklogMemory)
             let isTooFull =
-                KeptVolumes.IsUnlimited(view, master) ? KeptVolumes.KeysExceed(master, wanted) : needed > wanted
-            where master.Server.HoldsKeys && isTooFull && LeavesLessRoom(view, master, directives)
+                ExistingVolumes.IsUnlimited(view, master) ? ExistingVolumes.KeysExceed(master, wanted) : needed > wanted
+            where master.Server.HoldsKeys && isTooFull && ReducesKeyMemory(view, master, directives)
             select master;
-        if (losers.MaxBy(master => master.Server.Info.UsedMemory) is not { } fullest)
+        if (tooFull.MaxBy(master => master.Server.Info.UsedMemory) is not { } fullest)
         {
             return null;
         }
@@ -163,27 +163,27 @@ public static class MemoryLimit
     /// Whether the change lowers memory while a master is unresponsive. That master may be the fullest, and its replica
     /// would evict keys once promoted.
     /// </summary>
-    static bool MaySqueezeSilentShard(ClusterView view) =>
+    static bool MayShrinkUnreachableShard(ClusterView view) =>
         view is { Observation.WasFormed: true, AllowsEviction: false }
         && ConfigState.Of(view) is { MaxMemory: > 0 } config
         && Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards).Any(shard =>
             view.MasterOf(shard) is null && view.StatefulSet(shard) is { } set && MemberAnnotation.ReadAll(set).Count > 0)
-        && view.Members.Any(member => LeavesLessRoom(view, member, config.Wanted));
+        && view.Members.Any(member => ReducesKeyMemory(view, member, config.Wanted));
 
     /// <summary>Whether the directives leave less memory for keys than the server has for them now.</summary>
-    static bool LeavesLessRoom(ClusterView view, Member member, IReadOnlyDictionary<string, string> directives)
+    static bool ReducesKeyMemory(ClusterView view, Member member, IReadOnlyDictionary<string, string> directives)
     {
         var present = member.Server.Info.MaxMemory;
-        var wanted = DirectiveText.Amount(directives[Directive]);
+        var wanted = DirectiveValues.ParseBytes(directives[Directive]);
         return present == 0 || present - BacklogOf(view, member.Server.Config) > wanted - BacklogOf(view, directives);
     }
 
     /// <summary>
     /// Whether a user-set backlog counts. The default one is small, and none exists without replicas.
     /// </summary>
-    static bool HasUsersBacklog(RedisClusterSpec spec) =>
+    static bool HasCustomBacklog(RedisClusterSpec spec) =>
         spec.ReplicasPerShard > 0 && spec.Config.Keys.Contains(Backlog, StringComparer.OrdinalIgnoreCase);
 
     static long BacklogOf(ClusterView view, IReadOnlyDictionary<string, string> directives) =>
-        HasUsersBacklog(view.Spec) ? DirectiveText.Amount(directives.GetValueOrDefault(Backlog) ?? "") ?? 0 : 0;
+        HasCustomBacklog(view.Spec) ? DirectiveValues.ParseBytes(directives.GetValueOrDefault(Backlog) ?? "") ?? 0 : 0;
 }

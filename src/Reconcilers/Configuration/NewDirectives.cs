@@ -33,7 +33,7 @@ public sealed class NewDirectives
         ];
         foreach (var (name, value) in _config.LiveValues)
         {
-            var lacking = _config.Lacking(name, value);
+            var lacking = _config.ServersLacking(name, value);
             var inFile = _config.File?.GetValueOrDefault(name);
             if (inFile is null && !_config.Wanted.ContainsKey(name))
             {
@@ -63,7 +63,7 @@ public sealed class NewDirectives
     bool AreAllProven { get; }
 
     public static NewDirectives Of(ClusterView view) =>
-        view.GetOrDerive(nameof(NewDirectives), view => new NewDirectives(view));
+        view.GetOrCompute(nameof(NewDirectives), view => new NewDirectives(view));
 
     /// <summary>Whether a directive's desired value may enter redis.conf once all servers have it.</summary>
     public bool IsProven(string name) => _new.GetValueOrDefault(name)?.IsProven(_view) != false;
@@ -76,9 +76,9 @@ public sealed class NewDirectives
     [
         .. from entry in _config.LiveValues
            where !_postponed.Contains(entry.Key)
-           let value = Admit(entry.Key, entry.Value)
+           let value = ChooseValue(entry.Key, entry.Value)
            where value is not null
-           let lacking = _config.Lacking(entry.Key, value)
+           let lacking = _config.ServersLacking(entry.Key, value)
            where lacking.Count > 0
            select _config.Change(entry.Key, value, lacking),
     ];
@@ -86,7 +86,7 @@ public sealed class NewDirectives
     /// <summary>
     /// Returns the value to set: the desired one, the old one after a failure, or null for no change.
     /// </summary>
-    string? Admit(string name, string value)
+    string? ChooseValue(string name, string value)
     {
         if (AreAllProven || !_new.TryGetValue(name, out var tried))
         {
@@ -94,7 +94,7 @@ public sealed class NewDirectives
         }
 
         var mustRevert = IsAnyRefused && tried.FindCanary(_view) is { Run: null };
-        return mustRevert && _config.FormerValue(name) is var former && former != value ? former : null;
+        return mustRevert && _config.StartupValue(name) is var former && former != value ? former : null;
     }
 
     /// <summary>Whether the value entered redis.conf untested, as in a new cluster or after failed starts.</summary>

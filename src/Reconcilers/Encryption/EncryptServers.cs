@@ -11,16 +11,16 @@ namespace Slotwise.Reconcilers.Encryption;
 /// </summary>
 /// <remarks>
 /// First each server opens its TLS port, which disrupts nothing. Then all switch the links between them to TLS at once
-/// (<see cref="ServerLinks"/>). The links are up again after a second, without a failed write. Only then is TLS added
+/// (<see cref="LinkEncryption"/>). The links are up again after a second, without a failed write. Only then is TLS added
 /// to the startup configuration (<see cref="TlsState.NextConfig"/>). Last, the pods are replaced by ones without a
-/// plaintext port (<see cref="TlsState.IsOnly"/>).
+/// plaintext port (<see cref="TlsState.IsTlsOnly"/>).
 /// </remarks>
 public static class EncryptServers
 {
-    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long it usually takes until the scripts in the pods connect with TLS.</summary>
-    static readonly TimeSpan ScriptsFollowWithin = TimeSpan.FromMinutes(2.5);
+    static readonly TimeSpan ScriptSwitchDelay = TimeSpan.FromMinutes(2.5);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -38,23 +38,23 @@ public static class EncryptServers
 
         var change = view.Members.Count == 0 ? null : tls.IsWanted ? SwitchOn(view, tls) : SwitchOff(view, tls);
         var rest = new RuleResult([.. RefreshFiles(view, tls)], [], tls.Problem is { } problem ? [problem] : []);
-        return RuleResult.Join([change ?? RuleResult.Nothing, rest, tls.HasExpired ? Hold(view) : RuleResult.Nothing]);
+        return RuleResult.Join([change ?? RuleResult.Nothing, rest, tls.HasExpired ? BlockChanges(view) : RuleResult.Nothing]);
     }
 
     /// <summary>
     /// Blocks changes after the certificate expires: a new pod could not join, and its shard would lose a copy.
     /// </summary>
-    static RuleResult Hold(ClusterView view)
+    static RuleResult BlockChanges(ClusterView view)
     {
-        const string Ended = "the certificate of the servers has expired, so no pod is replaced and no slot moves";
-        var remedy = $"spec.tls: {Ended}: put spec.tls back with a valid certificate, and remove it afterwards";
-        var wait = new Wait("CertificateMissing", Ended, TimeSpan.FromMinutes(1));
+        const string Expired = "the certificate of the servers has expired, so no pod is replaced and no slot moves";
+        var remedy = $"spec.tls: {Expired}: put spec.tls back with a valid certificate, and remove it afterwards";
+        var wait = new Wait("CertificateMissing", Expired, TimeSpan.FromMinutes(1));
         return new([], [wait], view.Spec.Tls is null ? [new Refusal("BadCertificate", remedy)] : []);
     }
 
     static RuleResult? SwitchOn(ClusterView view, TlsState tls)
     {
-        if (view.Members.FirstOrDefault(member => !TlsSettings.IsKnownTo(member.Server.Config)) is { } unable)
+        if (view.Members.FirstOrDefault(member => !TlsSettings.IsSupportedBy(member.Server.Config)) is { } unable)
         {
             var message = $"spec.tls: the server of {unable} was built without TLS: choose another image, "
                 + "or remove spec.tls";
@@ -67,29 +67,29 @@ public static class EncryptServers
         }
 
         // A server gets a certificate only once the operator trusts it, having read its roots back from the Secret.
-        var lacking = view.Members.Where(member => TlsState.SettingsOf(member) != tls.Wanted(member)).ToList();
+        var lacking = view.Members.Where(member => TlsState.SettingsOf(member) != tls.NextSettings(member)).ToList();
         if (lacking.Count > 0)
         {
             var steps = from member in lacking
                         where tls.Stored.RootsOf(goal.Authorities) is not null
-                        where NewCertificate.Admits(view, tls.Wanted(member))
-                        select SetTls.Offer(tls, member);
+                        where NewCertificate.Allows(view, tls.NextSettings(member))
+                        select SetTls.ForMember(tls, member);
             return Wait(
                 [.. steps],
                 $"{Plural.Of(lacking.Count, "server is", "servers are")} given certificate {goal.Certificate}");
         }
 
-        if (!NewCertificate.Admits(view, goal) && tls.IsUniform)
+        if (!NewCertificate.Allows(view, goal) && tls.IsUniform)
         {
             return Wait([], $"certificate {goal.Certificate} has not passed its canary test yet");
         }
 
         // A pod's preStop hook queries other servers before a handover. A mounted file says whether it must use TLS.
-        var isTooEarly = tls.IsOnly
-            && tls.Config?.PlainUntil + ScriptsFollowWithin > view.Observation.At
+        var isTooEarly = tls.IsTlsOnly
+            && tls.Config?.PlainUntil + ScriptSwitchDelay > view.Observation.At
             && !view.Members.All(TlsState.HasOnlyTls);
-        return ChangeLinks(view, ServerLinks.Plain, ServerLinks.HalfWay)
-            ?? ChangeLinks(view, ServerLinks.HalfWay, ServerLinks.Encrypted)
+        return ChangeLinks(view, LinkEncryption.Plain, LinkEncryption.BusOnly)
+            ?? ChangeLinks(view, LinkEncryption.BusOnly, LinkEncryption.Encrypted)
             ?? WaitForFile(tls)
             ?? (isTooEarly ? Wait([], "kubelets update the pods' TLS files, which takes up to three minutes") : null);
     }
@@ -99,21 +99,21 @@ public static class EncryptServers
         // Wait until servers have gossiped their plaintext ports, or one that switches would redirect clients to a TLS
         // port. Do not wait if the certificates are invalid or differ, because that gossip would never arrive.
         var isTooEarly = tls is { Config.Settings.Certificate: var id, IsUniform: true }
-            && TlsState.LinksOf(view.Members[0]) == ServerLinks.HalfWay
+            && TlsState.LinksOf(view.Members[0]) == LinkEncryption.BusOnly
             && tls.Stored.IsValid(id, view.Observation.At)
             && view.Members.Any(KnowsTlsPorts);
         var closing = from member in view.Members
                       where TlsState.SettingsOf(member) is not null && tls.Config is not null && !tls.HasJustChanged
-                      select new SetTls(member.Reference, TlsSettings.Closed, "disabled");
-        return ChangeLinks(view, ServerLinks.Encrypted, ServerLinks.HalfWay)
+                      select new SetTls(member.Reference, TlsSettings.DisabledDirectives, "disabled");
+        return ChangeLinks(view, LinkEncryption.Encrypted, LinkEncryption.BusOnly)
             ?? (isTooEarly ? Wait([], "servers exchange their plain-text ports by gossip") : null)
-            ?? ChangeLinks(view, ServerLinks.HalfWay, ServerLinks.Plain)
+            ?? ChangeLinks(view, LinkEncryption.BusOnly, LinkEncryption.Plain)
             ?? WaitForFile(tls)
             ?? RuleResult.Of([.. closing]);
     }
 
     /// <summary>Switches the links of the servers that are in the <c>from</c> mode; null if there are none.</summary>
-    static RuleResult? ChangeLinks(ClusterView view, ServerLinks from, ServerLinks to)
+    static RuleResult? ChangeLinks(ClusterView view, LinkEncryption from, LinkEncryption to)
     {
         var members = view.Members.Where(member => TlsState.LinksOf(member) == from).ToList();
         if (members.Count == 0)
@@ -125,12 +125,12 @@ public static class EncryptServers
         // keys can move in the half-way mode, because MIGRATE would use TLS on the plaintext port.
         var tls = TlsState.Of(view);
         var areStragglers = members.Count < view.Members.Count || tls.StartsEncrypted == tls.IsWanted;
-        var isCalm = from == ServerLinks.HalfWay
-            ? !tls.IsAnySilent
+        var isStable = from == LinkEncryption.BusOnly
+            ? !tls.IsAnyUnresponsive
             : view is { IsFormed: true, AllAgreeOnRoles: true, Unreachable.Count: 0 }
                 && !members.Exists(member => member.Server.IsMovingSlots);
-        var canWait = !areStragglers && from != ServerLinks.HalfWay;
-        return areStragglers || isCalm
+        var canWait = !areStragglers && from != LinkEncryption.BusOnly;
+        return areStragglers || isStable
             ? Wait(
                 [new SwitchLinks([.. members.Select(member => member.MemberRef)], to, from) { CanWait = canWait }],
                 $"the links between servers were {from} and will be {to}")
@@ -148,7 +148,7 @@ public static class EncryptServers
     static IEnumerable<IStep> RefreshFiles(ClusterView view, TlsState tls)
     {
         var isAwaited = tls.Stored.Newest is { } newest && tls.Config?.Settings?.Certificate != newest;
-        var annotation = FileRequest.Files.To(new(ContentHash.Of($"{tls.Stored}{tls.Config}")));
+        var annotation = FileSyncRequest.Files.To(new(ContentHash.Of($"{tls.Stored}{tls.Config}")));
         return
             from pod in view.Observation.Pods
             let metadata = pod.Pod.Metadata
@@ -163,5 +163,5 @@ public static class EncryptServers
         member.Server.NodeTable.Nodes.Any(node => node is { Port: ClusterPorts.Tls, HasFailed: false });
 
     static RuleResult Wait(IReadOnlyList<IStep> steps, string message) =>
-        new(steps, [new Wait("Encrypting", message, Soon)], []);
+        new(steps, [new Wait("Encrypting", message, PollInterval)], []);
 }

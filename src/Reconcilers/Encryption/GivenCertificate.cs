@@ -16,8 +16,8 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
         var (seen, tls) = (view.Observation, view.Spec.Tls);
         V1Secret? rootsSecret = null;
         if (ClusterNames.TlsSecret(seen.Cluster) is not { } name
-            || !seen.NamedSecrets.TryGetValue(name, out var secret)
-            || (tls!.CaSecret is not null && !seen.NamedSecrets.TryGetValue(tls.CaSecret.Name, out rootsSecret)))
+            || !seen.ReferencedSecrets.TryGetValue(name, out var secret)
+            || (tls!.CaSecret is not null && !seen.ReferencedSecrets.TryGetValue(tls.CaSecret.Name, out rootsSecret)))
         {
             return null;
         }
@@ -36,7 +36,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
             return new(null, tls.CertManager is null ? Refuse(field, name, Missing) : null);
         }
 
-        var (read, problem) = view.Lasting.GetOrDerive(
+        var (read, problem) = view.Cache.GetOrCompute(
             nameof(ServerCertificate),
             (VersionOf(secret), VersionOf(rootsSecret)),
             () => Read(view, secret, rootsSecret));

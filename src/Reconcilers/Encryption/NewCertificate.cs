@@ -13,14 +13,14 @@ public static class NewCertificate
     const string Certificate = "spec.tls (the certificate)";
 
     /// <summary>The values for <see cref="RunCanaries"/>.</summary>
-    public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrDerive(nameof(NewCertificate), Find);
+    public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrCompute(nameof(NewCertificate), Find);
 
     /// <summary>Whether the certificate has failed one of its canary tests.</summary>
     public static bool HasFailed(ClusterView view, TlsSettings settings) => CanaryTests(view, settings)
-        .Any(test => test.Failure?.Stands(view.Observation) == true);
+        .Any(test => test.Failure?.StillApplies(view.Observation) == true);
 
     /// <summary>Whether these settings may be applied to any server and written to the ConfigMap.</summary>
-    public static bool Admits(ClusterView view, TlsSettings settings)
+    public static bool Allows(ClusterView view, TlsSettings settings)
     {
         var newest = TlsState.Of(view).Newest;
         return newest is null
@@ -39,8 +39,8 @@ public static class NewCertificate
 
         var isDue = tls.Goal == newest
             && tls.Stored.RootsOf(newest.Authorities) is not null
-            && view.Members.All(member => TlsSettings.IsKnownTo(member.Server.Config));
-        var isTrusted = view.Members.All(member => !isDue || tls.Wanted(member).Certificate == newest.Certificate);
+            && view.Members.All(member => TlsSettings.IsSupportedBy(member.Server.Config));
+        var isTrusted = view.Members.All(member => !isDue || tls.NextSettings(member).Certificate == newest.Certificate);
         var certificate = Describe(Certificate, offered => IsSame(offered, newest)) with { IsDue = isDue && isTrusted };
         var hasOtherRoots = !isTrusted || CanaryTests(view, newest).Any(test => test.Field == Roots);
         return hasOtherRoots
@@ -52,12 +52,12 @@ public static class NewCertificate
             FingerprintOf(newest),
             view.Members,
             [.. view.Members.Where(member => !has(TlsState.SettingsOf(member)))],
-            first => SetTls.Offer(tls, first))
+            first => SetTls.ForMember(tls, first))
         {
             IsDue = isDue,
 
             // A renewal is not a spec change, so nobody waits for it.
-            HoldsReady = false,
+            BlocksReady = false,
         };
     }
 

@@ -12,13 +12,13 @@ namespace Slotwise.Reconcilers.Encryption;
 public static class RequestCertificate
 {
     /// <summary>An issuer that takes longer is most likely missing or broken.</summary>
-    static readonly TimeSpan IssuedWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan IssueTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The requested lifetime. An issuer may grant a different one.</summary>
-    static readonly TimeSpan Life = TimeSpan.FromDays(90);
+    static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
 
     /// <summary>The minimum renewBefore that cert-manager accepts, and our minimum time between renewals.</summary>
-    static readonly TimeSpan Shortest = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan MinRenewalTime = TimeSpan.FromMinutes(5);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -30,7 +30,7 @@ public static class RequestCertificate
 
         // Without cert-manager the Certificate can never be read, so apply it blindly if its Secret is missing.
         var name = ClusterNames.Certificate(seen.Key.Name);
-        var isMissing = seen.NamedSecrets.TryGetValue(name, out var secret) && secret is null;
+        var isMissing = seen.ReferencedSecrets.TryGetValue(name, out var secret) && secret is null;
         var service = seen.Objects.Services.FirstOrDefault(service =>
             service.Metadata.Name == ClusterNames.ClientService(seen.Key.Name) && view.IsOurs(service));
         var given = GivenCertificate.Of(view);
@@ -39,12 +39,12 @@ public static class RequestCertificate
             return RuleResult.Nothing;
         }
 
-        var desired = Build(seen.Cluster, issuer, service, FindOutsideNames(view), RenewBefore(given.Certificate));
+        var desired = Build(seen.Cluster, issuer, service, FindExternalNames(view), RenewBefore(given.Certificate));
         if (live is null || !ObjectApplier.IsApplied(desired, live))
         {
             var step = new ApplyObject<V1Certificate>(desired, seen.Cluster.Metadata.Uid!)
             {
-                IfKindIsUnknown = StepOutcome.Refused(
+                OutcomeIfCrdMissing = StepOutcome.Refused(
                     "spec.tls.certManager: cert-manager is not installed: install it, or use spec.tls.secretName",
                     "CertManagerMissing"),
             };
@@ -56,22 +56,22 @@ public static class RequestCertificate
             + $"({ready?.Message ?? "cert-manager says nothing about it"})";
         var remedy = $"correct the issuer; see kubectl describe certificaterequests -n {seen.Key.Namespace}";
         return !isMissing && ready?.Status != "False" ? RuleResult.Nothing
-            : (ready?.LastTransitionTime ?? live.Metadata.CreationTimestamp) + IssuedWithin > seen.At
-                ? RuleResult.Of(new Wait("CertificateMissing", message, IssuedWithin) { IsLocal = true })
+            : (ready?.LastTransitionTime ?? live.Metadata.CreationTimestamp) + IssueTimeout > seen.At
+                ? RuleResult.Of(new Wait("CertificateMissing", message, IssueTimeout) { IsLocal = true })
                 : RuleResult.Refuse("CertificateNotIssued", $"spec.tls.certManager: {message}: {remedy}");
     }
 
     /// <summary>Returns the hostnames and IP addresses that are advertised to external clients.</summary>
-    static List<string> FindOutsideNames(ClusterView view)
+    static List<string> FindExternalNames(ClusterView view)
     {
         const string First = $"{RedisClusterAccess.PodPlaceholder}.";
         var hostname = view.Spec.Access?.Hostname ?? "";
         var hasWildcard = hostname.StartsWith(First, StringComparison.Ordinal)
             && hostname.LastIndexOf(RedisClusterAccess.PodPlaceholder, StringComparison.Ordinal) == 0;
-        var told = view.Observation.Published?.Reachable.Select(route => route.Host!) ?? [];
+        var advertised = view.Observation.Published?.Reachable.Select(route => route.Host!) ?? [];
         return !view.Spec.IsExposed ? []
             : hasWildcard ? [$"*.{hostname[First.Length..]}"]
-            : [.. told.Distinct().Order(StringComparer.Ordinal)];
+            : [.. advertised.Distinct().Order(StringComparer.Ordinal)];
     }
 
     /// <summary>
@@ -82,26 +82,26 @@ public static class RequestCertificate
     /// <returns>Null for cert-manager's default, a third of the certificate's actual lifetime.</returns>
     static TimeSpan? RenewBefore(ServerCertificate? issued)
     {
-        if (issued is not { OwnDates: var (from, until) })
+        if (issued is not { LeafValidity: var (from, until) })
         {
             return null;
         }
 
-        var kept = new[] { (issued.Until - from) / 2, Shortest }.Max();
-        var before = new[] { until - from - kept, Life - Shortest }.Min();
-        return before < Shortest ? null : before;
+        var kept = new[] { (issued.Until - from) / 2, MinRenewalTime }.Max();
+        var before = new[] { until - from - kept, Lifetime - MinRenewalTime }.Min();
+        return before < MinRenewalTime ? null : before;
     }
 
     /// <summary>Formats a duration as cert-manager does, so that the live object shows no difference.</summary>
-    static string Text(TimeSpan time) => string.Create(
+    static string FormatDuration(TimeSpan time) => string.Create(
         CultureInfo.InvariantCulture,
         $"{(time.TotalHours < 1 ? "" : $"{(int)time.TotalHours}h")}{time.Minutes}m{time.Seconds}s");
 
     /// <summary>Builds the Certificate. A wildcard covers the pods, so scaling needs no new certificate.</summary>
     static V1Certificate Build(
-        RedisCluster cluster, CertManagerIssuer issuer, V1Service service, List<string> outside, TimeSpan? renewBefore)
+        RedisCluster cluster, CertManagerIssuer issuer, V1Service service, List<string> external, TimeSpan? renewBefore)
     {
-        var addresses = outside.FindAll(host => IPAddress.TryParse(host, out _));
+        var addresses = external.FindAll(host => IPAddress.TryParse(host, out _));
         var (ns, name) = (cluster.Metadata.NamespaceProperty, cluster.Metadata.Name!);
         string[] services = [ClusterNames.ClientService(name), ClusterNames.HeadlessService(name)];
         string[] domains = [$"{ns}", $"{ns}.svc", $"{ns}.svc.cluster.local"];
@@ -115,11 +115,11 @@ public static class RequestCertificate
                 SecretName: ClusterNames.Certificate(name),
                 IssuerRef: new V1IssuerReference(issuer.Name, issuer.Kind, issuer.Group),
                 CommonName: name,
-                DnsNames: [.. services, .. names, .. outside.Except(addresses)],
+                DnsNames: [.. services, .. names, .. external.Except(addresses)],
                 IpAddresses: service.Spec?.ClusterIPs?.Concat(addresses).ToList(),
                 Usages: ["digital signature", "key encipherment", "server auth", "client auth"],
-                Duration: Text(Life),
-                RenewBefore: renewBefore is { } time ? Text(time) : null),
+                Duration: FormatDuration(Lifetime),
+                RenewBefore: renewBefore is { } time ? FormatDuration(time) : null),
         };
     }
 }

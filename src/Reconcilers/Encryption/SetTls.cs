@@ -21,11 +21,11 @@ public sealed record SetTls(
     public string Description => $"have {Server} change TLS";
 
     /// <summary>Creates the step that gives a server the certificate and roots that it should use now.</summary>
-    public static SetTls Offer(TlsState tls, Member member)
+    public static SetTls ForMember(TlsState tls, Member member)
     {
-        var offer = tls.Wanted(member).Directives;
-        var isPlain = TlsState.LinksOf(member) == ServerLinks.Plain;
-        return new SetTls(member.Reference, isPlain ? [.. offer, ServerLinks.Unannounced] : offer, "configured");
+        var offer = tls.NextSettings(member).Directives;
+        var isPlain = TlsState.LinksOf(member) == LinkEncryption.Plain;
+        return new SetTls(member.Reference, isPlain ? [.. offer, LinkEncryption.HideTlsPort] : offer, "configured");
     }
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
@@ -41,5 +41,5 @@ public sealed record SetTls(
     public void Project(ProjectedCluster cluster) => cluster.Configure([Server], Directives);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("spec.tls", "change TLS on running servers")];
+        [this.AsConfigure("spec.tls", "change TLS on running servers")];
 }

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Encryption;
 /// <summary>
 /// Switches the TLS mode of server-to-server links on all servers at once. If one refuses, the others are reverted.
 /// </summary>
-public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, ServerLinks To, ServerLinks From) : IStep
+public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEncryption To, LinkEncryption From) : IStep
 {
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetProtection =
         ServerCommands.ConfigGet(BusProtection.Directive);
@@ -33,7 +33,7 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, ServerL
         // An urgent switch proceeds despite a fence, because mismatched links may be why the fence cannot be lifted.
         if (!await context.TryLiftFencesAsync(Servers) && CanWait)
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
         var problems = await SwitchAsync(context, Members, To, cancellationToken);
@@ -52,13 +52,13 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, ServerL
 
     public void Project(ProjectedCluster cluster) => cluster.Configure(Servers, To.Directives);
 
-    public IEnumerable<ForecastAction> Explain(ClusterView view) => [this.Configures("spec.tls")];
+    public IEnumerable<ForecastAction> Explain(ClusterView view) => [this.AsConfigure("spec.tls")];
 
     /// <summary>Prepares a server for the switch. Returns why it is not ready, or null.</summary>
     async Task<string?> PrepareAsync(
         StepContext context, ServerReference server, CancellationToken cancellationToken) =>
         await context.VerifyAsync(server, cancellationToken)
-        ?? (To == ServerLinks.Plain ? await AllowPlainBusAsync(context, server, cancellationToken) : null);
+        ?? (To == LinkEncryption.Plain ? await AllowPlainBusAsync(context, server, cancellationToken) : null);
 
     /// <summary>Disables <see cref="BusProtection"/>, but only on a server that reports it as enabled.</summary>
     static async Task<string?> AllowPlainBusAsync(
@@ -82,15 +82,15 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, ServerL
     }
 
     static async Task<List<Problem>> SwitchAsync(
-        StepContext context, IEnumerable<MemberReference> members, ServerLinks links, CancellationToken cancellationToken)
+        StepContext context, IEnumerable<MemberReference> members, LinkEncryption links, CancellationToken cancellationToken)
     {
         // Replicas go first: since Redis 7.2, their own setting decides which of a master's announced ports they use.
         var set = ServerCommands.ConfigSet(links.Directives);
-        var replicas = await Task.WhenAll(members.Where(member => !member.IsMaster).Select(member => AskAsync(member.Server)));
-        var masters = await Task.WhenAll(members.Where(member => member.IsMaster).Select(member => AskAsync(member.Server)));
+        var replicas = await Task.WhenAll(members.Where(member => !member.IsMaster).Select(member => SendAsync(member.Server)));
+        var masters = await Task.WhenAll(members.Where(member => member.IsMaster).Select(member => SendAsync(member.Server)));
         return [.. replicas.Concat(masters).OfType<Problem>()];
 
-        async Task<Problem?> AskAsync(ServerReference server)
+        async Task<Problem?> SendAsync(ServerReference server)
         {
             try
             {

@@ -19,13 +19,13 @@ public sealed class TlsState
     readonly TlsFiles _files;
 
     /// <summary>The TLS settings of the responding servers.</summary>
-    readonly List<TlsSettings> _offered;
+    readonly List<TlsSettings> _inUse;
 
     TlsState(ClusterView view)
     {
         _view = view;
         _files = Stored = TlsFiles.Of(view.Observation.CredentialsSecret);
-        _offered = [.. view.Members.Select(SettingsOf).OfType<TlsSettings>()];
+        _inUse = [.. view.Members.Select(SettingsOf).OfType<TlsSettings>()];
         Config = TlsConfig.Of(ConfigState.Of(view).Map);
 
         if (GivenCertificate.Of(view) is { } given)
@@ -91,31 +91,31 @@ public sealed class TlsState
     public bool StartsEncrypted => Config?.Settings is not null;
 
     /// <summary>Whether a pod may still have the previous version of the TLS configuration file.</summary>
-    public bool HasJustChanged => Config?.Since + ConfigMaps.FilesAreUpdatedWithin > _view.Observation.At;
+    public bool HasJustChanged => Config?.Since + ConfigMaps.MaxFileSyncDelay > _view.Observation.At;
 
     /// <summary>Whether a running pod has an unresponsive server, whose TLS settings are unknown.</summary>
-    public bool IsAnySilent => _view.Observation.Pods.Any(pod => pod is { Server: null, IsRunning: true });
+    public bool IsAnyUnresponsive => _view.Observation.Pods.Any(pod => pod is { Server: null, IsRunning: true });
 
     /// <summary>Whether all responding servers have the same TLS settings and link mode.</summary>
     public bool IsUniform => _view.Members.DistinctBy(member => (SettingsOf(member), LinksOf(member))).Count() <= 1;
 
     /// <summary>Whether a new cluster may be created. One that asks for TLS must not start in plaintext.</summary>
-    public bool MayStart => _view.Spec.Tls is null || Goal is not null || StartsEncrypted;
+    public bool MayCreateCluster => _view.Spec.Tls is null || Goal is not null || StartsEncrypted;
 
     /// <summary>Whether pods open no plaintext port. This is part of the pod template.</summary>
-    public bool IsOnly => _view.Spec.Tls is { Mode: TlsMode.Required } && NextConfig()?.Settings is not null;
+    public bool IsTlsOnly => _view.Spec.Tls is { Mode: TlsMode.Required } && NextConfig()?.Settings is not null;
 
     /// <summary>The TLS files that pods need in the credentials Secret.</summary>
-    public TlsFiles Files => _files.Keep(
-        HasJustChanged || IsAnySilent
+    public TlsFiles Files => _files.Prune(
+        HasJustChanged || IsAnyUnresponsive
             ? _files.Ids
-            : _offered.Append(Config?.Settings).SelectMany(settings => settings?.Ids ?? []),
+            : _inUse.Append(Config?.Settings).SelectMany(settings => settings?.Ids ?? []),
         Goal,
-        MostShown,
+        MostPresented,
         InterimRoots);
 
     /// <summary>The certificate that most servers present, or else the one that they start with.</summary>
-    string? MostShown => _offered.Select(settings => settings.Certificate).Append(Config?.Settings?.Certificate)
+    string? MostPresented => _inUse.Select(settings => settings.Certificate).Append(Config?.Settings?.Certificate)
         .GroupBy(id => id)
         .MaxBy(same => (same.Count(), same.Key == Config?.Settings?.Certificate))!.Key;
 
@@ -123,9 +123,9 @@ public sealed class TlsState
     /// The roots for the first round if the old and new root have the same name; otherwise null. Servers may then trust
     /// only the first of the two, so the old one stays first until they present the new certificate.
     /// </summary>
-    string? InterimRoots => Goal is { } goal && MostShown is { } shown
-        && goal.Ids.Contains(shown) && _files.HaveNamesakes(shown, goal.Certificate)
-            ? string.Join('-', goal.Ids.OrderBy(id => id != shown))
+    string? InterimRoots => Goal is { } goal && MostPresented is { } presented
+        && goal.Ids.Contains(presented) && _files.HaveAmbiguousRoots(presented, goal.Certificate)
+            ? string.Join('-', goal.Ids.OrderBy(id => id != presented))
             : null;
 
     /// <summary>
@@ -136,22 +136,22 @@ public sealed class TlsState
         && _view.Members.Count == 0
         && (!_view.Observation.WasFormed || (HasFailedStart && IsNoServerRunning));
 
-    bool HasFailedStart => FailedStarts.Of(_view).Count > 0 || _view.Observation.Pods.Any(HasEndedUnheard);
+    bool HasFailedStart => StartupCrashes.Of(_view).Count > 0 || _view.Observation.Pods.Any(HasExitedUnrecorded);
 
     bool IsNoServerRunning => _view.Observation.Pods.All(pod => !pod.IsRunning || pod.IsAtGate);
 
-    public static TlsState Of(ClusterView view) => view.GetOrDerive(nameof(TlsState), view => new TlsState(view));
+    public static TlsState Of(ClusterView view) => view.GetOrCompute(nameof(TlsState), view => new TlsState(view));
 
     /// <summary>Returns a server's TLS settings; null if TLS is off.</summary>
     public static TlsSettings? SettingsOf(Member member) => TlsSettings.Read(member.Server.Config);
 
     /// <summary>Returns the TLS mode of a server's links to other servers.</summary>
-    public static ServerLinks LinksOf(Member member) => ServerLinks.Of(member.Server.Config);
+    public static LinkEncryption LinksOf(Member member) => LinkEncryption.Of(member.Server.Config);
 
     /// <summary>Whether a server uses TLS towards other servers.</summary>
-    public static bool IsEncrypted(Member member) => LinksOf(member) == ServerLinks.Encrypted;
+    public static bool IsEncrypted(Member member) => LinksOf(member) == LinkEncryption.Encrypted;
 
-    public static bool CopiesFromWrongPort(Member member) =>
+    public static bool ReplicatesFromWrongPort(Member member) =>
         member.Server.Info.MasterPort == (IsEncrypted(member) ? ClusterPorts.Data : ClusterPorts.Tls);
 
     /// <summary>Whether a server has no plaintext port.</summary>
@@ -160,29 +160,29 @@ public sealed class TlsState
     /// <summary>
     /// Whether the process exited before the operator recorded it. A recorded process proves that the TLS file works.
     /// </summary>
-    bool HasEndedUnheard(PodObservation pod) => pod is { HasEnded: true, Restarts: > 0 }
+    bool HasExitedUnrecorded(PodObservation pod) => pod is { HasExited: true, Restarts: > 0 }
         && !_view.MemberAnnotations.Any(recorded => recorded.PodUid == pod.Uid && recorded.Restarts == pod.Restarts);
 
     /// <summary>Returns settings with the certificate, its roots, and the roots of certificates still in use.</summary>
     TlsSettings SettingsFor(string id, ClientCertificates clients)
     {
         var inFile = Config?.Settings?.Ids.Where(other => HasJustChanged || other == Config.Settings.Certificate);
-        var withOtherRoots = _offered.Select(settings => settings.Certificate).Union(inFile ?? [])
-            .Where(other => _files.HaveOtherRoots(id, other))
+        var withOtherRoots = _inUse.Select(settings => settings.Certificate).Union(inFile ?? [])
+            .Where(other => _files.HaveDifferentRoots(id, other))
             .Order(StringComparer.Ordinal);
         return new TlsSettings(id, _files.NameOfRoots([id, .. withOtherRoots]), clients);
     }
 
     /// <summary>Returns a server's next settings. It keeps its old certificate until all trust the new root.</summary>
-    public TlsSettings Wanted(Member member) =>
+    public TlsSettings NextSettings(Member member) =>
         Goal!.Authorities != Goal.Certificate
-        && !_offered.TrueForAll(settings => settings.Ids.Contains(Goal.Certificate))
-        && SettingsOf(member) is { } shown
-        && _files.IsValid(shown.Certificate, _view.Observation.At)
+        && !_inUse.TrueForAll(settings => settings.Ids.Contains(Goal.Certificate))
+        && SettingsOf(member) is { } presented
+        && _files.IsValid(presented.Certificate, _view.Observation.At)
             ? Goal with
             {
-                Certificate = shown.Certificate,
-                Authorities = InterimRoots is { } roots && !Stored.IsCut(roots) ? roots : Goal.Authorities,
+                Certificate = presented.Certificate,
+                Authorities = InterimRoots is { } roots && !Stored.IsTrimmed(roots) ? roots : Goal.Authorities,
             }
             : Goal;
 
@@ -196,9 +196,9 @@ public sealed class TlsState
         {
             // The TLS port closes only some time after it leaves the file, because the pods' scripts still use it.
             return IsLockedOut ? new TlsConfig(null, now)
-                : members.Count == 0 || members.Any(member => LinksOf(member) != ServerLinks.Plain) ? Config
-                : StartsEncrypted || (Config is null && _offered.Count > 0) ? new TlsConfig(null, now)
-                : _offered.Count > 0 || HasJustChanged ? Config
+                : members.Count == 0 || members.Any(member => LinksOf(member) != LinkEncryption.Plain) ? Config
+                : StartsEncrypted || (Config is null && _inUse.Count > 0) ? new TlsConfig(null, now)
+                : _inUse.Count > 0 || HasJustChanged ? Config
                 : null;
         }
 
@@ -210,9 +210,9 @@ public sealed class TlsState
         // If no server responds, nothing is proven. But a new cluster needs a file, and an expired certificate must be
         // replaced because no server can join with it.
         var hasFile = ConfigState.Of(_view).Map is not null;
-        var isProven = NewCertificate.Admits(_view, Goal);
+        var isProven = NewCertificate.Allows(_view, Goal);
         var isEverywhere = isProven && members.All(one => SettingsOf(one) == Goal && IsEncrypted(one));
-        var mustNotWait = isProven || !members.Any(member => CanarySelector.IsSpare(_view, member));
+        var mustNotWait = isProven || !members.Any(member => CanarySelector.IsExpendable(_view, member));
         var isDue = (members.Count > 0 ? isEverywhere : !hasFile)
             || IsLockedOut
             || (Config?.Settings is { } old && !_files.IsValid(old.Certificate, now) && mustNotWait);

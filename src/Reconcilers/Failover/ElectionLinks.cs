@@ -46,7 +46,7 @@ public sealed record ElectionLinks(
             var replies = await SendAsync(ClusterCommands.PendingLinks);
             if (replies is [{ ErrorCode: "NOPERM" }])
             {
-                await GuardRights.GrantAsync(SendAsync);
+                await GuardPermissions.GrantAsync(SendAsync);
                 replies = await SendAsync(ClusterCommands.PendingLinks);
             }
 

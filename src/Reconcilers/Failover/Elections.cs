@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Failover;
 static class Elections
 {
     /// <summary>The time allowed from recording a failover request until the masters have voted.</summary>
-    static readonly TimeSpan Decision = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan VotingTime = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Returns the time until the other masters will vote again on replacing this master; null if they would now.
@@ -23,8 +23,8 @@ static class Elections
     {
         return history.Entries.Where(entry => entry.Master == master).Max(entry =>
         {
-            var hasVotes = canWait || view.Find(entry.Candidate) is not { } candidate || !NeverStood(candidate);
-            return Until(view, entry.Latest(view), hasVotes ? VoterMemory(view) + Decision : HandoverLimits.Duration);
+            var hasVotes = canWait || view.Find(entry.Candidate) is not { } candidate || !NeverRequestedVotes(candidate);
+            return Until(view, entry.LatestTime(view), hasVotes ? VoterMemory(view) + VotingTime : HandoverLimits.Timeout);
         });
     }
 
@@ -37,15 +37,15 @@ static class Elections
     public static TimeSpan? UntilCandidateForgets(
         ClusterView view, FailoverHistory history, Member candidate, bool canWait)
     {
-        var asked = history.LastOf(candidate.Id)?.Latest(view);
-        if (NeverStood(candidate))
+        var requested = history.LastOf(candidate.Id)?.LatestTime(view);
+        if (NeverRequestedVotes(candidate))
         {
-            return Until(view, asked, HandoverLimits.Duration);
+            return Until(view, requested, HandoverLimits.Timeout);
         }
 
         // Failovers requested by others, such as a preStop hook, are recorded as soon as they are observed.
-        var stood = ((DateTimeOffset?[])[asked, LastElection(view, candidate)?.At]).Max();
-        return Until(view, stood ?? (canWait ? view.Observation.WatchedSince : null), CandidateMemory(view) + Decision);
+        var lastElection = ((DateTimeOffset?[])[requested, LastElection(view, candidate)?.At]).Max();
+        return Until(view, lastElection ?? (canWait ? view.Observation.ObservedSince : null), CandidateMemory(view) + VotingTime);
     }
 
     /// <summary>
@@ -60,7 +60,7 @@ static class Elections
         }
 
         // A restarted process may have sent as many vote requests as its predecessor.
-        var startedAt = view.Observation.At - member.Server.Info.LongestAge;
+        var startedAt = view.Observation.At - member.Server.Info.MaxProcessAge;
         var recorded = view.MemberAnnotations.FirstOrDefault(entry => entry.Id == member.Id)?.LastElection;
         return recorded is var (requests, at) && requests == sent && at >= startedAt ? recorded : (sent, view.Observation.At);
     }
@@ -70,26 +70,26 @@ static class Elections
     /// failed, and has run an election before. CLUSTER FAILOVER FORCE would not start a new election sooner, but would
     /// count the votes of the old one.
     /// </summary>
-    public static bool StandsUnasked(ClusterView view, Member candidate, NodeId master) =>
-        !NeverStood(candidate)
+    public static bool WillRequestVotes(ClusterView view, Member candidate, NodeId master) =>
+        !NeverRequestedVotes(candidate)
         && candidate.Server.NodeTable.Find(master) is { HasFailed: true }
         && !candidate.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover)
-        && candidate.Server.Info.MasterSilentFor < LongestDisconnection(view) + CandidateMemory(view);
+        && candidate.Server.Info.TimeSinceMasterIo < LongestDisconnection(view) + CandidateMemory(view);
 
     /// <summary>
     /// Whether the servers have had enough time to detect the master's failure and elect a successor.
     /// </summary>
     public static bool IsOverdue(ClusterView view, Member candidate) =>
-        candidate.Server.Info.MasterSilentFor > VoterMemory(view) + HandoverLimits.Duration;
+        candidate.Server.Info.TimeSinceMasterIo > VoterMemory(view) + HandoverLimits.Timeout;
 
     /// <summary>Returns how long a replica may be disconnected from its master and still be elected.</summary>
     public static TimeSpan LongestDisconnection(ClusterView view) =>
         RedisConfig.ReplicaValidity(view.Spec) ?? TimeSpan.FromDays(36500);
 
     /// <summary>Returns the time until the shard's pending failover times out; null if none is pending.</summary>
-    public static TimeSpan? UntilAttemptEnds(ClusterView view, FailoverHistory history) =>
+    public static TimeSpan? UntilAttemptExpires(ClusterView view, FailoverHistory history) =>
         history.Last is { } last && view.Find(last.Candidate) is { Server.IsMaster: false }
-            ? Until(view, last.Latest(view), HandoverLimits.Duration)
+            ? Until(view, last.LatestTime(view), HandoverLimits.Timeout)
             : null;
 
     /// <summary>
@@ -101,7 +101,7 @@ static class Elections
     public static bool CanVote(Member voter, Member candidate, NodeId master) =>
         voter.Server.NodeTable.Find(candidate.Id) is { HasFailed: false, IsInHandshake: false, IsLinkUp: true } entry
         && entry.MasterId == master
-        && candidate.IsAt(entry)
+        && candidate.MatchesAddress(entry)
         && candidate.Server.NodeTable.Find(voter.Id) is { IsInHandshake: false, IsLinkUp: true }
         && candidate.Server.Cluster.CurrentEpoch >= voter.Server.Cluster.CurrentEpoch;
 
@@ -113,12 +113,12 @@ static class Elections
     /// Whether the candidate's process has never requested votes, and so holds no state of an earlier election. A newly
     /// started replica is therefore a safe candidate right after another handover.
     /// </summary>
-    static bool NeverStood(Member candidate) => candidate.Server.Cluster.VoteRequestsSent == 0;
+    static bool NeverRequestedVotes(Member candidate) => candidate.Server.Cluster.VoteRequestsSent == 0;
 
-    static TimeSpan VoterMemory(ClusterView view) => HandoverLimits.VoterMemory * RedisConfig.NodeTimeout(view.Spec);
+    static TimeSpan VoterMemory(ClusterView view) => HandoverLimits.VoterCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
 
     static TimeSpan CandidateMemory(ClusterView view) =>
-        HandoverLimits.CandidateMemory * RedisConfig.NodeTimeout(view.Spec);
+        HandoverLimits.CandidateCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
 
     static TimeSpan? Until(ClusterView view, DateTimeOffset? since, TimeSpan length) =>
         since + length - view.Observation.At is { } rest && rest > TimeSpan.Zero ? rest : null;

@@ -38,7 +38,7 @@ public static class ExcludeReplicas
         return view.Find(id) is { } master
             && member.Version is { } own
             && master.Version is { } written
-                ? !own.CanFollow(written)
+                ? !own.CanReplicate(written)
                 : view.MemberAnnotations.Any(entry => entry.Id == member.Id && entry.IsOlder) || HasOlderImage(view, member, id);
     }
 
@@ -47,15 +47,15 @@ public static class ExcludeReplicas
     {
         var trace = ServerTrace.Of(view, master);
         var pod = view.Observation.Pods.FirstOrDefault(pod =>
-            pod.Name == trace?.Pod && !pod.NeverStarted && (trace.IsIn(pod) || pod.Uid == trace.PossiblePodUid));
+            pod.Name == trace?.Pod && !pod.NeverStarted && (trace.RanIn(pod) || pod.Uid == trace.PossiblePodUid));
         if (pod?.Image is not { } image || image == replica.Pod.Image)
         {
             return false;
         }
 
         var twin = view.Members.FirstOrDefault(member => member.Pod.Image == image);
-        return (twin is null ? ServerVersion.Expect(image) : ServerVersion.Of(twin.Server.Info)) is { } written
-            && ServerVersion.Of(replica.Server.Info)?.CanFollow(written) == false;
+        return (twin is null ? ServerVersion.FromImage(image) : ServerVersion.Of(twin.Server.Info)) is { } written
+            && ServerVersion.Of(replica.Server.Info)?.CanReplicate(written) == false;
     }
 
     static IStep? Plan(ClusterView view, Member member)
@@ -107,8 +107,8 @@ public static class ExcludeReplicas
         member.Server.Myself.MasterId is { } master && view.Find(master) is null
             ? view.Members.FirstOrDefault(sibling => sibling.Server.Myself.MasterId == master
                 && !sibling.Pod.IsTerminating
-                && ReplicaFitness.HasLess(member, sibling)
-                && Elections.StandsUnasked(view, sibling, master)
+                && ReplicaFitness.HasLessData(member, sibling)
+                && Elections.WillRequestVotes(view, sibling, master)
                 && Elections.CountVotes(view, sibling, master) * 2 > sibling.Server.Cluster.Size)
             : null;
 }
@@ -141,7 +141,7 @@ public sealed record ForbidElection(ServerReference Replica, string Reason, bool
     public void Project(ProjectedCluster cluster) => cluster.Change(Replica.Pod, server => server.IsExcluded = true);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures(Reason, $"keep {Replica} out of elections")];
+        [this.AsConfigure(Reason, $"keep {Replica} out of elections")];
 }
 
 /// <summary>
@@ -176,5 +176,5 @@ public sealed record AllowElection(string Namespace, ServerReference Server) : I
     public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, server => server.IsExcluded = false);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("the reason for its exclusion has ended")];
+        [this.AsConfigure("the reason for its exclusion has ended")];
 }

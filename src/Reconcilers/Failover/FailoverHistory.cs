@@ -13,14 +13,14 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
 {
     public static readonly Annotation<IReadOnlyList<FailoverEntry>> Annotation = new(
         "slotwise.dev/failover",
-        Carrier.StatefulSet,
+        StoredOn.StatefulSet,
         Lasts.WithObject,
         Codecs.List(", ", Codecs.Of(FailoverEntry.Parse)));
 
     /// <summary>
     /// How long failovers are kept: four times the maximum cluster-node-timeout. No server remembers older elections.
     /// </summary>
-    internal static readonly TimeSpan Memory = TimeSpan.FromMinutes(4);
+    internal static readonly TimeSpan Retention = TimeSpan.FromMinutes(4);
 
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
@@ -37,7 +37,7 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
 
     /// <summary>Returns the history with this failover appended and expired ones removed.</summary>
     public FailoverHistory With(FailoverEntry entry) =>
-        new([.. Entries.Where(earlier => entry.At - earlier.At < Memory), entry]) { Previous = Last };
+        new([.. Entries.Where(earlier => entry.At - earlier.At < Retention), entry]) { Previous = Last };
 
     /// <summary>
     /// Writes the history to the StatefulSet, and stamps the last entry with the candidate's clock. Skips the write if
@@ -57,8 +57,8 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
             return StepOutcome.Skipped(reason);
         }
 
-        var asked = Entries[^1] with { CandidateClock = ServerInfo.Read(replies[0]).ClockMilliseconds };
-        var change = Annotation.To([.. Entries.SkipLast(1), asked]);
+        var requested = Entries[^1] with { CandidateClock = ServerInfo.Read(replies[0]).ClockMilliseconds };
+        var change = Annotation.To([.. Entries.SkipLast(1), requested]);
         try
         {
             var metadata = new V1ObjectMeta { Name = set.Name, NamespaceProperty = set.Namespace };
@@ -74,7 +74,7 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
         }
         catch (KubernetesApiException e)
         {
-            return LiveObjects.Explain(e, purpose);
+            return LiveObjects.ToOutcome(e, purpose);
         }
     }
 
@@ -106,7 +106,7 @@ public sealed record FailoverEntry(NodeId Candidate, NodeId Master, DateTimeOffs
     /// may have jumped, or another operator may have written the entry, so its age is capped at the time elapsed on the
     /// candidate's clock. A candidate's clock that was set back is ignored.
     /// </summary>
-    public DateTimeOffset Latest(ClusterView view) =>
+    public DateTimeOffset LatestTime(ClusterView view) =>
         view.Find(Candidate)?.Server.Info.ClockMilliseconds - CandidateClock is >= 0 and var passed
         && passed < (view.Observation.At - At).TotalMilliseconds
             ? view.Observation.At - TimeSpan.FromMilliseconds(passed)
@@ -131,8 +131,8 @@ public sealed record FailoverEntry(NodeId Candidate, NodeId Master, DateTimeOffs
         $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock} {EpochBefore}".TrimEnd()
         + (HasFailed ? $" {Failed}" : "");
 
-    static long? ParseNumber(string[] words, int index) =>
-        long.TryParse(words.ElementAtOrDefault(index), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    static long? ParseNumber(string[] fields, int index) =>
+        long.TryParse(fields.ElementAtOrDefault(index), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : null;
 }

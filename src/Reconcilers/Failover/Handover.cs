@@ -18,7 +18,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     /// <summary>
     /// A delay after the request: clients wait for the election, so the next reconcile must not load its servers.
     /// </summary>
-    static readonly TimeSpan UsualElection = TimeSpan.FromMilliseconds(50);
+    static readonly TimeSpan ElectionDelay = TimeSpan.FromMilliseconds(50);
 
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
 
@@ -32,7 +32,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     /// The pod that will replace the master's pod; null if that pod stays. The handover is refused if the API server
     /// would reject the new pod.
     /// </summary>
-    public NewPods? Successor { get; init; }
+    public PodAdmissionCheck? ReplacementPod { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Candidate.Server, Master.Server];
 
@@ -53,14 +53,14 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
 
     internal async Task<StepOutcome> StartAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (Successor is not null && await Successor.RefuseAsync(context, cancellationToken) is { } refusal)
+        if (ReplacementPod is not null && await ReplacementPod.FindRefusalAsync(context, cancellationToken) is { } refusal)
         {
             return refusal;
         }
 
         if (!await context.TryLiftFencesAsync(Servers))
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
         if (await FindObstacleAsync(context, cancellationToken) is { } obstacle)
@@ -80,7 +80,7 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
             FindObstacleAtCandidate,
             [ClusterCommands.Failover(FailoverMode.Handover)],
             cancellationToken);
-        await Task.Delay(UsualElection, context.Time, cancellationToken);
+        await Task.Delay(ElectionDelay, context.Time, cancellationToken);
         return StepOutcome.Of(
             answer,
             $"{Candidate} did not take over from {Master}",

@@ -11,13 +11,13 @@ namespace Slotwise.Reconcilers.Failover;
 public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
 {
     public static readonly Annotation<DateTimeOffset?> Annotation =
-        new("slotwise.dev/take-over", Carrier.Pod, Lasts.WhileNeeded, Codecs.RoundedTime with { Parse = ParseTime });
+        new("slotwise.dev/take-over", StoredOn.Pod, Lasts.WhileNeeded, Codecs.RoundedTime with { Parse = ParseTime });
 
     /// <summary>How long a request is valid. It must outlast the wait for an earlier election to expire.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
     /// <summary>How far the user's clock may be ahead of the operator's.</summary>
-    static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
 
     static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
@@ -29,11 +29,11 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
     public static string ValueAt(DateTimeOffset time) => Annotation.Codec.Format(time)!;
 
     /// <summary>Returns why the request is invalid or expired, with the remedy; null if it is valid.</summary>
-    public string? FindFault(DateTimeOffset now)
+    public string? FindProblem(DateTimeOffset now)
     {
         var fault = MadeAt is not { } made ? "is not a time"
             : now - made > Lifetime ? $"is more than {Lifetime.TotalMinutes} minutes old"
-            : made - now > ClockError ? "is in the future"
+            : made - now > MaxClockSkew ? "is in the future"
             : null;
         return fault is null ? null : $"{Annotation} {fault}: set it to the current time, such as {ValueAt(now)}";
     }
@@ -45,7 +45,7 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
     /// Removes the annotation, unless the pod has changed since it was read. So if the operator executes the request
     /// while the user withdraws it, only one of them succeeds.
     /// </summary>
-    public async Task<bool> TryTakeAsync(IKubernetesApi api, CancellationToken cancellationToken)
+    public async Task<bool> TryRemoveAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
         var metadata = AnnotationChanges.Patch([Annotation.Removal], Pod.Pod.Metadata.ResourceVersion);
         try

@@ -16,7 +16,7 @@ public static class Handovers
     /// partition, the link appears to be up while either side waits up to 30 s to retransmit. The replica would not
     /// catch up within the handover's five seconds, and clients would be paused in vain.
     /// </summary>
-    const long MaxSilence = 3;
+    const long MaxAckAgeSeconds = 3;
 
     /// <summary>Returns a handover to one of the candidates, or a wait that says why none is possible yet.</summary>
     /// <param name="candidates">The replicas in order of preference. Those that are not in sync are skipped.</param>
@@ -24,9 +24,9 @@ public static class Handovers
         ClusterView view, V1StatefulSet set, Member master, IReadOnlyList<Member> candidates, string reason)
     {
         var shard = view.Observation.Pods.Where(pod => pod.Shard == master.Shard);
-        if (shard.FirstOrDefault(pod => pod.IsTerminating) is { } ending)
+        if (shard.FirstOrDefault(pod => pod.IsTerminating) is { } terminating)
         {
-            return Await(view, $"{master} does not hand over while {ending.Name} is being deleted");
+            return Await(view, $"{master} does not hand over while {terminating.Name} is being deleted");
         }
 
         if (shard.FirstOrDefault(view.IsShuttingDown) is { } doomed)
@@ -84,7 +84,7 @@ public static class Handovers
     /// </summary>
     static bool IsAnotherShardElecting(ClusterView view, V1StatefulSet own) => view.Observation.Objects.StatefulSets
         .Any(set => set.Metadata.Uid != own.Metadata.Uid
-            && Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null);
+            && Elections.UntilAttemptExpires(view, FailoverHistory.Of(set)) is not null);
 
     static MemberAnnotation? FindRecordedMaster(ClusterView view, int shard) => view.MemberAnnotations.FirstOrDefault(entry =>
         entry.IsMaster && ClusterNames.IsPodOf(view.Observation.Key.Name, shard, entry.Pod));
@@ -133,13 +133,13 @@ public static class Handovers
         }
 
         var lag = master.Server.Info.MasterOffset - candidate.Server.Info.ReplicaOffset;
-        if (lag > HandoverLimits.PlannedLag)
+        if (lag > HandoverLimits.MaxPlannedLag)
         {
             return $"{candidate} is {lag} bytes behind";
         }
 
         var connections = master.Server.Info.Replicas.Where(replica => replica.Ip == candidate.Address);
-        if (connections.Any(replica => replica.LagSeconds > MaxSilence))
+        if (connections.Any(replica => replica.LagSeconds > MaxAckAgeSeconds))
         {
             return $"{master} has not heard from {candidate} for some seconds";
         }

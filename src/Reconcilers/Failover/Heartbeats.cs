@@ -13,9 +13,9 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
     /// <summary>The total ping rate across all clusters, which limits CPU use in a large fleet.</summary>
     const double PingsPerSecond = 100;
 
-    const double LeastSeconds = 5;
+    const double MinIntervalSeconds = 5;
 
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5);
+    static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(1.5);
 
     readonly Lock _lock = new();
     readonly SortedDictionary<NamespacedName, Beat> _beats = [];
@@ -32,7 +32,7 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
         lock (_lock)
         {
             _masters += masters.Count;
-            var interval = TimeSpan.FromSeconds(Math.Max(LeastSeconds, _masters / PingsPerSecond));
+            var interval = TimeSpan.FromSeconds(Math.Max(MinIntervalSeconds, _masters / PingsPerSecond));
             var timer = time.CreateTimer(state => _ = PingAsync(key, masters, login), null, interval, interval);
             _beats.Add(key, new Beat(timer, masters.Count));
         }
@@ -55,7 +55,7 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
         try
         {
             await Task.WhenAll(masters.Select(master => redis.Get(master.Endpoint, master.PodUid, login)
-                .ExecuteAsync([ServerCommands.Ping], AnswerWithin, CancellationToken.None)));
+                .ExecuteAsync([ServerCommands.Ping], PingTimeout, CancellationToken.None)));
         }
         catch (RedisException)
         {

@@ -23,22 +23,22 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
     static readonly TimeSpan JustStarted = TimeSpan.FromMinutes(1);
 
     /// <summary>The time after which a pod at its startup gate (gate.sh) is assumed to need manual action.</summary>
-    static readonly TimeSpan LongestGate = TimeSpan.FromMinutes(4);
+    static readonly TimeSpan GateTimeout = TimeSpan.FromMinutes(4);
 
     /// <summary>A pod whose containers are not created in this time may have lost its disk.</summary>
-    static readonly TimeSpan LongestCreation = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan CreationTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>The kubelet takes about five minutes for this many restarts.</summary>
-    const int MostRestarts = 5;
+    const int MaxRestarts = 5;
 
     /// <summary>The master itself if it restarted without its keys; null if it is unresponsive.</summary>
-    public Member? Returned { get; init; }
+    public Member? RestartedEmpty { get; init; }
 
     /// <summary>The pod and node in which the master ran; null if unknown.</summary>
     public ServerTrace? Trace { get; init; }
 
     /// <summary>When the master's container terminated, by its node's clock; null if not reported.</summary>
-    public DateTimeOffset? EndedAt { get; init; }
+    public DateTimeOffset? ExitedAt { get; init; }
 
     /// <summary>Whether the master is starting with all its data, or will once its old pod is gone.</summary>
     public bool IsStarting { get; init; }
@@ -60,15 +60,15 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
     /// <summary>Returns the lost masters, ordered by shard.</summary>
     public static IReadOnlyList<LostMaster> Find(ClusterView view)
     {
-        var returned = from master in view.Masters where IsEmptied(view, master) select OfReturned(view, master);
-        var silent = from replica in view.Members
+        var returned = from master in view.Masters where IsEmptied(view, master) select OfRestartedEmpty(view, master);
+        var unresponsive = from replica in view.Members
                      where replica.Server.Myself.MasterId is { } followed && view.Find(followed) is null
-                     where !GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica)
+                     where !MisplacedMasters.HoldsOnlyKeysOfOwnMaster(view, replica)
                      group replica by replica.Server.Myself.MasterId!.Value into replicas
                      let owns = OwnsUnservedSlots(view, replicas.Key)
                      where owns || replicas.Any(replica => HasImportsOf(view, replicas.Key, replica))
-                     select OfSilent(view, replicas.Key, [.. replicas]) with { HadNoSlot = !owns };
-        return [.. returned.Concat(silent).OrderBy(lost => lost.Shard).ThenBy(lost => lost.Id)];
+                     select OfUnresponsive(view, replicas.Key, [.. replicas]) with { HadNoSlot = !owns };
+        return [.. returned.Concat(unresponsive).OrderBy(lost => lost.Shard).ThenBy(lost => lost.Id)];
     }
 
     /// <summary>
@@ -92,15 +92,15 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         ];
     }
 
-    static LostMaster OfReturned(ClusterView view, Member master)
+    static LostMaster OfRestartedEmpty(ClusterView view, Member master)
     {
-        var fate = new ServerFate(ProcessEnd.Proven, "it came back without its keys");
+        var fate = new ServerFate(ExitCertainty.Proven, "it came back without its keys");
         var replicas =
             MostDataFirst(view, view.Members.Where(replica => HoldsKeysOf(view, master, replica)), master.Shard);
-        return new LostMaster(master.Id, master.ToString(), master.Shard, fate, replicas) { Returned = master };
+        return new LostMaster(master.Id, master.ToString(), master.Shard, fate, replicas) { RestartedEmpty = master };
     }
 
-    static LostMaster OfSilent(ClusterView view, NodeId id, List<Member> replicas)
+    static LostMaster OfUnresponsive(ClusterView view, NodeId id, List<Member> replicas)
     {
         var trace = ServerTrace.Of(view, id);
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Name == trace?.Pod);
@@ -110,10 +110,10 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         return new LostMaster(id, name, shard, ServerFate.Of(view, id), MostDataFirst(view, replicas, shard))
         {
             Trace = trace,
-            EndedAt = pod is not null && trace!.IsIn(pod) ? EndOf(pod.Container) : null,
+            ExitedAt = pod is not null && trace!.RanIn(pod) ? ExitTimeOf(pod.Container) : null,
             IsStarting = trace is not null && StartsWithItsData(view, trace, pod),
             ReturningPod = pod is not null && CanReturn(view, trace!, pod) ? pod : null,
-            IsOverdue = pod is not null && HasTriedForLong(view, trace!, pod),
+            IsOverdue = pod is not null && IsStartOverdue(view, trace!, pod),
         };
     }
 
@@ -137,16 +137,16 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
             && (pod.Uid == trace.PodUid || claim.CreationTimestamp?.AddSeconds(1) < pod.Pod.Metadata.CreationTimestamp);
         var hasNode = pod.NodeName.Length > 0
             ? seen.FindNode(pod.NodeName) is { IsReady: true }
-            : seen.VolumePlaces.GetValueOrDefault(pod.Name)?.Required is null;
-        return hasItsVolume && hasNode && pod.Server is null && !HasTriedForLong(view, trace, pod);
+            : seen.VolumeAffinities.GetValueOrDefault(pod.Name)?.Required is null;
+        return hasItsVolume && hasNode && pod.Server is null && !IsStartOverdue(view, trace, pod);
     }
 
-    static bool HasTriedForLong(ClusterView view, ServerTrace trace, PodObservation pod) =>
-        (pod.IsAtGate && view.Observation.At - pod.StartedAt > LongestGate)
-        || (pod.NeverStarted && view.Observation.At - pod.Pod.Metadata.CreationTimestamp > LongestCreation)
-        || (pod.HasEnded && pod.Restarts - (pod.Uid == trace.PodUid ? trace.Restarts : 0) >= MostRestarts);
+    static bool IsStartOverdue(ClusterView view, ServerTrace trace, PodObservation pod) =>
+        (pod.IsAtGate && view.Observation.At - pod.StartedAt > GateTimeout)
+        || (pod.NeverStarted && view.Observation.At - pod.Pod.Metadata.CreationTimestamp > CreationTimeout)
+        || (pod.HasExited && pod.Restarts - (pod.Uid == trace.PodUid ? trace.Restarts : 0) >= MaxRestarts);
 
-    static DateTimeOffset? EndOf(V1ContainerStatus? container) =>
+    static DateTimeOffset? ExitTimeOf(V1ContainerStatus? container) =>
         (container?.State?.Terminated ?? container?.LastState?.Terminated)?.FinishedAt;
 
     /// <summary>
@@ -176,7 +176,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         replica.Server.Myself.MasterId == master.Id
         && replica.Server is { HoldsKeys: true, IsInSync: false, Info.IsLoading: false }
         && replica.Server.Info.Uptime >= master.Server.Info.Uptime
-        && !GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica);
+        && !MisplacedMasters.HoldsOnlyKeysOfOwnMaster(view, replica);
 
     static List<Member> MostDataFirst(ClusterView view, IEnumerable<Member> replicas, int shard) =>
     [

@@ -24,21 +24,21 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
     bool MayTakeOver =>
         view.Spec.Recovery.QuorumLoss == QuorumLossPolicy.Auto
-        && lost.Fate.End == ProcessEnd.Proven
+        && lost.Fate.Exit == ExitCertainty.Proven
         && FindUnreachableReplica() is null;
 
-    string Loss => lost.Fate.RanOutOfMemory ? $"{lost.Name} {MemoryKill.Words}"
-        : lost.Returned is null ? $"{lost.Name} does not answer ({lost.Fate.Description})"
+    string Loss => lost.Fate.RanOutOfMemory ? $"{lost.Name} {OomKill.Message}"
+        : lost.RestartedEmpty is null ? $"{lost.Name} does not answer ({lost.Fate.Description})"
         : $"{lost.Name} came back without its keys";
 
     public RuleResult Plan()
     {
-        if (PromoteOverLostHalf() is { } promotion)
+        if (PromoteAfterEvenSplit() is { } promotion)
         {
             return promotion;
         }
 
-        if (lost.Fate.End == ProcessEnd.Unknown)
+        if (lost.Fate.Exit == ExitCertainty.Unknown)
         {
             return AwaitElection();
         }
@@ -67,7 +67,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
         // Recent votes block a new election, but a takeover needs none. This avoids a minute of downtime when a master
         // exits right after another election.
-        if (_unelected is not null && MayTakeOver && Elections.UntilAttemptEnds(view, _history) is null)
+        if (_unelected is not null && MayTakeOver && Elections.UntilAttemptExpires(view, _history) is null)
         {
             return Promote(_unelected, FailoverMode.Takeover);
         }
@@ -83,21 +83,21 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     /// Plans a takeover if exactly half of the masters are lost; otherwise returns null. The first one restores a
     /// majority, which elects the other replicas, unless they have been disconnected for too long.
     /// </summary>
-    RuleResult? PromoteOverLostHalf()
+    RuleResult? PromoteAfterEvenSplit()
     {
         var replica = lost.Replicas[0];
-        var isTooLate = replica.Server.Info.MasterSilentFor
+        var isTooLate = replica.Server.Info.TimeSinceMasterIo
             > Elections.LongestDisconnection(view) + RedisConfig.NodeTimeout(view.Spec);
-        var isUnresponsiveOwner = lost is { Returned: null, HadNoSlot: false };
+        var isUnresponsiveOwner = lost is { RestartedEmpty: null, HadNoSlot: false };
         var needsProof = isUnresponsiveOwner && !MayTakeOver && (isTooLate || !CanBeElected(replica));
-        if (!needsProof || LostHalf.Of(view) is not { } half)
+        if (!needsProof || EvenSplitProof.Of(view) is not { } split)
         {
             return null;
         }
 
         var isEligible = ReplicaFitness.FindOwnObstacle(view, lost, replica) is null
             && ReplicaFitness.FindMissingData(view, lost, replica) is null;
-        return isEligible ? PromoteUnlessAsked(replica, half: half) : null;
+        return isEligible ? TakeOverUnlessPending(replica, split: split) : null;
     }
 
     /// <summary>
@@ -108,7 +108,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     {
         var replica = lost.Replicas[0];
         var size = replica.Server.Cluster.Size;
-        var half = LostHalf.Covers(view.Spec, size - _voters.Count, size)
+        var splitHint = EvenSplitProof.Covers(view.Spec, size - _voters.Count, size)
             ? "A replica is promoted once half of the masters have been unreachable for twice cluster-node-timeout. "
             : "";
         return CanBeElected(replica)
@@ -117,7 +117,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
                 $"{Loss}. If it does not come back, the other masters elect a replica after cluster-node-timeout")
             : Await(
                 "AwaitingProof",
-                $"{Loss}, and without it no majority can elect a replica. {half}{HowToProceed(replica)}");
+                $"{Loss}, and without it no majority can elect a replica. {splitHint}{HowToProceed(replica)}");
     }
 
     string? FindObstacle(Member replica)
@@ -135,7 +135,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         }
 
         // Replicas resync from an empty master within seconds, so there is no time to wait for the best one.
-        return lost.Returned is null && _awaited is not null && ReplicaFitness.HasLess(replica, _awaited)
+        return lost.RestartedEmpty is null && _awaited is not null && ReplicaFitness.HasLessData(replica, _awaited)
             ? $"{replica} has less data than {_awaited}"
             : null;
     }
@@ -149,7 +149,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             return $"only {votes} of {Plural.Of(size, "master knows", "masters know")} {replica} as its replica";
         }
 
-        if (lost.Returned is null && Elections.StandsUnasked(view, replica, lost.Id))
+        if (lost.RestartedEmpty is null && Elections.WillRequestVotes(view, replica, lost.Id))
         {
             _unelected ??= Elections.IsOverdue(view, replica) ? replica : null;
             return $"{replica} already asks the other masters for votes";
@@ -180,7 +180,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
                     + $"Make sure that {lost.Name} does not run any more, then {HowToPromote(replica)}")]);
         }
 
-        if (lost.Fate.End != ProcessEnd.Proven)
+        if (lost.Fate.Exit != ExitCertainty.Proven)
         {
             return Await(
                 "AwaitingProof", $"{noMajority}, and {lost.Name} may still be running. {HowToProceed(replica)}");
@@ -194,7 +194,7 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
                     + $"To continue without that data, {HowToPromote(replica)}");
         }
 
-        return PromoteUnlessAsked(replica);
+        return TakeOverUnlessPending(replica);
     }
 
     /// <summary>Decides what to do when every responsive replica lacks some of the data.</summary>
@@ -225,34 +225,34 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
 
         // Without volumes, the replicas hold all the data that can be recovered.
         return MayTakeOver
-            ? PromoteUnlessAsked(best, despite: lack)
+            ? TakeOverUnlessPending(best, despite: lack)
             : Await("AwaitingProof", $"{Loss}, and {lack}. {HowToProceed(best)}");
     }
 
-    RuleResult PromoteUnlessAsked(Member replica, string? despite = null, LostHalf? half = null) =>
-        Elections.UntilAttemptEnds(view, _history) is { } rest
+    RuleResult TakeOverUnlessPending(Member replica, string? despite = null, EvenSplitProof? split = null) =>
+        Elections.UntilAttemptExpires(view, _history) is { } rest
             ? RuleResult.Of(new Wait("Promoting", $"{Loss}, and a replica was asked to replace it a moment ago", rest))
-            : Promote(replica, FailoverMode.Takeover, despite, half);
+            : Promote(replica, FailoverMode.Takeover, despite, split);
 
-    RuleResult Promote(Member replica, FailoverMode mode, string? despite = null, LostHalf? half = null)
+    RuleResult Promote(Member replica, FailoverMode mode, string? despite = null, EvenSplitProof? split = null)
     {
         var history = _history.With(new FailoverEntry(replica.Id, lost.Id, view.Observation.At));
         var setReference = ObjectReference.Of(set);
         return RuleResult.Of([new PromoteReplica(replica.MemberRef, lost.Id, lost.Name, setReference, history, mode)
         {
-            Returned = lost.Returned?.MemberRef,
+            RestartedEmpty = lost.RestartedEmpty?.MemberRef,
             MayReturn = lost.IsStarting,
             Trace = lost.Trace,
             IsConnected = ReplicaFitness.IsConnected(lost, replica),
-            EndsBefore = ServerFate.EndsBefore(view),
-            Addresses = lost.Returned is null ? lost.Addresses(view) : [],
+            ExitCutoff = ServerFate.ExitCutoff(view),
+            Addresses = lost.RestartedEmpty is null ? lost.Addresses(view) : [],
             BusPort = replica.Server.NodeTable.Find(lost.Id)?.BusPort,
             VoteRequests = mode == FailoverMode.Force ? replica.Server.Cluster.VoteRequestsSent : null,
             ReplicationId = replica.Server.Info.ReplicationId,
-            Half = half,
-            Fate = half is null ? lost.Fate.Description : "half of the masters are lost, and no longer accept writes",
+            SplitProof = split,
+            Fate = split is null ? lost.Fate.Description : "half of the masters are lost, and no longer accept writes",
             RanOutOfMemory = lost.Fate.RanOutOfMemory,
-            Despite = despite,
+            DataLossRisk = despite,
             IsEmpty = !replica.Server.HoldsKeys,
         }]);
     }
@@ -262,9 +262,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     /// </summary>
     string? FindUnreachableReplica()
     {
-        foreach (var id in SurvivingCopies.FollowersOf(view, lost.Id).Where(id => view.Find(id) is null))
+        foreach (var id in SurvivingCopies.ReplicasOf(view, lost.Id).Where(id => view.Find(id) is null))
         {
-            if (ServerFate.Of(view, id) is { End: not ProcessEnd.Proven } fate)
+            if (ServerFate.Of(view, id) is { Exit: not ExitCertainty.Proven } fate)
             {
                 return $"{ServerTrace.Of(view, id)?.Pod ?? id.ToString()} does not answer ({fate.Description})";
             }
@@ -281,8 +281,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         }
 
         var node = lost.Trace?.NodeName ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.NodeName;
-        var age = ServerFate.EndsWithin(view).TotalSeconds;
-        var wait = lost.Fate.IsProvenInTime
+        var age = ServerFate.MaxTimeToExit(view).TotalSeconds;
+        var wait = lost.Fate.WillBeProven
             ? $"If its node keeps reporting, it is replaced when its new pod is {age:0} s old. "
             : "";
         var taint = string.IsNullOrEmpty(node)

@@ -24,7 +24,7 @@ public sealed record PromoteReplica(
     static readonly RedisCommand<RedisInfo> Keys = ServerCommands.Info("keyspace");
 
     /// <summary>The master, if it restarted empty. The step is skipped if it has keys again.</summary>
-    public MemberReference? Returned { get; init; }
+    public MemberReference? RestartedEmpty { get; init; }
 
     /// <summary>Where the master ran, which is needed to recheck that its process has exited.</summary>
     public ServerTrace? Trace { get; init; }
@@ -38,10 +38,10 @@ public sealed record PromoteReplica(
     /// <summary>
     /// The proof that a master that may still run accepts no writes; null if its exit is the evidence.
     /// </summary>
-    public LostHalf? Half { get; init; }
+    public EvenSplitProof? SplitProof { get; init; }
 
-    /// <summary>See <see cref="ServerFate.EndsBefore"/>.</summary>
-    public DateTimeOffset EndsBefore { get; init; }
+    /// <summary>See <see cref="ServerFate.ExitCutoff"/>.</summary>
+    public DateTimeOffset ExitCutoff { get; init; }
 
     /// <summary>The endpoints at which the master would answer if it were back.</summary>
     public IReadOnlyList<RedisEndpoint> Addresses { get; init; } = [];
@@ -66,7 +66,7 @@ public sealed record PromoteReplica(
     public string? ReplicationId { get; init; }
 
     /// <summary>Why the candidate may lack writes that no other server has either; null if it was in sync.</summary>
-    public string? Despite { get; init; }
+    public string? DataLossRisk { get; init; }
 
     /// <summary>Whether the candidate had no keys at planning time.</summary>
     public bool IsEmpty { get; init; }
@@ -78,13 +78,13 @@ public sealed record PromoteReplica(
     public required string Fate { get; init; }
 
     public IReadOnlyList<ServerReference> Servers =>
-        Returned is null ? [Candidate.Server] : [Candidate.Server, Returned.Server];
+        RestartedEmpty is null ? [Candidate.Server] : [Candidate.Server, RestartedEmpty.Server];
 
     public StepLabel Label => new("promote-replica", Candidate.Server.Pod);
 
     public string Description => $"promote {Candidate} in place of {MasterName}";
 
-    RedisCommand[] Questions => MayReturn
+    RedisCommand[] Queries => MayReturn
         ? [Info, ClusterCommands.Info, ClusterCommands.Offsets]
         : [Info, ClusterCommands.Info];
 
@@ -102,7 +102,7 @@ public sealed record PromoteReplica(
             return recorded;
         }
 
-        if (Half is not null && await Half.RecheckAsync(context, cancellationToken) is { } objection)
+        if (SplitProof is not null && await SplitProof.RecheckAsync(context, cancellationToken) is { } objection)
         {
             return StepOutcome.Skipped(objection);
         }
@@ -114,7 +114,7 @@ public sealed record PromoteReplica(
         }
 
         var answer = await context.ExecuteAsync(
-            Candidate.Server, Questions, FindObstacle, [ClusterCommands.Failover(Mode)], cancellationToken);
+            Candidate.Server, Queries, FindObstacle, [ClusterCommands.Failover(Mode)], cancellationToken);
         return StepOutcome.Of(answer, $"{Candidate} was not promoted", Report());
     }
 
@@ -122,17 +122,17 @@ public sealed record PromoteReplica(
     {
         var mode = Mode == FailoverMode.Takeover ? " without votes, as no election is possible" : "";
         var asked = RanOutOfMemory
-            ? $"{MasterName} {MemoryKill.Words}: asked {Candidate} to replace it{mode}"
+            ? $"{MasterName} {OomKill.Message}: asked {Candidate} to replace it{mode}"
             : $"asked {Candidate} to replace {MasterName}{mode}: {Fate}";
-        var loss = Despite is null ? ""
-            : IsEmpty ? $". The shard's keys are gone, as {Candidate} is empty and no replica has more: {Despite}"
-            : $". Its last writes may be lost, as no replica has more: {Despite}";
-        return StepOutcome.Done("Promoted", asked + loss) with { IsWarning = Despite is not null };
+        var loss = DataLossRisk is null ? ""
+            : IsEmpty ? $". The shard's keys are gone, as {Candidate} is empty and no replica has more: {DataLossRisk}"
+            : $". Its last writes may be lost, as no replica has more: {DataLossRisk}";
+        return StepOutcome.Done("Promoted", asked + loss) with { IsWarning = DataLossRisk is not null };
     }
 
     async Task<string?> FindObstacleAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var needsProofOfExit = (Mode == FailoverMode.Takeover || IsConnected) && Half is null;
+        var needsProofOfExit = (Mode == FailoverMode.Takeover || IsConnected) && SplitProof is null;
         if (needsProofOfExit
             && Trace is not null
             && await RecheckExitAsync(context.Kubernetes, Trace, cancellationToken) is { } unproven)
@@ -145,7 +145,7 @@ public sealed record PromoteReplica(
             return back;
         }
 
-        return await context.CheckAsync(Candidate.Server, Questions, FindObstacle, cancellationToken);
+        return await context.CheckAsync(Candidate.Server, Queries, FindObstacle, cancellationToken);
     }
 
     /// <summary>
@@ -159,13 +159,13 @@ public sealed record PromoteReplica(
             var pod = await LiveObjects.FindAsync<V1Pod>(kubernetes, metadata, cancellationToken) is { } live
                 ? new PodObservation(live, Shard: 0, Ordinal: 0, Server: null, WhyNoAnswer: null)
                 : null;
-            string?[] names = pod is not null && trace.IsIn(pod) ? [pod.NodeName]
+            string?[] names = pod is not null && trace.RanIn(pod) ? [pod.NodeName]
                 : [trace.NodeName, pod?.Uid == trace.PossiblePodUid ? pod?.NodeName : null];
             var nodes = await Task.WhenAll(names.Where(name => !string.IsNullOrEmpty(name)).Select(name =>
                 LiveObjects.FindAsync<V1Node>(kubernetes, new V1ObjectMeta { Name = name }, cancellationToken)));
             var observed = nodes.OfType<V1Node>().Select(NodeObservation.Of).ToList();
-            var fate = ServerFate.Judge(trace, pod, name => observed.Find(node => node.Name == name), EndsBefore);
-            return fate.End != ProcessEnd.Proven
+            var fate = ServerFate.Evaluate(trace, pod, name => observed.Find(node => node.Name == name), ExitCutoff);
+            return fate.Exit != ExitCertainty.Proven
                 ? $"it is no longer certain that {MasterName} has exited: {fate.Description}"
                 : IsConnected && fate.MayRunAgain ? $"{MasterName} runs again, and {Candidate} is connected to it"
                 : null;
@@ -179,9 +179,9 @@ public sealed record PromoteReplica(
     /// <summary>Returns a reason to skip the step if the master is back or has keys again; otherwise null.</summary>
     async Task<string?> FindReturnAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (Returned is not null)
+        if (RestartedEmpty is not null)
         {
-            var (replies, reason) = await context.ExecuteAsync(Returned.Server, _ => null, [Keys], cancellationToken);
+            var (replies, reason) = await context.ExecuteAsync(RestartedEmpty.Server, _ => null, [Keys], cancellationToken);
             return replies is null ? reason
                 : Keys.Read(replies[0]).KeysByDatabase.Count > 0 ? $"{MasterName} has keys again"
                 : null;
@@ -210,13 +210,13 @@ public sealed record PromoteReplica(
         }
 
         var info = Info.Read(answers[0]);
-        if (Half is not null && Half.IsHeardAgain(nodes, info))
+        if (SplitProof is not null && SplitProof.HasContactAgain(nodes, info))
         {
             return $"{Candidate} is in contact with a lost master again";
         }
 
         var hasCopied = info is { IsMasterLinkUp: true, IsMasterSyncInProgress: false };
-        return Returned is null ? FindReturn(nodes, info)
+        return RestartedEmpty is null ? FindReturn(nodes, info)
             : info.KeysByDatabase.Count == 0 ? $"{Candidate} holds no keys any more"
             : hasCopied ? $"{Candidate} has copied {MasterName} by now"
             : null;

@@ -16,7 +16,7 @@ public static class PromoteReplicas
 
     public static RuleResult Plan(ClusterView view)
     {
-        var answers = new List<RuleResult>();
+        var results = new List<RuleResult>();
         var isVoting = IsVoting(view);
         foreach (var lost in LostMaster.Find(view))
         {
@@ -25,19 +25,19 @@ public static class PromoteReplicas
                 continue;
             }
 
-            var answer = new MasterReplacement(view, lost, set).Plan();
-            answers.Add(isVoting ? answer with { Steps = [] } : answer);
-            if (answer.Steps.Count > 0)
+            var result = new MasterReplacement(view, lost, set).Plan();
+            results.Add(isVoting ? result with { Steps = [] } : result);
+            if (result.Steps.Count > 0)
             {
                 // The wait also requeues soon if the step finds that the master is back.
-                answers.Add(RuleResult.Of(Await(isVoting
+                results.Add(RuleResult.Of(Await(isVoting
                     ? $"{lost.Name} is replaced as soon as another failover is decided"
                     : $"{lost.Name} is being replaced: {lost.Fate.Description}")));
                 isVoting = true;
             }
         }
 
-        return RuleResult.Join(answers);
+        return RuleResult.Join(results);
     }
 
     /// <summary>
@@ -45,8 +45,8 @@ public static class PromoteReplicas
     /// </summary>
     static bool IsVoting(ClusterView view) => view.Observation.Objects.StatefulSets.Any(set =>
         view.IsOurs(set)
-        && Elections.UntilAttemptEnds(view, FailoverHistory.Of(set))
-            > HandoverLimits.Duration - TimeSpan.FromSeconds(1));
+        && Elections.UntilAttemptExpires(view, FailoverHistory.Of(set))
+            > HandoverLimits.Timeout - TimeSpan.FromSeconds(1));
 
     static Wait Await(string message) => new("Promoting", message, VoteInterval);
 }

@@ -17,7 +17,7 @@ static class ReplicaFitness
     /// </summary>
     public static bool IsConnected(LostMaster lost, Member replica) =>
         replica.Server.Info.IsMasterLinkUp
-        && lost.Returned is null
+        && lost.RestartedEmpty is null
         && replica.Server.NodeTable.Find(lost.Id) is not { HasFailed: true };
 
     /// <summary>
@@ -35,7 +35,7 @@ static class ReplicaFitness
             return $"{replica} is loading";
         }
 
-        return FindUnheardOwner(view, lost, replica) is { } owner
+        return FindUnknownOwner(view, lost, replica) is { } owner
             ? $"{replica} was started a moment ago and has not heard yet which slots {owner} owns"
             : null;
     }
@@ -63,7 +63,7 @@ static class ReplicaFitness
     }
 
     /// <summary>Whether the replica has the same replication ID as its sibling, but a lower offset.</summary>
-    public static bool HasLess(Member replica, Member sibling) =>
+    public static bool HasLessData(Member replica, Member sibling) =>
         replica.Server.Info.ReplicationId == sibling.Server.Info.ReplicationId
         && replica.Server.Info.ReplicaOffset < sibling.Server.Info.ReplicaOffset;
 
@@ -74,14 +74,14 @@ static class ReplicaFitness
     static bool HasLastCopy(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.HoldsKeys
         && lost.Replicas.All(other =>
-            other.Pod.IsTerminating || HasLess(other, replica) || FindMissingData(view, lost, other) is not null);
+            other.Pod.IsTerminating || HasLessData(other, replica) || FindMissingData(view, lost, other) is not null);
 
     /// <summary>
     /// Returns a master that owns slots which a newly started replica still attributes to its lost master; or null.
     /// Once promoted, the replica would claim those slots, and their real owner would delete their keys. The replica
     /// learns the owners from each server's first ping, within half of cluster-node-timeout.
     /// </summary>
-    static Member? FindUnheardOwner(ClusterView view, LostMaster lost, Member replica) =>
+    static Member? FindUnknownOwner(ClusterView view, LostMaster lost, Member replica) =>
         replica.Server.Info.Uptime < RedisConfig.NodeTimeout(view.Spec)
         && replica.Server.NodeTable.Find(lost.Id) is { Slots: var slots }
             ? view.Masters.FirstOrDefault(other => other.Id != lost.Id && other.Server.Slots.Overlaps(slots))
@@ -94,5 +94,5 @@ static class ReplicaFitness
     static bool IsFresh(ClusterView view, LostMaster lost, Member replica, TimeSpan downFor) =>
         view.MemberAnnotations.Any(entry => entry.Id == replica.Id && entry.IsInSync)
         || downFor <= Elections.LongestDisconnection(view)
-        || (lost.EndedAt is { } ended && downFor <= view.Observation.At - ended + RedisConfig.NodeTimeout(view.Spec));
+        || (lost.ExitedAt is { } ended && downFor <= view.Observation.At - ended + RedisConfig.NodeTimeout(view.Spec));
 }

@@ -19,7 +19,7 @@ public static class ReportFailedHandovers
     static RuleResult Plan(ClusterView view, V1StatefulSet set, FailoverHistory history, FailoverEntry handover)
     {
         // A master with a newer epoch may have handed over, and been elected again since.
-        if (view.Observation.At - handover.At > FailoverHistory.Memory
+        if (view.Observation.At - handover.At > FailoverHistory.Retention
             || view.Find(handover.Master) is not { Server.IsMaster: true } master
             || master.Server.Myself.ConfigEpoch > handover.EpochBefore
             || view.Find(handover.Candidate) is { Server.IsMaster: true })
@@ -29,7 +29,7 @@ public static class ReportFailedHandovers
 
         var candidate = view.Find(handover.Candidate)?.ToString() ?? MissingServers.PodOf(view, handover.Candidate);
         var subject = $"the handover from {master} to {candidate ?? "its replica"}";
-        if (handover.Latest(view) + HandoverLimits.Duration + TimeSpan.FromSeconds(1) > view.Observation.At)
+        if (handover.LatestTime(view) + HandoverLimits.Timeout + TimeSpan.FromSeconds(1) > view.Observation.At)
         {
             var wait = new Wait("HandingOver", $"{subject} is under way", view.GossipInterval) { IsLocal = true };
             return RuleResult.Of(wait);
@@ -37,7 +37,7 @@ public static class ReportFailedHandovers
 
         var change = FailoverHistory.Annotation.To([.. history.Entries.SkipLast(1), handover with { HasFailed = true }]);
         var message = $"{subject} timed out. {master} is still the master and has lost no write, but it may have "
-            + $"held writes back for {HandoverLimits.Duration.TotalSeconds:0} s. The logs of both pods give the cause";
+            + $"held writes back for {HandoverLimits.Timeout.TotalSeconds:0} s. The logs of both pods give the cause";
         var step = new ChangeStatefulSet(ObjectReference.Of(set), [change], $"record that {subject} has failed")
         {
             ResourceVersion = set.Metadata.ResourceVersion,

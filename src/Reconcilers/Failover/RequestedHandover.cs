@@ -28,10 +28,10 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
         // Lift the fences before removing the request, so that the request is kept if a fence cannot be lifted yet.
         if (!await context.TryLiftFencesAsync(Servers))
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
-        if (!await Request.TryTakeAsync(context.Kubernetes, cancellationToken))
+        if (!await Request.TryRemoveAsync(context.Kubernetes, cancellationToken))
         {
             return StepOutcome.Skipped($"pod {Handover.Candidate} has changed meanwhile");
         }

@@ -13,10 +13,10 @@ public static class RequestedHandovers
 {
     public static RuleResult Plan(ClusterView view)
     {
-        var answers = view.Observation.Pods.Select(HandoverRequest.On).OfType<HandoverRequest>()
+        var results = view.Observation.Pods.Select(HandoverRequest.On).OfType<HandoverRequest>()
             .Select(request => Plan(view, request))
             .ToList();
-        return answers.Find(answer => answer.Steps.Count > 0) ?? RuleResult.Join(answers);
+        return results.Find(result => result.Steps.Count > 0) ?? RuleResult.Join(results);
     }
 
     /// <summary>
@@ -25,7 +25,7 @@ public static class RequestedHandovers
     public static string? FindObjection(Member master, Member replica) =>
         ServerVersion.Of(master.Server.Info) is { } present
         && ServerVersion.Of(replica.Server.Info) is { } next
-        && !(next.CanFollow(present) && present.CanFollow(next))
+        && !(next.CanReplicate(present) && present.CanReplicate(next))
             ? $"{replica} and its master {master} run different versions, and the older one cannot replicate the "
                 + "newer one: finish the rolling update first"
             : null;
@@ -33,7 +33,7 @@ public static class RequestedHandovers
     static RuleResult Plan(ClusterView view, HandoverRequest request)
     {
         var pod = request.Pod;
-        if (request.FindFault(view.Observation.At) is { } fault)
+        if (request.FindProblem(view.Observation.At) is { } fault)
         {
             return Drop(request, fault);
         }

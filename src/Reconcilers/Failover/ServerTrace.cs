@@ -22,7 +22,7 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// Whether the process is known to have exited: the exit was reported before its pod was deleted, or its successor
     /// on the same node holds the lock on the volume.
     /// </summary>
-    public bool HasEnded { get; init; }
+    public bool HasExited { get; init; }
 
     /// <summary>
     /// The UID of a later pod on the same volume, in which the server may be running. Behind a Service, peers recognize
@@ -48,7 +48,7 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
             PodUid = entry?.PodUid,
             NodeName = entry?.NodeName,
             Restarts = entry?.Restarts ?? 0,
-            HasEnded = entry is not null && HasProcessEnded(view, entry),
+            HasExited = entry is not null && HasProcessExited(view, entry),
             PossiblePodUid = FindPossiblePod(view, id, pod)?.Uid,
         };
     }
@@ -57,18 +57,18 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// Whether the server ran in this pod instance: the recorded pod, or the pod at whose address other servers list
     /// it. The server may have restarted from its volume in a new pod before that was recorded.
     /// </summary>
-    public bool IsIn(PodObservation pod) =>
-        pod.Uid == PodUid || (pod.Address is { Length: > 0 } address && Addresses.Contains(address) && !IsAnother(pod));
+    public bool RanIn(PodObservation pod) =>
+        pod.Uid == PodUid || (pod.Address is { Length: > 0 } address && Addresses.Contains(address) && !IsReplacedIn(pod));
 
     /// <summary>Whether the kubelet reports that the server's process has exited in this pod.</summary>
-    public bool HasEndedIn(PodObservation pod)
+    public bool HasExitedIn(PodObservation pod)
     {
         // The recorded restart count applies only to the recorded pod.
-        return pod.HasEndedSince(pod.Uid == PodUid ? Restarts : 0);
+        return pod.HasExitedSince(pod.Uid == PodUid ? Restarts : 0);
     }
 
     /// <summary>Whether the pod's server answers with a different node ID.</summary>
-    public bool IsAnother(PodObservation pod) => pod.Server is { } server && server.Id != Id;
+    public bool IsReplacedIn(PodObservation pod) => pod.Server is { } server && server.Id != Id;
 
     static PodObservation? FindPossiblePod(ClusterView view, NodeId id, string name)
     {
@@ -79,16 +79,16 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
             mayHaveRestarted && pod.Name == name && pod is { Server: null, IsAtGate: false, NeverStarted: false });
     }
 
-    static bool HasProcessEnded(ClusterView view, MemberAnnotation entry) =>
-        entry.HasEnded
-        || view.Observation.EndedPods.Contains(entry.PodUid)
+    static bool HasProcessExited(ClusterView view, MemberAnnotation entry) =>
+        entry.HasExited
+        || view.Observation.TerminatedPods.Contains(entry.PodUid)
         || view.Observation.Pods.Any(pod => HasLockOf(entry, pod));
 
     /// <summary>
     /// Whether the successor's volume lock proves the exit. It does so only on the same node and kernel.
     /// </summary>
     static bool HasLockOf(MemberAnnotation entry, PodObservation successor) =>
-        successor.EndedPredecessor == entry.PodUid
+        successor.ExitedPredecessor == entry.PodUid
         && successor.NodeName == entry.NodeName
         && successor.Pod.Spec?.RuntimeClassName is null;
 }

@@ -19,7 +19,7 @@ public static class SpreadMasters
     /// <summary>
     /// How long the masters must be unchanged: more than four times the maximum cluster-node-timeout.
     /// </summary>
-    static readonly TimeSpan Calm = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan StablePeriod = TimeSpan.FromMinutes(5);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -31,14 +31,14 @@ public static class SpreadMasters
         var masters = MastersOf(view);
         if (masters.Count < view.Spec.Shards || Choose(view, masters) is not { } handover)
         {
-            return !CrowdedMasters.Annotation.IsOn(firstSet)
+            return !ColocatedMasters.Annotation.IsOn(firstSet)
                 ? RuleResult.Nothing
                 : RuleResult.Of([Annotate(firstSet, null, "masters are spread as well as they can be")]);
         }
 
         var (master, candidate) = handover;
         var roles = Fingerprint(masters);
-        if (CrowdedMasters.Annotation.Read(firstSet) is not { } crowded || crowded.Roles != roles)
+        if (ColocatedMasters.Annotation.Read(firstSet) is not { } crowded || crowded.MastersHash != roles)
         {
             var purpose = $"masters share nodes or zones: {candidate} will take over from {master} if nothing changes";
             return RuleResult.Of([Annotate(firstSet, new(roles, view.Observation.At), purpose)]);
@@ -46,7 +46,7 @@ public static class SpreadMasters
 
         // Waits are dropped, so that a delayed handover does not mark the cluster as changing. A later reconcile
         // retries.
-        return view.Observation.At - crowded.Since >= Calm && view.StatefulSet(master.Shard) is { } set
+        return view.Observation.At - crowded.Since >= StablePeriod && view.StatefulSet(master.Shard) is { } set
             ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a node or a zone").Steps)
             : RuleResult.Nothing;
     }
@@ -70,16 +70,16 @@ public static class SpreadMasters
             .Where(member => !member.Server.IsMaster && ServerHealth.IsReady(view, member))
             .ToList());
         var shards = masters.Zip(candidates, (master, replicas) =>
-            new ShardPlaces(PlaceOf(master), [.. replicas.Select(PlaceOf)]));
+            new ShardLocations(PlaceOf(master), [.. replicas.Select(PlaceOf)]));
         return MasterSpread.Choose([.. shards]) is { } move
             ? (masters[move.Shard], candidates[move.Shard][move.Candidate])
             : null;
 
-        MasterPlace PlaceOf(Member member) => MasterPlace.Of(view.Observation, member.Pod);
+        PodLocation PlaceOf(Member member) => PodLocation.Of(view.Observation, member.Pod);
     }
 
-    static ChangeStatefulSet Annotate(V1StatefulSet set, CrowdedMasters? crowded, string purpose) =>
-        new(ObjectReference.Of(set), [CrowdedMasters.Annotation.To(crowded)], purpose) { IsClusterWide = true };
+    static ChangeStatefulSet Annotate(V1StatefulSet set, ColocatedMasters? crowded, string purpose) =>
+        new(ObjectReference.Of(set), [ColocatedMasters.Annotation.To(crowded)], purpose) { IsClusterWide = true };
 
     /// <summary>Returns a hash of the masters' node IDs that is short enough for the annotation.</summary>
     static string Fingerprint(IEnumerable<Member> masters)

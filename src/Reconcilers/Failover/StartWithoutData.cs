@@ -21,17 +21,17 @@ public static class StartWithoutData
             // If the start-empty annotation stayed, it would also discard the keys after the next crash.
             var used = new StepOutcome(StepResult.Done, $"{pod.Name} has used its permission to start");
             return PodAnnotations.StartEmpty.IsOn(pod.Pod) && pod.Server is not null
-                ? Tell(pod, id: null, "wait at its next start", used)
+                ? SetStartEmpty(pod, id: null, "wait at its next start", used)
                 : null;
         }
 
         // Only the user may discard the contents of damaged files.
-        if (ReleasedWords.DamageOf(pod) is not null)
+        if (StablePhrases.DamageOf(pod) is not null)
         {
             return null;
         }
 
-        var step = ReleasedWords.OfferOf(pod) is { } offer ? AllowVolume(view, pod, offer) : AllowEmptyStart(view, pod);
+        var step = StablePhrases.OfferOf(pod) is { } offer ? AllowVolume(view, pod, offer) : AllowEmptyStart(view, pod);
         return step?.Change.Changes(pod.Pod) == true ? step : null;
     }
 
@@ -39,7 +39,7 @@ public static class StartWithoutData
         view.Spec.ServesLostSlots
         && view.MemberAnnotations.FirstOrDefault(entry => entry.IsMaster && entry.PodUid == pod.Uid) is { Id: var id }
         && IsLost(view, pod.Shard, id)
-            ? Tell(pod, id, "start without its keys", StepOutcome.Done(
+            ? SetStartEmpty(pod, id, "start without its keys", StepOutcome.Done(
                 "KeysGivenUp", $"{pod.Name} lost its keys, and no replica has a copy: it starts empty"))
             : null;
 
@@ -62,14 +62,14 @@ public static class StartWithoutData
         var haveSiblingsExited = SurvivingCopies.FindAmongSiblings(view, pod.Shard, id) is null;
         var mayStart = mayBeReplaced
             ? haveSiblingsExited && view.Spec.ServesLostSlots
-            : haveSiblingsExited || offer.FearsTakeover;
+            : haveSiblingsExited || offer.SuspectsTakeover;
         return mayStart
-            ? Tell(pod, id, "start from its volume", StepOutcome.Done(
+            ? SetStartEmpty(pod, id, "start from its volume", StepOutcome.Done(
                 "ReplicaGivenUp", $"{pod.Name} starts from its volume, as its replica does not come back"))
             : null;
     }
 
-    static AnnotatePod Tell(PodObservation pod, NodeId? id, string what, StepOutcome done) => new(
+    static AnnotatePod SetStartEmpty(PodObservation pod, NodeId? id, string what, StepOutcome done) => new(
         ObjectReference.Of(pod.Pod),
         PodAnnotations.StartEmpty.To(id),
         $"let {pod.Name} {what}",

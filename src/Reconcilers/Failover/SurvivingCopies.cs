@@ -9,20 +9,20 @@ static class SurvivingCopies
     /// How long a node can stay Ready without reporting (node-monitor-grace-period: 40 s, or 50 s since Kubernetes
     /// 1.32).
     /// </summary>
-    static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan NodeGracePeriod = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Describes the first unresponsive server, this one or a replica, that may be alive; null if all have exited.
     /// </summary>
     public static string? FindPossibleCopy(ClusterView view, NodeId server) =>
-        FirstAlive(view, FollowersOf(view, server).Prepend(server));
+        FirstAlive(view, ReplicasOf(view, server).Prepend(server));
 
     /// <summary>Like <see cref="FindPossibleCopy"/>, but among the other servers recorded for the shard.</summary>
     public static string? FindAmongSiblings(ClusterView view, int shard, NodeId server) =>
         FirstAlive(view, MemberAnnotation.ReadAll(view.StatefulSet(shard)).Select(entry => entry.Id).Where(id => id != server));
 
     /// <summary>Returns the IDs that any server lists as replicas of this server.</summary>
-    public static IEnumerable<NodeId> FollowersOf(ClusterView view, NodeId server) => new SortedSet<NodeId>(
+    public static IEnumerable<NodeId> ReplicasOf(ClusterView view, NodeId server) => new SortedSet<NodeId>(
         from member in view.Members
         from other in member.Server.NodeTable.Nodes
         where other.MasterId == server && !other.IsInHandshake
@@ -48,7 +48,7 @@ static class SurvivingCopies
         foreach (var id in servers.Where(id => view.Find(id) is null))
         {
             var fate = ServerFate.Of(view, id);
-            if (fate.End != ProcessEnd.Proven && !IsBeingEnded(view, id, fate))
+            if (fate.Exit != ExitCertainty.Proven && !IsBeingKilled(view, id, fate))
             {
                 return ServerTrace.Of(view, id) is { } trace
                     ? $"{trace.Pod} (server {id}): {fate.Description}"
@@ -63,12 +63,12 @@ static class SurvivingCopies
     /// Whether the kubelet is killing the process, as its node has reported since the pod was replaced. The keys cannot
     /// be recovered then, so waiting is pointless.
     /// </summary>
-    static bool IsBeingEnded(ClusterView view, NodeId id, ServerFate fate) =>
-        fate.End == ProcessEnd.Likely
+    static bool IsBeingKilled(ClusterView view, NodeId id, ServerFate fate) =>
+        fate.Exit == ExitCertainty.Likely
         && ServerTrace.Of(view, id) is { NodeName: { } nodeName } trace
         && view.Observation.FindNode(nodeName) is { IsReady: true }
         && view.Observation.Pods.Any(successor =>
             successor.Name == trace.Pod
             && successor.Uid != trace.PodUid
-            && successor.Pod.Metadata.CreationTimestamp < view.Observation.At - Silence);
+            && successor.Pod.Metadata.CreationTimestamp < view.Observation.At - NodeGracePeriod);
 }

@@ -8,18 +8,18 @@ namespace Slotwise.Reconcilers.Fencing;
 /// <summary>Logs the outcome of a fence action, and records it as a Kubernetes event.</summary>
 static partial class FenceLog
 {
-    public static void Announce(
-        this FencePorts ports, ClusterObservation observation, FenceAction action, StepOutcome outcome)
+    public static void Report(
+        this FenceDependencies services, ClusterObservation observation, FenceAction action, StepOutcome outcome)
     {
         var level = outcome.Result == StepResult.Failed ? LogLevel.Warning
             : outcome.Event is null ? LogLevel.Debug
             : LogLevel.Information;
-        using var scope = ports.Logger.BeginStepScope(observation.Key, new(NameOf(action.Change), action.Server.Pod));
-        Log(ports.Logger, level, observation.Key, outcome.Message);
+        using var scope = services.Logger.BeginStepScope(observation.Key, new(NameOf(action.Change), action.Server.Pod));
+        Log(services.Logger, level, observation.Key, outcome.Message);
         if (outcome.Event is { } reason)
         {
             var type = outcome.Result == StepResult.Done ? EventType.Normal : EventType.Warning;
-            ports.Events.Record(observation.Cluster, type, reason, reason, outcome.Message);
+            services.Events.Record(observation.Cluster, type, reason, reason, outcome.Message);
         }
     }
 

@@ -7,19 +7,19 @@ namespace Slotwise.Reconcilers.Fencing;
 /// <summary>Changes one shard's fence and its annotation, rechecking the server before each change.</summary>
 sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken cancellationToken)
 {
-    static readonly RedisCommand[] Questions = [ServerProbe.Info, ServerProbe.Config, ClusterCommands.Info];
+    static readonly RedisCommand[] Queries = [ServerProbe.Info, ServerProbe.Config, ClusterCommands.Info];
 
     /// <summary>Returns why a server's state forbids a change; null if it allows it.</summary>
     delegate string? Check(ClusterNodesTable nodes, RedisInfo info, ClusterInfo cluster);
 
     /// <summary>Whether a request to lift the fence was sent, and not answered.</summary>
-    public bool IsLiftUnderWay { get; private set; }
+    public bool IsLiftInFlight { get; private set; }
 
     public StepContext Context => context;
 
     public async Task<StepOutcome> RaiseAsync(ServerReference master)
     {
-        var answer = await SendAsync(master, 0, SetMinReplicas(Fence.Raised), (_, info, cluster) =>
+        var answer = await SendAsync(master, 0, SetMinReplicas(Fence.MinReplicas), (_, info, cluster) =>
             !info.IsMaster || !info.Replicas.Any(link => link is { Port: > 0, State: "online" })
                 ? $"{master} has no replica by now"
             : cluster.HasSlotTasks ? $"{master} is moving slots"
@@ -29,18 +29,18 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
 
     public async Task<StepOutcome> ClearAsync(ServerReference replica)
     {
-        var answer = await SendAsync(replica, Fence.Raised, SetMinReplicas(0), (_, info, _) =>
+        var answer = await SendAsync(replica, Fence.MinReplicas, SetMinReplicas(0), (_, info, _) =>
             info.IsMaster ? $"{replica} is a master by now" : MarkLift());
-        IsLiftUnderWay = false;
+        IsLiftInFlight = false;
         return StepOutcome.Of(answer, $"{replica} is still fenced", new(StepResult.Done, $"{replica} is not fenced"));
     }
 
     /// <summary>Lifts the master's fence, unless one of its replicas may have been promoted or may still be.</summary>
     /// <param name="cutFor">How long the master has been disconnected from replicas that the operator reaches.</param>
-    public async Task<StepOutcome> LiftAsync(Pulse master, OtherSide others, TimeSpan? cutFor)
+    public async Task<StepOutcome> LiftAsync(ProbeSample master, PartitionRisk others, TimeSpan? cutFor)
     {
         var live = await ReadSetAsync();
-        var (allowed, reason) = await SendAsync(master.Server, Fence.Raised, ServerCommands.Ping, FindObstacle);
+        var (allowed, reason) = await SendAsync(master.Server, Fence.MinReplicas, ServerCommands.Ping, FindObstacle);
         if (allowed is null)
         {
             return StepOutcome.Skipped($"{master} stays fenced: {reason}");
@@ -52,8 +52,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             return failure;
         }
 
-        var answer = await SendAsync(master.Server, Fence.Raised, SetMinReplicas(0), (_, _, _) => MarkLift());
-        IsLiftUnderWay = false;
+        var answer = await SendAsync(master.Server, Fence.MinReplicas, SetMinReplicas(0), (_, _, _) => MarkLift());
+        IsLiftInFlight = false;
         return StepOutcome.Of(
             answer,
             $"{master} is still fenced",
@@ -70,7 +70,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     /// Writes the fence annotation. The StatefulSet is read before the master is checked, so that a lift in between
     /// makes the write conflict.
     /// </summary>
-    public async Task<StepOutcome> RecordAsync(Pulse master, FenceAnnotation? annotation)
+    public async Task<StepOutcome> RecordAsync(ProbeSample master, FenceAnnotation? annotation)
     {
         var live = await ReadSetAsync();
         var (same, reason) = await SendAsync(master.Server, master.MinReplicas, ServerCommands.Ping, (_, info, _) =>
@@ -113,7 +113,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
 
     string? MarkLift()
     {
-        IsLiftUnderWay = true;
+        IsLiftInFlight = true;
         return null;
     }
 
@@ -123,7 +123,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
         ServerReference server, int? expected, RedisCommand command, Check check) => context.ExecuteAsync(
             server,
-            Questions,
+            Queries,
             (nodes, answers) => ReadOnlyMarker.Read(ServerProbe.Config.Read(answers[1])) == expected
                 ? check(nodes, ServerProbe.Info.Read(answers[0]), ClusterCommands.Info.Read(answers[2]))
                 : $"{ReadOnlyMarker.Directive} has changed on {server}",

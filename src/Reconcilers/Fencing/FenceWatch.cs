@@ -7,20 +7,20 @@ namespace Slotwise.Reconcilers.Fencing;
 /// Maintains the fences (min-replicas-to-write) of all clusters with nodeLoss: Fast, and is idle if there are none. It
 /// runs beside the reconciles, which can take seconds and run only once a minute on a settled cluster.
 /// </summary>
-public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
+public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
 {
     internal static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// How long a reconcile waits for a fence to be lifted. A lift takes a few ticks, unless it fails.
     /// </summary>
-    static readonly TimeSpan LiftsWithin = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan LiftTimeout = TimeSpan.FromSeconds(3);
 
     readonly Lock _lock = new();
     readonly SortedDictionary<string, Watched> _clusters = new(StringComparer.Ordinal);
     TaskCompletionSource _needed = new();
 
-    public Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) => async cancellationToken =>
+    public Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) => async cancellationToken =>
     {
         var working = work(cancellationToken);
         while (await Task.WhenAny(working, AwaitTickAsync()) != working)
@@ -40,7 +40,7 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
     public void BeforePlan(ClusterView view)
     {
         var key = view.Observation.Key;
-        if (!FenceAnnotation.AreKept(view))
+        if (!FenceAnnotation.AreInUse(view))
         {
             Forget(key);
             return;
@@ -53,7 +53,7 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
             var shards = new SortedDictionary<int, ShardFence>();
             foreach (var shard in cluster.Servers.Select(servers => servers.Key))
             {
-                shards[shard] = known?.GetValueOrDefault(shard) ?? new ShardFence(shard, ports);
+                shards[shard] = known?.GetValueOrDefault(shard) ?? new ShardFence(shard, services);
             }
 
             _clusters[$"{key}"] = new Watched(cluster, shards);
@@ -77,20 +77,20 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
     public async Task<bool> TryPrepareInterruptionAsync(
         NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken)
     {
-        for (var began = ports.Time.GetTimestamp(); ports.Time.GetElapsedTime(began) < LiftsWithin;)
+        for (var began = services.Time.GetTimestamp(); services.Time.GetElapsedTime(began) < LiftTimeout;)
         {
-            if (Hold(key, servers).TrueForAll(fence => fence.IsLifted))
+            if (KeepLifted(key, servers).TrueForAll(fence => fence.IsLifted))
             {
                 return true;
             }
 
-            await Task.Delay(Tick, ports.Time, cancellationToken);
+            await Task.Delay(Tick, services.Time, cancellationToken);
         }
 
-        return !Hold(key, servers).Exists(fence => fence.Stands);
+        return !KeepLifted(key, servers).Exists(fence => fence.IsRaised);
     }
 
-    List<ShardFence> Hold(NamespacedName key, IReadOnlyList<ServerReference> servers)
+    List<ShardFence> KeepLifted(NamespacedName key, IReadOnlyList<ServerReference> servers)
     {
         lock (_lock)
         {
@@ -101,7 +101,7 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
                    where watched!.Cluster.Servers[shard.Key].Any(servers.Contains)
                    select shard.Value,
             ];
-            fences.ForEach(fence => fence.Hold());
+            fences.ForEach(fence => fence.KeepLifted());
             return fences;
         }
     }
@@ -109,17 +109,17 @@ public sealed class FenceWatch(FencePorts ports) : IClusterWatcher
     async Task AwaitTickAsync()
     {
         await _needed.Task;
-        await Task.Delay(Tick, ports.Time);
+        await Task.Delay(Tick, services.Time);
     }
 
     static void Advance(Watched watched, CancellationToken stopping)
     {
         var (cluster, fences) = watched;
-        var others = new OtherSide(
-            [.. fences.Values.Select(fence => fence.Look(cluster))], cluster.Ended, cluster.Unused);
+        var others = new PartitionRisk(
+            [.. fences.Values.Select(fence => fence.Probe(cluster))], cluster.Exited, cluster.Unused);
         foreach (var (fence, shard) in fences.Values.Zip(others.Shards))
         {
-            fence.Act(new FenceSight(shard, others, cluster), stopping);
+            fence.Act(new FenceSnapshot(shard, others, cluster), stopping);
         }
     }
 

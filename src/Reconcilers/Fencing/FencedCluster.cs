@@ -17,7 +17,7 @@ sealed class FencedCluster(ClusterView view)
         view.Spec is { FencesMasters: true, Paused: false } && !view.Spec.Config.ContainsKey(ReadOnlyMarker.Directive);
 
     public bool IsSetByUser { get; } =
-        view.Spec.Config.TryGetValue(ReadOnlyMarker.Directive, out var configured) && $"{configured}" == $"{Fence.Raised}";
+        view.Spec.Config.TryGetValue(ReadOnlyMarker.Directive, out var configured) && $"{configured}" == $"{Fence.MinReplicas}";
 
     /// <summary>The pods that have an address, by shard.</summary>
     public ILookup<int, ServerReference> Servers { get; } = view.Observation.Pods
@@ -36,10 +36,10 @@ sealed class FencedCluster(ClusterView view)
     ];
 
     /// <summary>The servers whose processes are proven to have exited.</summary>
-    public IReadOnlyList<NodeId> Ended { get; } =
+    public IReadOnlyList<NodeId> Exited { get; } =
     [
         .. from entry in view.MemberAnnotations
-           where view.Find(entry.Id) is null && ServerFate.Of(view, entry.Id).End == ProcessEnd.Proven
+           where view.Find(entry.Id) is null && ServerFate.Of(view, entry.Id).Exit == ExitCertainty.Proven
            select entry.Id,
     ];
 }

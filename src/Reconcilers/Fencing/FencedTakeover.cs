@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Fencing;
 /// <param name="lost">The shard's state when its master was found unreachable.</param>
 /// <param name="now">Returns the current state of the shard and the cluster.</param>
 sealed class FencedTakeover(
-    ShardPulse lost, Func<FenceSight> now, FenceSteps steps, CancellationToken cancellationToken)
+    ShardSnapshot lost, Func<FenceSnapshot> now, FenceSteps steps, CancellationToken cancellationToken)
 {
     static readonly RedisCommand DropLink = new("CLIENT", "KILL", "TYPE", "master");
 
@@ -20,18 +20,18 @@ sealed class FencedTakeover(
     /// </summary>
     static readonly TimeSpan TakeoverDeadline = TimeSpan.FromSeconds(2);
 
-    readonly List<Pulse> _replicas = [.. lost.Replicas];
-    readonly Pulse _master = lost.DarkMaster!;
+    readonly List<ProbeSample> _replicas = [.. lost.Replicas];
+    readonly ProbeSample _master = lost.UnreachableMaster!;
 
-    Pulse Candidate => _replicas[0];
+    ProbeSample Candidate => _replicas[0];
 
     TimeProvider Time => steps.Context.Time;
 
     public async Task<StepOutcome> ExecuteAsync()
     {
-        if (await SendAsync(_replicas, DropLink, (_, _) => null) is { } unsevered)
+        if (await SendAsync(_replicas, DropLink, (_, _) => null) is { } failure)
         {
-            return StepOutcome.Skipped(unsevered);
+            return StepOutcome.Skipped(failure);
         }
 
         if (!await AwaitFenceAsync())
@@ -93,7 +93,7 @@ sealed class FencedTakeover(
     string DescribePromotion()
     {
         var promoted = $"{Candidate} replaced {_master}, which is fenced on an unreachable node";
-        var longer = Math.Round((_master.FenceClosesWithin - Fence.ClosesWithin).TotalSeconds);
+        var longer = Math.Round((_master.FenceClosesWithin - Fence.StopsWritesWithin).TotalSeconds);
         return longer > 0 ? $"{promoted}; this took {longer} s longer, as that master may be saturated" : promoted;
     }
 
@@ -108,7 +108,7 @@ sealed class FencedTakeover(
         }
 
         var failover = new FailoverEntry(Candidate.Id, master, at);
-        return (at - history.Last?.At)?.Duration() < HandoverLimits.Duration
+        return (at - history.Last?.At)?.Duration() < HandoverLimits.Timeout
             ? StepOutcome.Skipped("another failover was asked for a moment ago")
             : await steps.WriteAsync(live, lost.Annotation with { Master = Candidate.Id }, history.With(failover));
     }
@@ -124,7 +124,7 @@ sealed class FencedTakeover(
             && answers[1] is { IsError: false, Items: [_, _, _, var state, ..] }
             && state.AsText() is "connect" or "connecting";
         return !isUnlinked ? "a replica has reached its node again"
-            : now().Shard.DarkMaster is null ? "its node answers again, or a replica does not"
+            : now().Shard.UnreachableMaster is null ? "its node answers again, or a replica does not"
             : nodes.Find(Candidate.Id) is not { IsLinkUp: true } ? $"another replica has no bus link to {Candidate}"
             : null;
     }
@@ -141,7 +141,7 @@ sealed class FencedTakeover(
 
     /// <returns>Why a replica did not run the command; null if all did.</returns>
     async Task<string?> SendAsync(
-        IEnumerable<Pulse> replicas,
+        IEnumerable<ProbeSample> replicas,
         RedisCommand command,
         Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> check)
     {
@@ -166,7 +166,7 @@ sealed class FencedTakeover(
     /// Returns an objection if the replica has changed since the master was lost; otherwise null. A terminating
     /// replica's preStop hook sets nofailover before it lifts the fence.
     /// </summary>
-    static string? FindChange(Pulse replica, ClusterNodesTable nodes, RespValue answer)
+    static string? FindChange(ProbeSample replica, ClusterNodesTable nodes, RespValue answer)
     {
         var info = ServerProbe.Info.Read(answer);
         return nodes.Myself is not { MasterId: not null } myself ? $"{replica} is a master by now"

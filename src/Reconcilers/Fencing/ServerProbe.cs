@@ -3,7 +3,7 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>Probes one server five times a second, on dedicated connections that no reconcile can block.</summary>
-sealed class ServerProbe(ServerReference server, FencePorts ports)
+sealed class ServerProbe(ServerReference server, FenceDependencies services)
 {
     const string NoFailover = "cluster-replica-no-failover";
 
@@ -11,98 +11,98 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     public static readonly RedisCommand Role = new("ROLE");
 
     public static readonly RedisCommand<IReadOnlyDictionary<string, string>> Config =
-        ServerCommands.ConfigGet([ReadOnlyMarker.Directive, NoFailover, .. Fence.Periods]);
+        ServerCommands.ConfigGet([ReadOnlyMarker.Directive, NoFailover, .. Fence.PeriodDirectives]);
 
     /// <summary>
     /// Makes a master request an acknowledgement from its replicas, and returns after 1 ms. On their own, replicas
     /// acknowledge once a second, so the smallest delay could close the fence.
     /// </summary>
-    static readonly RedisCommand Prompt = new("WAIT", 99, 1);
+    static readonly RedisCommand RequestAck = new("WAIT", 99, 1);
 
     static readonly TimeSpan Interval = FenceWatch.Tick * 1.5;
 
     /// <summary>
     /// The probe timeout: short enough to lift the fence for an unresponsive replica before it closes.
     /// </summary>
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(400);
+    static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(400);
 
     /// <summary>
     /// The timeout after a failed probe. It exceeds the connect and handshake timeouts, whose errors distinguish an
     /// unreachable node from a busy server.
     /// </summary>
-    static readonly TimeSpan ConnectsWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
-    readonly AnswerTimes _answerTimes = new();
-    Pulse _pulse = new(server);
-    Task<Pulse>? _asking;
-    Task _prompting = Task.CompletedTask;
-    long _askedAt;
+    readonly ResponseTimes _responseTimes = new();
+    ProbeSample _result = new(server);
+    Task<ProbeSample>? _probing;
+    Task _ackRequest = Task.CompletedTask;
+    long _probedAt;
     long _answeredAt;
     long _advancedAt;
 
     public ServerReference Server => server;
 
     /// <summary>Returns the latest probe result, and starts the next probe if it is due. Never blocks.</summary>
-    public Pulse Advance(RedisCredentials? login)
+    public ProbeSample Advance(RedisCredentials? login)
     {
-        var time = ports.Time;
-        if (_asking is { IsCompleted: true } asked)
+        var time = services.Time;
+        if (_probing is { IsCompleted: true } completed)
         {
-            _asking = null;
-            var next = asked.Result;
-            _answeredAt = next.Answers ? _askedAt : _answeredAt;
-            _advancedAt = next.Info.MasterOffset != _pulse.Info.MasterOffset ? _askedAt : _advancedAt;
-            _pulse = next;
+            _probing = null;
+            var next = completed.Result;
+            _answeredAt = next.Answers ? _probedAt : _answeredAt;
+            _advancedAt = next.Info.MasterOffset != _result.Info.MasterOffset ? _probedAt : _advancedAt;
+            _result = next;
         }
 
-        if (_asking is null && time.GetElapsedTime(_askedAt) >= Interval)
+        if (_probing is null && time.GetElapsedTime(_probedAt) >= Interval)
         {
-            _askedAt = time.GetTimestamp();
-            _asking = AskAsync(_pulse, login);
-            if (_pulse is { Answers: true, IsPrepared: true, Info.IsMaster: true, MinReplicas: Fence.Raised }
-                && _prompting.IsCompleted)
+            _probedAt = time.GetTimestamp();
+            _probing = ProbeAsync(_result, login);
+            if (_result is { Answers: true, IsPrepared: true, Info.IsMaster: true, MinReplicas: Fence.MinReplicas }
+                && _ackRequest.IsCompleted)
             {
-                _prompting = PromptAsync(login);
+                _ackRequest = RequestAckAsync(login);
             }
         }
 
-        return _pulse with
+        return _result with
         {
-            IsFresh = _pulse.Answers && time.GetElapsedTime(_answeredAt) < AnswerWithin,
-            StillFor = time.GetElapsedTime(_advancedAt),
+            IsFresh = _result.Answers && time.GetElapsedTime(_answeredAt) < ProbeTimeout,
+            OffsetUnchangedFor = time.GetElapsedTime(_advancedAt),
         };
     }
 
-    async Task<Pulse> AskAsync(Pulse last, RedisCredentials? login)
+    async Task<ProbeSample> ProbeAsync(ProbeSample last, RedisCredentials? login)
     {
-        var knocking = last.Answers ? Task.FromResult(false) : IsNodeAliveAsync();
-        var began = ports.Time.GetTimestamp();
+        var nodeCheck = last.Answers ? Task.FromResult(false) : IsNodeAliveAsync();
+        var began = services.Time.GetTimestamp();
         try
         {
-            var replies = await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/pulse", login).ExecuteAsync(
+            var replies = await services.Redis.Get(server.Endpoint, $"{server.PodUid}/pulse", login).ExecuteAsync(
                 [Info, Config, ClusterCommands.MyId, Role],
-                last.Answers ? AnswerWithin : ConnectsWithin,
+                last.Answers ? ProbeTimeout : ConnectTimeout,
                 CancellationToken.None);
-            var took = ports.Time.GetElapsedTime(began);
-            if (Read(replies) is not { } pulse)
+            var took = services.Time.GetElapsedTime(began);
+            if (Read(replies) is not { } result)
             {
-                return last with { Reach = Reach.Silent };
+                return last with { Reachability = Reachability.Unresponsive };
             }
 
-            _answerTimes.Add(took, pulse.Info);
-            return pulse with { FenceClosesWithin = _answerTimes.FenceClosesWithin };
+            _responseTimes.Add(took, result.Info);
+            return result with { FenceClosesWithin = _responseTimes.FenceClosesWithin };
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
             var reach = e switch
             {
-                RedisServerException => Reach.Busy,
-                _ when last.Answers => Reach.Silent,
-                RedisConnectionException { IsUnreachable: true } when !await knocking => Reach.Dark,
-                RedisTimeoutException when await knocking => Reach.Busy,
-                _ => Reach.Silent,
+                RedisServerException => Reachability.Busy,
+                _ when last.Answers => Reachability.Unresponsive,
+                RedisConnectionException { IsUnreachable: true } when !await nodeCheck => Reachability.NodeUnreachable,
+                RedisTimeoutException when await nodeCheck => Reachability.Busy,
+                _ => Reachability.Unresponsive,
             };
-            return last with { Reach = reach, WasBusy = last.WasBusy || reach == Reach.Busy };
+            return last with { Reachability = reach, WasBusy = last.WasBusy || reach == Reachability.Busy };
         }
     }
 
@@ -111,13 +111,13 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     /// </summary>
     async Task<bool> IsNodeAliveAsync()
     {
-        if (!await KnockAsync())
+        if (!await TryConnectAsync())
         {
             return false;
         }
 
-        await Task.Delay(Interval, ports.Time);
-        return await KnockAsync();
+        await Task.Delay(Interval, services.Time);
+        return await TryConnectAsync();
     }
 
     /// <summary>
@@ -125,12 +125,12 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     /// clients can fill a busy server's accept queue, and the kernel then drops further connections. The gate's port is
     /// closed while a server runs, so the kernel refuses there.
     /// </summary>
-    async Task<bool> KnockAsync()
+    async Task<bool> TryConnectAsync()
     {
         try
         {
             var gate = server.Endpoint with { Port = ClusterPorts.Gate };
-            await using var session = await ports.Redis.OpenAsync(gate, null, ConnectsWithin, CancellationToken.None);
+            await using var session = await services.Redis.OpenAsync(gate, null, ConnectTimeout, CancellationToken.None);
             return true;
         }
         catch (RedisException e)
@@ -140,29 +140,29 @@ sealed class ServerProbe(ServerReference server, FencePorts ports)
     }
 
     /// <summary>Parses a probe's replies; returns null if another pod has the address by now.</summary>
-    Pulse? Read(IReadOnlyList<RespValue> replies)
+    ProbeSample? Read(IReadOnlyList<RespValue> replies)
     {
         var info = Info.Read(replies[0]);
         var config = Config.Read(replies[1]);
         return !ServerIdentity.TryRead(info, out var identity, out _) || identity.PodUid != server.PodUid
             ? null
-            : new Pulse(server)
+            : new ProbeSample(server)
             {
-                Reach = Reach.Answers,
+                Reachability = Reachability.Answers,
                 Id = ClusterCommands.MyId.Read(replies[2]),
                 Info = info,
                 MinReplicas = ReadOnlyMarker.Read(config),
                 IsPrepared = Fence.IsPrepared(config) && !replies[3].IsError,
-                StandsAside = config.GetValueOrDefault(NoFailover) == "yes",
+                IsIneligible = config.GetValueOrDefault(NoFailover) == "yes",
             };
     }
 
-    async Task PromptAsync(RedisCredentials? login)
+    async Task RequestAckAsync(RedisCredentials? login)
     {
         try
         {
-            await ports.Redis.Get(server.Endpoint, $"{server.PodUid}/prompt", login)
-                .ExecuteAsync([Prompt], ConnectsWithin, CancellationToken.None);
+            await services.Redis.Get(server.Endpoint, $"{server.PodUid}/prompt", login)
+                .ExecuteAsync([RequestAck], ConnectTimeout, CancellationToken.None);
         }
         catch (RedisException)
         {

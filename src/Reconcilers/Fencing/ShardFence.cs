@@ -4,24 +4,24 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>Maintains one shard's fence: checks the shard on every tick, and runs one action at a time.</summary>
-sealed class ShardFence(int shard, FencePorts ports)
+sealed class ShardFence(int shard, FenceDependencies services)
 {
     /// <summary>
     /// How long an unanswered lift may still arrive: the kernel retransmits for up to 100 s after a close.
     /// </summary>
-    static readonly TimeSpan RequestsLast = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan MaxRequestAge = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// How long a fence stays lifted for a step: longer than a handover, or than a replica takes to learn a new
     /// address.
     /// </summary>
-    static readonly TimeSpan HoldLasts = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan HoldDuration = TimeSpan.FromSeconds(10);
 
-    static readonly TimeSpan ActionLasts = TimeSpan.FromSeconds(6);
+    static readonly TimeSpan ActionTimeout = TimeSpan.FromSeconds(6);
 
-    readonly long _watchedAt = ports.Time.GetTimestamp();
+    readonly long _watchedAt = services.Time.GetTimestamp();
     List<ServerProbe> _probes = [];
-    volatile FenceSight? _sight;
+    volatile FenceSnapshot? _snapshot;
     Task _acting = Task.CompletedTask;
     FenceAction? _decided;
     long _decidedAt;
@@ -34,32 +34,32 @@ sealed class ShardFence(int shard, FencePorts ports)
     /// <summary>
     /// Whether the operator has raised a fence that would block writes if replication were interrupted.
     /// </summary>
-    public bool Stands => _sight?.Shard is { IsSetByUser: false } pulse
-        && pulse.Servers.Any(server => server is { Answers: true, MinReplicas: Fence.Raised, Info.GoodReplicas: > 0 });
+    public bool IsRaised => _snapshot?.Shard is { IsSetByUser: false } state
+        && state.Servers.Any(server => server is { Answers: true, MinReplicas: Fence.MinReplicas, Info.GoodReplicas: > 0 });
 
-    public bool IsLifted => _acting.IsCompleted && !Stands
-        && _sight?.Shard.Servers.All(server => server.Reach != Reach.NotAsked) == true;
+    public bool IsLifted => _acting.IsCompleted && !IsRaised
+        && _snapshot?.Shard.Servers.All(server => server.Reachability != Reachability.NotProbed) == true;
 
-    TimeProvider Time => ports.Time;
+    TimeProvider Time => services.Time;
 
-    public void Hold() => _heldAt = Time.GetTimestamp();
+    public void KeepLifted() => _heldAt = Time.GetTimestamp();
 
-    public ShardPulse Look(FencedCluster cluster)
+    public ShardSnapshot Probe(FencedCluster cluster)
     {
         var key = cluster.Observation.Key;
         _probes =
         [
             .. from server in cluster.Servers[shard]
                where FindPod(server)?.Uid == server.PodUid
-               select _probes.Find(probe => probe.Server == server) ?? new ServerProbe(server, ports),
+               select _probes.Find(probe => probe.Server == server) ?? new ServerProbe(server, services),
         ];
-        List<Pulse> servers =
+        List<ProbeSample> servers =
         [
             .. from probe in _probes
-               let pulse = probe.Advance(cluster.Login)
-               select FindPod(probe.Server)?.DeletionTimestamp is null ? pulse : pulse with { StandsAside = true },
+               let state = probe.Advance(cluster.Login)
+               select FindPod(probe.Server)?.DeletionTimestamp is null ? state : state with { IsIneligible = true },
         ];
-        var annotation = FenceAnnotation.Of(ports.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
+        var annotation = FenceAnnotation.Of(services.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
         if (servers.Exists(server => server.Answers && server.Server == _replaced))
         {
             _replaced = null;
@@ -67,24 +67,24 @@ sealed class ShardFence(int shard, FencePorts ports)
 
         // If the annotation has no proof, an earlier operator may have been lifting this fence.
         _knowsFence |= annotation?.Proof is not null || servers.TrueForAll(server => server.MinReplicas == 0);
-        return new ShardPulse(servers, annotation)
+        return new ShardSnapshot(servers, annotation)
         {
             IsWanted = cluster.IsWanted,
             IsSetByUser = cluster.IsSetByUser,
-            IsHeld = IsRecent(_heldAt, HoldLasts),
-            MayBeLifted = IsRecent(_lostLiftAt, RequestsLast) || (!_knowsFence && IsRecent(_watchedAt, RequestsLast)),
+            IsHeld = IsRecent(_heldAt, HoldDuration),
+            MayBeLifted = IsRecent(_lostLiftAt, MaxRequestAge) || (!_knowsFence && IsRecent(_watchedAt, MaxRequestAge)),
             Replaced = _replaced,
         };
 
         V1ObjectMeta? FindPod(ServerReference server) =>
-            ports.Caches.Pods.Get(key with { Name = server.Pod })?.Metadata;
+            services.Caches.Pods.Get(key with { Name = server.Pod })?.Metadata;
     }
 
     /// <summary>Starts the action that is due, if any, without waiting for it.</summary>
-    public void Act(FenceSight sight, CancellationToken stopping)
+    public void Act(FenceSnapshot snapshot, CancellationToken stopping)
     {
-        _sight = sight;
-        var action = sight.Shard.Decide();
+        _snapshot = snapshot;
+        var action = snapshot.Shard.Decide();
         if (action != _decided)
         {
             _decided = action;
@@ -95,23 +95,23 @@ sealed class ShardFence(int shard, FencePorts ports)
         var lasted = Time.GetElapsedTime(_decidedAt);
         if (_acting.IsCompleted && lasted >= action?.After)
         {
-            _acting = ActAsync(action, sight, lasted, stopping);
+            _acting = ActAsync(action, snapshot, lasted, stopping);
         }
     }
 
     bool IsRecent(long? at, TimeSpan within) => at is { } since && Time.GetElapsedTime(since) < within;
 
-    async Task ActAsync(FenceAction action, FenceSight sight, TimeSpan lasted, CancellationToken stopping)
+    async Task ActAsync(FenceAction action, FenceSnapshot snapshot, TimeSpan lasted, CancellationToken stopping)
     {
-        var seen = sight.Cluster.Observation;
-        var server = sight.Shard.Servers.First(pulse => pulse.Server == action.Server);
+        var seen = snapshot.Cluster.Observation;
+        var server = snapshot.Shard.Servers.First(state => state.Server == action.Server);
         var longer = action.Change == FenceChange.ReplaceMaster
-            ? server.FenceClosesWithin - Fence.ClosesWithin
+            ? server.FenceClosesWithin - Fence.StopsWritesWithin
             : TimeSpan.Zero;
-        using var limit = new CancellationTokenSource(ActionLasts + longer, Time);
+        using var limit = new CancellationTokenSource(ActionTimeout + longer, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, limit.Token);
         var steps = new FenceSteps(
-            new StepContext(seen, ports.Kubernetes, ports.Redis, ports.Passwords, Time),
+            new StepContext(seen, services.Kubernetes, services.Redis, services.Passwords, Time),
             new() { Name = ClusterNames.Shard(seen.Key.Name, shard), NamespaceProperty = seen.Key.Namespace },
             either.Token);
         TimeSpan? cutFor = action.After > TimeSpan.Zero ? lasted : null;
@@ -122,9 +122,9 @@ sealed class ShardFence(int shard, FencePorts ports)
             {
                 FenceChange.Raise => steps.RaiseAsync(action.Server),
                 FenceChange.Record => steps.RecordAsync(server, action.Annotation),
-                FenceChange.Lift => steps.LiftAsync(server, sight.Others, cutFor),
+                FenceChange.Lift => steps.LiftAsync(server, snapshot.Others, cutFor),
                 FenceChange.ClearReplica => steps.ClearAsync(action.Server),
-                _ => new FencedTakeover(sight.Shard, () => _sight!, steps, either.Token).ExecuteAsync(),
+                _ => new FencedTakeover(snapshot.Shard, () => _snapshot!, steps, either.Token).ExecuteAsync(),
             });
         }
 #pragma warning disable CA1031 // nobody awaits an action, so whatever it throws has to be reported here
@@ -135,9 +135,9 @@ sealed class ShardFence(int shard, FencePorts ports)
         }
 
         var isDone = outcome.Result == StepResult.Done;
-        _lostLiftAt = steps.IsLiftUnderWay ? Time.GetTimestamp() : _lostLiftAt;
+        _lostLiftAt = steps.IsLiftInFlight ? Time.GetTimestamp() : _lostLiftAt;
         _replaced = isDone && action.Change == FenceChange.ReplaceMaster ? action.Server : _replaced;
-        ports.Announce(seen, action, outcome);
+        services.Report(seen, action, outcome);
 
         // Wait until the probes have seen the result. Repeated failures back off to one attempt a second.
         await Task.Delay(FenceWatch.Tick * (isDone ? 3 : Math.Min(_failures++, 10)), Time, stopping);
@@ -145,4 +145,4 @@ sealed class ShardFence(int shard, FencePorts ports)
 }
 
 /// <summary>The state of the shard and the cluster on which a fence action is based.</summary>
-sealed record FenceSight(ShardPulse Shard, OtherSide Others, FencedCluster Cluster);
+sealed record FenceSnapshot(ShardSnapshot Shard, PartitionRisk Others, FencedCluster Cluster);

@@ -7,7 +7,7 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Sets the <see cref="HalfMark"/> on a standby's master during a <see cref="CatchUp"/>. The standby's own standbys,
+/// Sets the <see cref="PartialRestoreMarker"/> on a standby's master during a <see cref="CatchUp"/>. The standby's own standbys,
 /// archiver and data files then show that a restore is incomplete, as those of the source do.
 /// </summary>
 public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemory) : IRepair
@@ -20,7 +20,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 
     public static RuleResult Plan(ClusterView view)
     {
-        var record = WriteState.Of(view).Now;
+        var record = WriteState.Of(view).Current;
         if (record.CatchUp is not { Stage: CatchUpStage.Closing or CatchUpStage.Copying } catchUp)
         {
             return RuleResult.Nothing;
@@ -33,45 +33,45 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 
     public static RuleResult Await(ClusterView view)
     {
-        var record = WriteState.Of(view).Now;
+        var record = WriteState.Of(view).Current;
         var isBrief = record.CatchUp?.Stage is CatchUpStage.Closing or CatchUpStage.Opening;
         var again = TimeSpan.FromSeconds(isBrief ? 0.3 : 1);
         return Describe(view) is { } message
-            ? RuleResult.Of(new Wait("Restoring", message, again) { HoldsReady = record.HidesKeys })
+            ? RuleResult.Of(new Wait("Restoring", message, again) { BlocksReady = record.DeniesReads })
             : RuleResult.Nothing;
     }
 
     /// <summary>Describes the catch-up for the status; null if there is none.</summary>
     public static string? Describe(ClusterView view)
     {
-        var record = WriteState.Of(view).Now;
+        var record = WriteState.Of(view).Current;
         if (record.CatchUp is null)
         {
             return null;
         }
 
-        var clients = record.HidesKeys ? "cannot read until that has arrived" : "still read the keys from before";
+        var clients = record.DeniesReads ? "cannot read until that has arrived" : "still read the keys from before";
         var work = Observe(view).Obstacle is { } obstacle ? $": {obstacle}" : "";
         return $"the source was restored, and clients {clients}{work}";
     }
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var answer = await SendAsync(HalfMark.Begin(Id));
+        var answer = await SendAsync(PartialRestoreMarker.Begin(Id));
         if (answer.Replies?.Any(reply => reply.ErrorCode == "OOM") == true)
         {
-            answer = await SendAsync(HalfMark.BeginWhenFull(Id, $"{MaxMemory}"));
+            answer = await SendAsync(PartialRestoreMarker.BeginWhenFull(Id, $"{MaxMemory}"));
         }
 
         return StepOutcome.Of(answer, $"{Master} refuses the mark of a restore", new(StepResult.Done, Description));
 
         Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(RedisCommand[] commands)
         {
-            RedisCommand[] allowed = [BorrowedRights.Borrow("+function|load"), .. commands, BorrowedRights.GiveBack];
+            RedisCommand[] allowed = [TemporaryPermissions.Grant("+function|load"), .. commands, TemporaryPermissions.Revoke];
             return context.ExecuteAsync(Master, _ => null, allowed, cancellationToken);
         }
     }
 
     static ObservedCatchUp Observe(ClusterView view) =>
-        new(view, WriteState.Of(view).Now, WriteState.Of(view).IsReportFresh);
+        new(view, WriteState.Of(view).Current, WriteState.Of(view).IsReportFresh);
 }

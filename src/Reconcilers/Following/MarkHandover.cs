@@ -7,7 +7,7 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Keeps the <see cref="HandoverMark"/> up to date. The operator may not delete ConfigMaps, so one that no longer has a
+/// Keeps the <see cref="SwitchoverMarker"/> up to date. The operator may not delete ConfigMaps, so one that no longer has a
 /// mark gets the cluster as its owner, and is garbage-collected with it.
 /// </summary>
 public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
@@ -19,18 +19,18 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
     public static RuleResult Plan(ClusterView view)
     {
         var seen = view.Observation;
-        var recorded = HandoverMark.Annotation.Read(HandoverMark.FindMap(seen.Objects, seen.Key));
+        var recorded = SwitchoverMarker.Annotation.Read(SwitchoverMarker.FindMap(seen.Objects, seen.Key));
         var mark = WriteState.Of(view).Next is { IsHandedOver: true, OwnToken: { } token }
-            ? new HandoverMark(token, (recorded?.Token == token ? recorded.Successor : null) ?? seen.Successor)
+            ? new SwitchoverMarker(token, (recorded?.Token == token ? recorded.Successor : null) ?? seen.Successor)
             : null;
         if (seen.CredentialsSecret is null || mark == recorded)
         {
             return RuleResult.Nothing;
         }
 
-        var owned = ClusterMetadata.Owned(seen.Cluster, ClusterNames.HandoverMap(seen.Key.Name));
-        var kept = owned with { OwnerReferences = null, Labels = ClusterMetadata.KeptLabels(seen.Cluster, null) };
-        var metadata = mark is null ? owned : kept.WithCommon(view.Spec).With(HandoverMark.Annotation.To(mark));
+        var owned = ClusterMetadata.Owned(seen.Cluster, ClusterNames.SwitchoverMap(seen.Key.Name));
+        var kept = owned with { OwnerReferences = null, Labels = ClusterMetadata.RetainedLabels(seen.Cluster, null) };
+        var metadata = mark is null ? owned : kept.WithCommon(view.Spec).With(SwitchoverMarker.Annotation.To(mark));
         return RuleResult.Of([new MarkHandover(new V1ConfigMap { Metadata = metadata })]);
     }
 
@@ -39,7 +39,7 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
         await LiveObjects.ApplyAsync(api, Desired, live: null, cancellationToken);
 
         // Server-side apply does not remove an annotation that a namespace restore has written.
-        var change = HandoverMark.Annotation.To(HandoverMark.Annotation.Read(Desired));
+        var change = SwitchoverMarker.Annotation.To(SwitchoverMarker.Annotation.Read(Desired));
         var live = await LiveObjects.FindAsync<V1ConfigMap>(api, Desired.Metadata, cancellationToken);
         if (live is not null && change.Changes(live))
         {

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>Updates the PVC annotations from which an <see cref="InheritedFence"/> is derived.</summary>
+/// <summary>Updates the PVC annotations from which an <see cref="InheritedReadOnly"/> is derived.</summary>
 public static class RecordInheritedFence
 {
     public static RuleResult Plan(ClusterView view)
@@ -15,7 +15,7 @@ public static class RecordInheritedFence
             return RuleResult.Nothing;
         }
 
-        var annotation = InheritedFence.AnnotationFor(WriteState.Of(view).Now);
+        var annotation = InheritedReadOnly.AnnotationFor(WriteState.Of(view).Current);
         return RuleResult.Of(
         [
             .. from claim in view.Observation.Objects.Claims

@@ -7,44 +7,44 @@ namespace Slotwise.Reconcilers.Following;
 
 /// <summary>The state of a standby, as reported in its status.</summary>
 /// <param name="KeepsUp">Whether the cluster is a complete copy, and receives the source's writes.</param>
-public sealed record FollowVerdict(string Reason, string Message, bool KeepsUp = false, bool NeedsUser = false);
+public sealed record StandbyStatus(string Reason, string Message, bool KeepsUp = false, bool NeedsUser = false);
 
 /// <summary>Reports what a standby is waiting for, and what only the user can decide.</summary>
 public static class ReportFollower
 {
     /// <summary>The poll interval for the follower's report, which no watch delivers.</summary>
-    public static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>A smaller lag is reported without figures, so that the status does not change with traffic.</summary>
-    static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(3);
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan LagThreshold = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     public static RuleResult Plan(ClusterView view)
     {
-        if (Judge(view) is not { } verdict)
+        if (Evaluate(view) is not { } verdict)
         {
             return RuleResult.Nothing;
         }
 
         var state = WriteState.Of(view);
-        var isFollowing = state.Now.Stage == FollowStage.Following;
+        var isFollowing = state.Current.Stage == FollowStage.Following;
 
         // Requeue quickly: once the source is closed, clients cannot write until a reconcile sees the switchover.
-        var isUrgent = verdict.Reason == "SwitchingOver" && state.Lag < NotableLag;
+        var isUrgent = verdict.Reason == "SwitchingOver" && state.Lag < LagThreshold;
         var wait = new Wait(verdict.Reason, verdict.Message, isUrgent ? view.IntervalAfter(TimeSpan.Zero) : Second)
         {
-            HoldsReady = isFollowing && state.Report?.SyncedAt is null && view.Observation.Follower.IsReportRead,
+            BlocksReady = isFollowing && state.Report?.SyncedAt is null && view.Observation.Follower.IsReportRead,
         };
-        var waits = wait.HoldsReady || (isFollowing && (view.Spec.Follow?.Promote is not null || state.Report is null));
+        var waits = wait.BlocksReady || (isFollowing && (view.Spec.Follow?.Promote is not null || state.Report is null));
         return new([], waits ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
     }
 
     /// <summary>Returns the standby's state; null for a cluster that is not involved in following.</summary>
-    public static FollowVerdict? Judge(ClusterView view)
+    public static StandbyStatus? Evaluate(ClusterView view)
     {
         var (state, wanted) = (WriteState.Of(view), view.Spec.Follow);
-        var record = state.Now;
+        var record = state.Current;
         if (record.Stage == FollowStage.Following)
         {
             return state.Next?.Stage == FollowStage.Cleaning ? new("SwitchingOver", "enabling writes for clients", true)
@@ -68,15 +68,15 @@ public static class ReportFollower
 
     /// <summary>Returns a suffix for a message about the former source; empty while the follower is healthy.</summary>
     public static string DescribeTrouble(ClusterView view) =>
-        view.Observation.Follower.Trouble is { } why ? $"; the follower fails: {why}" : "";
+        view.Observation.Follower.Problem is { } why ? $"; the follower fails: {why}" : "";
 
     static string DescribePromotion(ClusterView view, WriteRecord record) => record.Result
-        + (record.FoundOpen is { } found ? $"; writes may have gone to the source since: {found}" : "")
+        + (record.WritableSourceWarning is { } found ? $"; writes may have gone to the source since: {found}" : "")
         + DescribeTrouble(view);
 
-    static FollowVerdict? FindObstacle(ClusterView view, WriteState state)
+    static StandbyStatus? FindObstacle(ClusterView view, WriteState state)
     {
-        var (seen, follow) = (view.Observation, state.Now.Follow!);
+        var (seen, follow) = (view.Observation, state.Current.Follow!);
         if (view.Spec.Follow is null)
         {
             return Refuse("FollowRemoved", $"is missing, and the cluster is still a copy of {follow.SourceName}: put "
@@ -102,46 +102,46 @@ public static class ReportFollower
 
         if (!state.IsReportFresh)
         {
-            var why = seen.Follower.Trouble ?? $"see kubectl logs deployment/{FollowerObjects.NameOf(seen.Key.Name)}";
-            why += follow is { Image: not null, HasChoiceOrUrl: true } ? $"; {FollowerObjects.NeedsNewerImage}" : "";
+            var why = seen.Follower.Problem ?? $"see kubectl logs deployment/{FollowerObjects.NameOf(seen.Key.Name)}";
+            why += follow is { Image: not null, HasChoiceOrUrl: true } ? $"; {FollowerObjects.NewerImageHint}" : "";
             var since = seen.Follower.Deployment?.Metadata.CreationTimestamp ?? seen.At;
-            var isUsual = seen.Follower.Trouble is null && UsualStart.Covers(seen.At - since);
+            var isUsual = seen.Follower.Problem is null && NormalStartup.IsRecent(seen.At - since);
             var starting = isUsual ? "starting the follower" : $"the follower has not reported yet: {why}";
             var awaitsNode = seen.Follower.Pods?.Any(pod =>
-                NodeWait.Covers(pod, seen.At) || NodeWait.PendingFor(pod, seen.At) < StartsWithin);
-            var placed = seen.Follower.Pods?.Max(NodeWait.EndOf) ?? since;
-            return awaitsNode == true || (state.Report is null && seen.At - placed < StartsWithin)
+                SchedulingWait.IsWaitingForNode(pod, seen.At) || SchedulingWait.PendingFor(pod, seen.At) < StartTimeout);
+            var placed = seen.Follower.Pods?.Max(SchedulingWait.ScheduledAt) ?? since;
+            return awaitsNode == true || (state.Report is null && seen.At - placed < StartTimeout)
                 ? new("FollowerStarting", starting)
-                : Refuse("FollowerSilent", $"the follower does not report{Since(state.Report)}: {why}");
+                : Refuse("FollowerSilent", $"the follower does not report{DescribeLastSync(state.Report)}: {why}");
         }
 
         if (view.Spec.Follow.Promote is not null
             && state.Report is { Phase: < FollowPhase.Closing, Reason: null or "SourceNotClosed" }
-            && Preflight.DescribeOpen(state.Report, seen.Cluster) is { } findings)
+            && Preflight.DescribeHazards(state.Report, seen.Cluster) is { } findings)
         {
             return Refuse(Preflight.FindingsOpen, $"the switchover is held back, as {findings}");
         }
 
         return state.Report is { Reason: { } reason } report
-            ? Refuse(reason, report.Problem + (reason == "SourceNotClosed" ? "" : Since(report))) with
+            ? Refuse(reason, report.Problem + (reason == "SourceNotClosed" ? "" : DescribeLastSync(report))) with
             {
                 NeedsUser = reason is not ("Interrupted" or "ClusterUnavailable"),
             }
             : null;
     }
 
-    static FollowVerdict Describe(ClusterView view, WriteState state, FollowReport report)
+    static StandbyStatus Describe(ClusterView view, WriteState state, FollowReport report)
     {
-        var source = state.Now.Follow!.SourceName;
+        var source = state.Current.Follow!.SourceName;
         var behind = $"{state.Lag.TotalSeconds:0} s and {ByteText.Of(report.LagBytes)} behind {source}";
-        var done = state.Now.Follow.Keys is [_, ..] ? "searched in" : "copied from";
-        FollowVerdict verdict = report.Phase switch
+        var done = state.Current.Follow.Keys is [_, ..] ? "searched in" : "copied from";
+        StandbyStatus verdict = report.Phase switch
         {
             FollowPhase.Checking => new("FollowerStarting", $"{source} is being checked"),
             FollowPhase.Copying when report.TotalKeys > 0 =>
-                new("Copying", $"{report.CopiedKeys:N0} of {Plural.Grouped(report.TotalKeys, "key")} {done} {source}"),
+                new("Copying", $"{report.CopiedKeys:N0} of {Plural.WithSeparators(report.TotalKeys, "key")} {done} {source}"),
             FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
-            FollowPhase.Streaming when state.Lag > NotableLag => new("Lagging", behind),
+            FollowPhase.Streaming when state.Lag > LagThreshold => new("Lagging", behind),
             _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>
                 new("SwitchingOver", $"waiting for the last write of {source}", KeepsUp: true),
             FollowPhase.Scanning => new(
@@ -149,15 +149,15 @@ public static class ReportFollower
                 $"{source} forbids PSYNC, so its keys are copied in rounds: they are of different moments and up to "
                 + "three rounds old, and a switchover takes a whole round",
                 KeepsUp: true),
-            _ => new("Streaming", $"less than {NotableLag.TotalSeconds} s behind {source}", KeepsUp: true),
+            _ => new("Streaming", $"less than {LagThreshold.TotalSeconds} s behind {source}", KeepsUp: true),
         };
         var hazards = (report.Hazards ?? []).Select(hazard => hazard.Text);
-        var left = report.Phase == FollowPhase.Checking ? null : Preflight.DescribeLeftBehind(report);
+        var left = report.Phase == FollowPhase.Checking ? null : Preflight.DescribeSkippedKeys(report);
         string?[] parts = [verdict.Message, left, report.LastRecopy, .. hazards, .. report.Warnings ?? []];
         return verdict with { Message = string.Join("; ", parts.OfType<string>()) };
     }
 
-    static string Since(FollowReport? report) => report switch
+    static string DescribeLastSync(FollowReport? report) => report switch
     {
         { SyncedAt: { } at, MayBeMixed: true } =>
             $" (the cluster may have a mix of keys from {at:yyyy-MM-dd HH:mm} UTC and later)",
@@ -165,6 +165,6 @@ public static class ReportFollower
         _ => "",
     };
 
-    static FollowVerdict Refuse(string reason, string message) =>
+    static StandbyStatus Refuse(string reason, string message) =>
         new(reason, $"spec.follow: {message}", NeedsUser: true);
 }

@@ -20,7 +20,7 @@ namespace Slotwise.Reconcilers.Forming;
 public static class AssignFirstSlots
 {
     /// <summary>How long a shard waits for its preferred master pod before another pod becomes the master.</summary>
-    static readonly TimeSpan FirstMasterPatience = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan FirstMasterTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The requeue interval for pods and volumes, in case no watch reports a change.</summary>
     static readonly TimeSpan WatchFallback = TimeSpan.FromSeconds(2);
@@ -32,7 +32,7 @@ public static class AssignFirstSlots
 
     public static RuleResult Plan(ClusterView view) => view.HadAllSlotsAssigned
         ? RuleResult.Nothing
-        : CheckUnknownServers(view) ?? CheckSilentPods(view) ?? AssignShares(view);
+        : CheckUnknownServers(view) ?? CheckUnresponsivePods(view) ?? AssignShares(view);
 
     /// <summary>
     /// Whether this server is about to get its first slots. Until then it must not meet other servers, or Redis refuses
@@ -69,14 +69,14 @@ public static class AssignFirstSlots
     }
 
     /// <summary>Waits for unresponsive pods that may hold data, including those of surplus shards.</summary>
-    static RuleResult? CheckSilentPods(ClusterView view)
+    static RuleResult? CheckUnresponsivePods(ClusterView view)
     {
-        var silent = view.Observation.Pods.FirstOrDefault(pod =>
+        var unresponsive = view.Observation.Pods.FirstOrDefault(pod =>
             pod.Server is null && !(pod.NeverStarted && HasUnusedVolume(view, pod)));
-        if (silent is not null)
+        if (unresponsive is not null)
         {
-            var message = $"waiting for {silent.Name}, whose volume or memory may hold keys: {silent.WhyNoAnswer}";
-            return Await((silent.Shard, silent.Ordinal), message, RetryAfter(view, silent));
+            var message = $"waiting for {unresponsive.Name}, whose volume or memory may hold keys: {unresponsive.WhyNoAnswer}";
+            return Await((unresponsive.Shard, unresponsive.Ordinal), message, RetryAfter(view, unresponsive));
         }
 
         if (view.Spec.Storage is not null && FindMissingPods(view).ToList() is [var place, ..])
@@ -89,10 +89,10 @@ public static class AssignFirstSlots
         return null;
 
         // This wait counts as a normal pod start only while the cluster is new, however new the pod is.
-        RuleResult Await((int, int) pod, string message, TimeSpan lookAgain)
+        RuleResult Await((int, int) pod, string message, TimeSpan requeueAfter)
         {
-            var isNew = UsualStart.Covers(view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
-            return RuleResult.Of(new Wait("WaitingForPods", message, lookAgain) { Pod = isNew ? pod : null });
+            var isNew = NormalStartup.IsRecent(view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
+            return RuleResult.Of(new Wait("WaitingForPods", message, requeueAfter) { Pod = isNew ? pod : null });
         }
     }
 
@@ -171,10 +171,10 @@ public static class AssignFirstSlots
         var candidates = view.Members
             .Where(member => member.Shard == shard && member.Server is { IsMaster: true, Info.IsLoading: false })
             .ToList();
-        var isPatienceOver = view.StatefulSet(shard)?.Metadata.CreationTimestamp is { } created
-            && view.Observation.At - created > FirstMasterPatience;
+        var hasTimedOut = view.StatefulSet(shard)?.Metadata.CreationTimestamp is { } created
+            && view.Observation.At - created > FirstMasterTimeout;
         return candidates.Find(member => member.Ordinal == FirstMasters.Of(view)[shard])
-            ?? (isPatienceOver ? candidates.FirstOrDefault() : null);
+            ?? (hasTimedOut ? candidates.FirstOrDefault() : null);
     }
 
     /// <summary>

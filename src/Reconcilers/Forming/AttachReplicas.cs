@@ -16,7 +16,7 @@ public static class AttachReplicas
         from member in view.Members
         where member.Server is { Slots.IsEmpty: true, Info.IsLoading: false }
         let master = view.LeaderOf(member.Shard)
-        where master is not null && master.Id != member.Id && !GuestMasters.IsSuccessor(view, member)
+        where master is not null && master.Id != member.Id && !MisplacedMasters.IsSuccessor(view, member)
         select member.Server.Myself.MasterId == master.Id
             ? CheckReplica(view, member, master)
             : Attach(view, member, master));
@@ -43,7 +43,7 @@ public static class AttachReplicas
             Pod = (replica.Shard, replica.Ordinal),
         };
         var isAtOldAddress = FollowsOldAddress(replica, master) && (isCutOff || !replica.Server.Info.IsMasterLinkUp);
-        return new RuleResult(isAtOldAddress ? [Follow(view, replica, master) with { IsAnew = true }] : [], [wait], []);
+        return new RuleResult(isAtOldAddress ? [Follow(view, replica, master) with { IsReconnect = true }] : [], [wait], []);
     }
 
     /// <summary>
@@ -78,7 +78,7 @@ public static class AttachReplicas
             return RuleResult.Refuse("UnexpectedKeys", message);
         }
 
-        if (PodModules.FindLacking(view, master, member) is { } module)
+        if (PodModules.FindMissing(view, master, member) is { } module)
         {
             var message = $"{member} cannot copy {master} without {module}: keep that module in spec.modules";
             return RuleResult.Of(new Wait("AddingModule", message, view.GossipInterval));
@@ -107,7 +107,7 @@ public static class AttachReplicas
             return true;
         }
 
-        if (GuestMasters.HoldsOnlyKeysOfOwnMaster(view, replica))
+        if (MisplacedMasters.HoldsOnlyKeysOfOwnMaster(view, replica))
         {
             return false;
         }
@@ -149,7 +149,7 @@ public sealed record FollowMaster(
     IReadOnlyList<Peer> Voters) : IRepair
 {
     /// <summary>Whether the server already replicates the master, and only has to connect to its new address.</summary>
-    public bool IsAnew { get; init; }
+    public bool IsReconnect { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Replica];
 
@@ -159,8 +159,8 @@ public sealed record FollowMaster(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (greetings, _) = await Greetings.BuildAsync(Voters, context, cancellationToken);
-        List<RedisCommand> commands = [ClusterCommands.Replicate(MasterId), .. greetings];
+        var (meets, _) = await MeetCommands.BuildAsync(Voters, context, cancellationToken);
+        List<RedisCommand> commands = [ClusterCommands.Replicate(MasterId), .. meets];
         var (replies, reason) = await context.ExecuteAsync(Replica, CheckPrecondition, commands, cancellationToken);
         if (replies is null)
         {
@@ -180,7 +180,7 @@ public sealed record FollowMaster(
         }
 
         // A second REPLICATE, as after another operator's, would break the connection and start a new full sync.
-        if (nodes.Myself.MasterId == MasterId && !IsAnew)
+        if (nodes.Myself.MasterId == MasterId && !IsReconnect)
         {
             return $"{Replica} follows {Master} now";
         }

@@ -24,7 +24,7 @@ public static class ForgetGoneServers
 
     static bool CanForget(ClusterView view, NodeId id) =>
         !OwnsSlots(view, id)
-        && !MissingServers.IsFollowed(view, id)
+        && !MissingServers.HasReplica(view, id)
         && !MissingServers.IsPeerOfOpenSlot(view, id)
         && !MissingServers.MayReturn(view, id);
 

@@ -16,7 +16,7 @@ namespace Slotwise.Reconcilers.Forming;
 public static class IntroduceServers
 {
     /// <summary>The most MEETs that one server sends per reconcile. Gossip and later reconciles do the rest.</summary>
-    const int MaxGreetings = 64;
+    const int MaxMeets = 64;
 
     /// <summary>
     /// The largest cluster in which servers send MEET in both directions. That saves a gossip tick but opens twice the
@@ -25,7 +25,7 @@ public static class IntroduceServers
     const int SmallCluster = 20;
 
     /// <summary>How long after a server's start MEET is used to spread changes. Later, pings are fast enough.</summary>
-    static readonly TimeSpan Youth = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan StartupPeriod = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -37,7 +37,7 @@ public static class IntroduceServers
         var members = view.Members
             .Where(member => !member.Server.Info.IsLoading && !AssignFirstSlots.IsAwaitingSlots(view, member))
             .ToList();
-        var isYoung = view.ShortestUptime < Youth;
+        var isStartingUp = view.ShortestUptime < StartupPeriod;
         var allKnown = true;
         var steps = new List<IStep>();
         foreach (var sender in members)
@@ -52,10 +52,10 @@ public static class IntroduceServers
 
                 var isKnown = Knows(sender, receiver);
                 allKnown &= isKnown;
-                var mustGreet = isKnown
-                    ? isYoung && IsBehind(view, receiver, sender)
+                var mustMeet = isKnown
+                    ? isStartingUp && IsBehind(view, receiver, sender)
                     : members.Count <= SmallCluster || Knows(receiver, sender) || GoesFirst(sender, receiver);
-                if (mustGreet && peers.Count < MaxGreetings && !IsGreeting(sender, receiver))
+                if (mustMeet && peers.Count < MaxMeets && !IsInHandshakeWith(sender, receiver))
                 {
                     peers.Add(new Peer(receiver.Reference, receiver.Server.BusPort));
                 }
@@ -84,7 +84,7 @@ public static class IntroduceServers
         server.Server.NodeTable.Find(other.Id) is { } entry && LeadsTo(entry, other);
 
     static bool LeadsTo(ClusterNode entry, Member member) =>
-        entry is { IsInHandshake: false, HasNoAddress: false } && member.IsAt(entry);
+        entry is { IsInHandshake: false, HasNoAddress: false } && member.MatchesAddress(entry);
 
     /// <summary>
     /// Whether this server, and not the receiver, sends MEET in a large cluster, where two would open a needless
@@ -95,7 +95,7 @@ public static class IntroduceServers
             ? sender.Id < receiver.Id
             : sender.Server.Slots.IsEmpty;
 
-    static bool IsGreeting(Member sender, Member receiver) =>
+    static bool IsInHandshakeWith(Member sender, Member receiver) =>
         sender.Server.NodeTable.Nodes.Any(node => node.IsInHandshake && node.Ip == receiver.Address);
 
     /// <summary>
@@ -134,7 +134,7 @@ public sealed record MeetServers(ServerReference Sender, IReadOnlyList<Peer> Pee
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var (commands, objection) = await Greetings.BuildAsync(Peers, context, cancellationToken);
+        var (commands, objection) = await MeetCommands.BuildAsync(Peers, context, cancellationToken);
         if (commands.Count == 0)
         {
             return StepOutcome.Skipped($"{Sender} met no other server: {objection}");
@@ -147,7 +147,7 @@ public sealed record MeetServers(ServerReference Sender, IReadOnlyList<Peer> Pee
     }
 }
 
-static class Greetings
+static class MeetCommands
 {
     /// <summary>
     /// Builds CLUSTER MEET for each peer whose identity can be verified now. Redis accepts any server that it meets,

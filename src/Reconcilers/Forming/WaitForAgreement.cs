@@ -15,7 +15,7 @@ public static class WaitForAgreement
     /// <summary>
     /// The poll interval around that delay, because a master reports its uptime only in whole seconds.
     /// </summary>
-    static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(100);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -59,8 +59,8 @@ public static class WaitForAgreement
 
     static TimeSpan UntilServes(ClusterView view, Member member)
     {
-        var interval = AskAgain > view.GossipInterval ? AskAgain : view.GossipInterval;
-        var earliest = WritableDelay - member.Server.Info.LongestAge;
+        var interval = PollInterval > view.GossipInterval ? PollInterval : view.GossipInterval;
+        var earliest = WritableDelay - member.Server.Info.MaxProcessAge;
         return earliest > interval ? earliest : interval;
     }
 }

@@ -12,12 +12,12 @@ public static class FirstMasters
     /// Returns the ordinal of the master's pod for each shard in the spec. A shard that has a master keeps it. Among
     /// equally good pods, the lowest ordinal wins. Pods that are not scheduled yet are ignored.
     /// </summary>
-    public static IReadOnlyList<int> Of(ClusterView view) => view.GetOrDerive(nameof(FirstMasters), Choose);
+    public static IReadOnlyList<int> Of(ClusterView view) => view.GetOrCompute(nameof(FirstMasters), Choose);
 
     static IReadOnlyList<int> Choose(ClusterView view)
     {
         var pods = Enumerable.Range(0, view.Spec.Shards).Select(shard => FindCandidates(view, shard)).ToList();
-        var places = pods.ConvertAll(ofShard => ofShard.ConvertAll(pod => MasterPlace.Of(view.Observation, pod)));
+        var places = pods.ConvertAll(ofShard => ofShard.ConvertAll(pod => PodLocation.Of(view.Observation, pod)));
         var chosen = new int[pods.Count];
         while (MasterSpread.Choose([.. places.Select(WithChosenMaster)]) is { } move)
         {
@@ -26,7 +26,7 @@ public static class FirstMasters
 
         return [.. pods.Select((ofShard, shard) => ofShard.ElementAtOrDefault(chosen[shard])?.Ordinal ?? 0)];
 
-        ShardPlaces WithChosenMaster(List<MasterPlace> ofShard, int shard) =>
+        ShardLocations WithChosenMaster(List<PodLocation> ofShard, int shard) =>
             new(ofShard.ElementAtOrDefault(chosen[shard]), ofShard);
     }
 

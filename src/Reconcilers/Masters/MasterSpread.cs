@@ -13,10 +13,10 @@ public static class MasterSpread
     /// Returns the next handover; null if none helps. The handover either lowers the score (pairs of masters that share
     /// a node or zone), or keeps it and enables a second one that lowers it: some placements need two handovers.
     /// </summary>
-    public static SpreadMove? Choose(IReadOnlyList<ShardPlaces> shards)
+    public static SpreadMove? Choose(IReadOnlyList<ShardLocations> shards)
     {
         var masters = new MasterCounts(shards.Select(shard => shard.Master));
-        if (masters.AreLevelOver(shards.SelectMany(shard => shard.Candidates)))
+        if (masters.AreBalancedOver(shards.SelectMany(shard => shard.Candidates)))
         {
             return null;
         }
@@ -27,7 +27,7 @@ public static class MasterSpread
     }
 
     /// <summary>Returns the handover that lowers the score the most; the first one if several tie.</summary>
-    static (SpreadMove Move, int Change)? FindBest(IReadOnlyList<ShardPlaces> shards, MasterCounts masters, int except)
+    static (SpreadMove Move, int Change)? FindBest(IReadOnlyList<ShardLocations> shards, MasterCounts masters, int except)
     {
         (SpreadMove Move, int Change)? best = null;
         for (var shard = 0; shard < shards.Count; shard++)
@@ -46,7 +46,7 @@ public static class MasterSpread
     }
 
     /// <summary>Returns the handover that keeps the score and enables the best second handover.</summary>
-    static SpreadMove? FindFirstOfTwo(IReadOnlyList<ShardPlaces> shards, MasterCounts masters)
+    static SpreadMove? FindFirstOfTwo(IReadOnlyList<ShardLocations> shards, MasterCounts masters)
     {
         SpreadMove? first = null;
         var best = 0;
@@ -80,7 +80,7 @@ public static class MasterSpread
         readonly SortedDictionary<string, int> _nodes = new(StringComparer.Ordinal);
         readonly SortedDictionary<string, int> _zones = new(StringComparer.Ordinal);
 
-        public MasterCounts(IEnumerable<MasterPlace> masters)
+        public MasterCounts(IEnumerable<PodLocation> masters)
         {
             foreach (var master in masters)
             {
@@ -91,29 +91,29 @@ public static class MasterSpread
         /// <summary>
         /// Whether master counts differ by at most one, including these places, so no handover helps.
         /// </summary>
-        public bool AreLevelOver(IEnumerable<MasterPlace> places)
+        public bool AreBalancedOver(IEnumerable<PodLocation> places)
         {
             foreach (var place in places)
             {
                 Add(place, 0);
             }
 
-            return IsLevel(_nodes) && IsLevel(_zones);
+            return IsBalanced(_nodes) && IsBalanced(_zones);
         }
 
         /// <summary>
         /// Returns the change in the number of master pairs sharing a node or zone if a master moves.
         /// </summary>
-        public int ChangeOfScore(MasterPlace from, MasterPlace to) =>
+        public int ChangeOfScore(PodLocation from, PodLocation to) =>
             ChangeOfScore(_nodes, from.Node, to.Node) + ChangeOfScore(_zones, from.Zone, to.Zone);
 
-        public void Move(MasterPlace from, MasterPlace to)
+        public void Move(PodLocation from, PodLocation to)
         {
             Add(from, -1);
             Add(to, 1);
         }
 
-        static bool IsLevel(SortedDictionary<string, int> counts) =>
+        static bool IsBalanced(SortedDictionary<string, int> counts) =>
             counts.Count == 0 || counts.Values.Max() - counts.Values.Min() < 2;
 
         static int ChangeOfScore(SortedDictionary<string, int> counts, string? from, string? to)
@@ -128,7 +128,7 @@ public static class MasterSpread
             return newPairs - formerPairs;
         }
 
-        void Add(MasterPlace place, int masters)
+        void Add(PodLocation place, int masters)
         {
             Add(_nodes, place.Node, masters);
             Add(_zones, place.Zone, masters);
@@ -147,19 +147,19 @@ public static class MasterSpread
 /// <summary>Where a server runs.</summary>
 /// <param name="Node">The Kubernetes node; null if masters need not be spread over nodes.</param>
 /// <param name="Zone">The zone; null if it is unknown or masters need not be spread over zones.</param>
-public readonly record struct MasterPlace(string? Node, string? Zone)
+public readonly record struct PodLocation(string? Node, string? Zone)
 {
-    public static MasterPlace Of(ClusterObservation observation, PodObservation pod)
+    public static PodLocation Of(ClusterObservation observation, PodObservation pod)
     {
         var scheduling = observation.Cluster.Spec.Scheduling;
-        return new MasterPlace(
+        return new PodLocation(
             scheduling.Hosts == Spread.None ? null : pod.NodeName,
             scheduling.Zones == Spread.None ? null : observation.ZoneOf(pod.NodeName));
     }
 }
 
 /// <summary>Where a shard's master runs, and where the replicas run that could take over.</summary>
-public sealed record ShardPlaces(MasterPlace Master, IReadOnlyList<MasterPlace> Candidates);
+public sealed record ShardLocations(PodLocation Master, IReadOnlyList<PodLocation> Candidates);
 
 /// <summary>A handover that spreads masters.</summary>
 /// <param name="Shard">The index of the shard in the list passed to <see cref="MasterSpread.Choose"/>.</param>

@@ -3,17 +3,17 @@ namespace Slotwise.Reconcilers.Masters;
 /// <summary>Measures how far a placement of pods is from surviving the loss of any one node or zone.</summary>
 public sealed class PlacementRisk
 {
-    readonly List<ShardPlaces> _shards;
-    readonly int _mostMasters;
-    readonly ILookup<string?, ShardPlaces> _byNode;
-    readonly ILookup<string?, ShardPlaces> _byZone;
+    readonly List<ShardLocations> _shards;
+    readonly int _maxMasters;
+    readonly ILookup<string?, ShardLocations> _byNode;
+    readonly ILookup<string?, ShardLocations> _byZone;
 
     /// <param name="shards">Where the servers run now.</param>
-    /// <param name="mostMasters">How many masters may be lost at once.</param>
-    public PlacementRisk(IEnumerable<ShardPlaces> shards, int mostMasters)
+    /// <param name="maxMasters">How many masters may be lost at once.</param>
+    public PlacementRisk(IEnumerable<ShardLocations> shards, int maxMasters)
     {
         _shards = [.. shards];
-        _mostMasters = mostMasters;
+        _maxMasters = maxMasters;
 
         // Handovers need no full sync, so first assume all handovers that help.
         while (Measure() > 0 && MasterSpread.Choose(_shards) is var (shard, candidate))
@@ -31,30 +31,30 @@ public sealed class PlacementRisk
     public int Risk { get; }
 
     /// <summary>Returns the risk after one server of a shard has moved and the best placed one is its master.</summary>
-    public int After(int shard, MasterPlace from, MasterPlace to)
+    public int After(int shard, PodLocation from, PodLocation to)
     {
-        List<MasterPlace> places = [_shards[shard].Master, .. _shards[shard].Candidates, to];
+        List<PodLocation> places = [_shards[shard].Master, .. _shards[shard].Candidates, to];
         places.Remove(from);
         return Risk + places.Min(master =>
             ChangeOf(_shards[shard], new(master, places), _byNode, place => place.Node)
             + ChangeOf(_shards[shard], new(master, places), _byZone, place => place.Zone));
     }
 
-    static int CountIfLone(ShardPlaces shard, Func<MasterPlace, string?> placeOf) =>
+    static int CountIfConfined(ShardLocations shard, Func<PodLocation, string?> placeOf) =>
         placeOf(shard.Master) is { } place && shard.Candidates.All(replica => placeOf(replica) == place) ? 1 : 0;
 
     int ChangeOf(
-        ShardPlaces before, ShardPlaces after, ILookup<string?, ShardPlaces> led, Func<MasterPlace, string?> placeOf)
+        ShardLocations before, ShardLocations after, ILookup<string?, ShardLocations> led, Func<PodLocation, string?> placeOf)
     {
         var (from, to) = (placeOf(before.Master), placeOf(after.Master));
-        var relief = from != to && from is not null && led[from].Count() > _mostMasters ? 1 : 0;
-        var burden = from != to && to is not null && led[to].Count() >= _mostMasters ? 1 : 0;
-        return burden - relief + CountIfLone(after, placeOf) - CountIfLone(before, placeOf);
+        var relief = from != to && from is not null && led[from].Count() > _maxMasters ? 1 : 0;
+        var burden = from != to && to is not null && led[to].Count() >= _maxMasters ? 1 : 0;
+        return burden - relief + CountIfConfined(after, placeOf) - CountIfConfined(before, placeOf);
     }
 
     int Measure() => Measure(place => place.Node) + Measure(place => place.Zone);
 
-    int Measure(Func<MasterPlace, string?> placeOf) => _shards.Sum(shard => CountIfLone(shard, placeOf))
+    int Measure(Func<PodLocation, string?> placeOf) => _shards.Sum(shard => CountIfConfined(shard, placeOf))
         + _shards.Select(shard => placeOf(shard.Master)).OfType<string>().CountBy(place => place)
-            .Sum(masters => Math.Max(0, masters.Value - _mostMasters));
+            .Sum(masters => Math.Max(0, masters.Value - _maxMasters));
 }

@@ -11,7 +11,7 @@ public static class ServerHealth
     /// <summary>
     /// Whether the server is serving and the entire pod is ready, which proves that its template works.
     /// </summary>
-    public static bool IsWhole(ClusterView view, Member member) => member.Pod.IsReady && IsServing(view, member);
+    public static bool IsFullyReady(ClusterView view, Member member) => member.Pod.IsReady && IsServing(view, member);
 
     /// <summary>
     /// Whether the server is serving as the master of its shard or as a replica in sync with that master. The pod may
@@ -41,6 +41,6 @@ public static class ServerHealth
         replica.Server.IsInSync
         && replica.Server.Myself.MasterId == master.Id
         && !master.Server.Info.Replicas.Any(known => known.Ip == replica.Address)
-        && master.Server.Info.ConnectedReplicas - master.Server.Info.Readers
+        && master.Server.Info.ConnectedReplicas - master.Server.Info.StreamReaders
             < view.ReplicasOf(master.Id).Count(other => other.Server.IsInSync);
 }

@@ -16,13 +16,13 @@ public sealed class ClientLimit
     const long Reserved = 32 << 20;
 
     /// <summary>The time after a promotion within which the former master's clients reconnect.</summary>
-    static readonly TimeSpan StormLasts = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan ReconnectWindow = TimeSpan.FromSeconds(5);
 
     /// <summary>How long after its last read a replica is still considered to serve reads.</summary>
-    static readonly TimeSpan ReadsLast = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan ReadWindow = TimeSpan.FromMinutes(1);
 
     /// <summary>Client buffers that cause OOM errors for this long are not from a short-lived pipeline.</summary>
-    static readonly TimeSpan LongestBlockade = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan MaxBlockedTime = TimeSpan.FromSeconds(5);
 
     static readonly string[] Subscriptions = ["pubsub_channels", "pubsub_patterns", "pubsubshard_channels"];
 
@@ -33,17 +33,17 @@ public sealed class ClientLimit
     (long Connections, TimeSpan? PromotedAt)? _expected;
 
     /// <summary>Returns the new <c>maxmemory-clients</c> in bytes; null if the current value is close enough.</summary>
-    public long? FindChange(ServerTrack server, ServerTrack master, MemoryLevels levels)
+    public long? FindChange(MemoryTracker server, MemoryTracker master, MemoryLevels levels)
     {
         var use = server.Use;
         var arriving = CountArriving(server, master) * PerNewConnection;
-        var present = DirectiveText.Amount(server.Settings.GetValueOrDefault(MemoryDefaults.Clients, ""));
+        var present = DirectiveValues.ParseBytes(server.Settings.GetValueOrDefault(MemoryDefaults.ClientsDirective, ""));
 
         // Free pages that the allocator still holds may or may not be reusable for the next buffer. The limit is
         // therefore computed both ways, and any value between the two results is kept.
         var share = FindShare(server, levels);
-        var most = Calculate(server, levels, use.Lasting, share) + arriving;
-        var least = Calculate(server, levels, FindSurelyTaken(server), share) + arriving;
+        var most = Calculate(server, levels, use.SteadyState, share) + arriving;
+        var least = Calculate(server, levels, EstimateUsedAtMost(server), share) + arriving;
         var wanted = Math.Clamp(present ?? 0, least, most);
         var tolerance = Math.Max(1 << 20, Math.Min(wanted, levels.Headroom) / 16);
         return present is { } bytes && Math.Abs(bytes - wanted) <= tolerance ? null : wanted;
@@ -53,41 +53,41 @@ public sealed class ClientLimit
     /// Returns a conservative estimate of the memory in use, for raising the limit. Large client buffers count as used:
     /// right after one has evicted keys, the server has not yet sampled the fragmentation and overstates its headroom.
     /// </summary>
-    static long FindSurelyTaken(ServerTrack server)
+    static long EstimateUsedAtMost(MemoryTracker server)
     {
         var (info, use) = (server.Info, server.Use);
         var hasLargeBuffers = info.ClientMemory > ConnectionsOf(server) * PerNewConnection;
         var sampled = info.Number("used_memory_rss") + use.Sockets - use.WriteBuffers;
-        return Math.Max(use.Lasting + use.Releasable, hasLargeBuffers ? sampled : 0);
+        return Math.Max(use.SteadyState + use.Releasable, hasLargeBuffers ? sampled : 0);
     }
 
     /// <summary>Returns the bytes that large client buffers may use even if that evicts keys.</summary>
-    long FindShare(ServerTrack server, MemoryLevels levels)
+    long FindShare(MemoryTracker server, MemoryLevels levels)
     {
         var (info, use, now) = (server.Info, server.Use, server.AnsweredAt!.Value);
         var counted = info.UsedMemory - use.WriteBuffers;
         var large = info.ClientMemory - use.FixedClientBuffers;
         var least = levels.MaxMemory / 10;
-        var blocksWrites = info is { IsMaster: true, EvictablePart: 0 } && counted >= levels.MaxMemory && large > least;
+        var blocksWrites = info is { IsMaster: true, EvictableFraction: 0 } && counted >= levels.MaxMemory && large > least;
         _blockedSince = blocksWrites ? _blockedSince ?? now : null;
-        return now - _blockedSince >= LongestBlockade ? least : MemoryDefaults.ForClients(levels);
+        return now - _blockedSince >= MaxBlockedTime ? least : MemoryDefaults.ClientLimit(levels);
     }
 
     /// <summary>Returns the value of <c>maxmemory-clients</c> for one estimate of the memory in use.</summary>
     /// <param name="taken">The bytes of the container that are not available to client buffers.</param>
     /// <param name="share">The bytes that large client buffers may use even if that evicts keys.</param>
-    static long Calculate(ServerTrack server, MemoryLevels levels, long taken, long share)
+    static long Calculate(MemoryTracker server, MemoryLevels levels, long taken, long share)
     {
         var (info, use) = (server.Info, server.Use);
-        var headroom = MemoryDefaults.LessClientMargin(new ContainerMemory(taken, levels.Limit).Ceiling - taken);
-        var shared = headroom - use.WriteBuffers - (info.HasFork ? info.CopiedMemory : 0);
+        var headroom = MemoryDefaults.SubtractClientMargin(new ContainerMemory(taken, levels.Limit).Ceiling - taken);
+        var shared = headroom - use.WriteBuffers - (info.HasFork ? info.CopyOnWriteMemory : 0);
         var reserved = Math.Min(headroom, Math.Max(Reserved, levels.MaxMemory / 10));
         var fitsContainer = use.FixedClientBuffers + Math.Max(shared, reserved);
 
         // Beyond their share, clients get only memory that holds no key. A margin remains for the next writes.
         var unused = levels.MaxMemory - (levels.MaxMemory / 16) - (info.UsedMemory - use.WriteBuffers);
-        var sparesKeys = Math.Max(share + (ConnectionsOf(server) * PerNewConnection), info.ClientMemory + unused);
-        return Math.Max(MemoryDefaults.LeastForClients, Math.Min(fitsContainer, sparesKeys));
+        var avoidsEviction = Math.Max(share + (ConnectionsOf(server) * PerNewConnection), info.ClientMemory + unused);
+        return Math.Max(MemoryDefaults.MinClientLimit, Math.Min(fitsContainer, avoidsEviction));
     }
 
     /// <summary>
@@ -95,12 +95,12 @@ public sealed class ClientLimit
     /// reads or subscribers: a stalled reader could use the extra allowance, and the container may not have that
     /// memory.
     /// </summary>
-    long CountArriving(ServerTrack server, ServerTrack master)
+    long CountArriving(MemoryTracker server, MemoryTracker master)
     {
         var (info, now) = (server.Info, server.AnsweredAt!.Value);
         var reads = info.Number("keyspace_hits") + info.Number("keyspace_misses");
         _reads = _reads is var (count, at) ? (reads, reads == count ? at : now) : (reads, null);
-        var isRead = now - _reads.Value.At < ReadsLast || Subscriptions.Any(field => info.Number(field) > 0);
+        var isRead = now - _reads.Value.At < ReadWindow || Subscriptions.Any(field => info.Number(field) > 0);
         if (info.IsReplica)
         {
             _expected = isRead ? null : (ConnectionsOf(master), null);
@@ -110,9 +110,9 @@ public sealed class ClientLimit
             _expected = expected with { PromotedAt = now };
         }
 
-        var isOver = now - _expected?.PromotedAt > StormLasts;
+        var isOver = now - _expected?.PromotedAt > ReconnectWindow;
         return isOver ? 0 : Math.Max(0, _expected?.Connections - ConnectionsOf(server) ?? 0);
     }
 
-    static long ConnectionsOf(ServerTrack server) => server.Info.Number("connected_clients");
+    static long ConnectionsOf(MemoryTracker server) => server.Info.Number("connected_clients");
 }

@@ -18,7 +18,7 @@ public sealed class CompactionTimer
 
     /// <summary>Records the server's latest poll, and returns whether the server should be replaced now.</summary>
     /// <param name="isHarmful">Whether the server is fragmented and its shard's maxmemory is lowered.</param>
-    public bool Follow(ServerTrack server, bool isHarmful)
+    public bool Update(MemoryTracker server, bool isHarmful)
     {
         var (now, process) = (server.AnsweredAt!.Value, server.Info.RunId);
         var pod = _pods.GetValueOrDefault(server.Pod) ?? new(process);

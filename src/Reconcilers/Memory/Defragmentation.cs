@@ -13,7 +13,7 @@ public sealed class Defragmentation
     /// <summary>When to repeat a CONFIG SET that may have been lost. An unsupported build just rejects it.</summary>
     static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
-    (string Process, MemoryLevels Levels, TimeSpan At)? _asked;
+    (string Process, MemoryLevels Levels, TimeSpan At)? _lastRequest;
 
     public static bool IsOn(IReadOnlyDictionary<string, string> settings) =>
         settings.GetValueOrDefault(Directive) == "yes";
@@ -21,18 +21,18 @@ public sealed class Defragmentation
     /// <summary>Returns the settings to send with CONFIG SET now; empty if no change is due.</summary>
     /// <param name="given">The directives set in spec.config, which are never overridden.</param>
     public List<KeyValuePair<string, string>> Advance(
-        ServerTrack server, MemoryLevels levels, IReadOnlyCollection<string> given)
+        MemoryTracker server, MemoryLevels levels, IReadOnlyCollection<string> given)
     {
         var (use, now, isOn) = (server.Use, server.AnsweredAt!.Value, IsOn(server.Settings));
-        var isNeeded = use.Fragmentation >= levels.DefragmentFrom && levels.WouldMiss(use, use.Fragmentation);
-        var wasAsked = _asked is var (process, former, at) && process == use.Info.RunId && former == levels
+        var isNeeded = use.Fragmentation >= levels.DefragmentFrom && levels.WouldNeed(use, use.Fragmentation);
+        var wasRequested = _lastRequest is var (process, former, at) && process == use.Info.RunId && former == levels
             && (isOn || now - at < RetryAfter);
-        if (!isNeeded || wasAsked || (!isOn && given.Contains(Directive)))
+        if (!isNeeded || wasRequested || (!isOn && given.Contains(Directive)))
         {
             return [];
         }
 
-        _asked = (use.Info.RunId, levels, now);
+        _lastRequest = (use.Info.RunId, levels, now);
         return [.. SettingsFor(levels).Where(setting => !given.Contains(setting.Key))];
     }
 
@@ -42,7 +42,7 @@ public sealed class Defragmentation
     {
         // The effort reaches its maximum at the fragmentation from which keys would be evicted.
         var lower = Math.Clamp(levels.DefragmentFrom * 100 / levels.MaxMemory, 1, 10);
-        var upper = Math.Clamp((levels.Evict - levels.Full) * 100 / levels.MaxMemory, lower + 1, 30);
+        var upper = Math.Clamp((levels.EvictFrom - levels.FullUsage) * 100 / levels.MaxMemory, lower + 1, 30);
         return
         [
             new("active-defrag-ignore-bytes", $"{levels.DefragmentFrom}"),

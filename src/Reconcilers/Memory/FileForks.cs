@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Memory;
 public sealed class FileForks
 {
     /// <summary>How long forks may be postponed. Meanwhile the RDB ages, and a new replica has no file.</summary>
-    static readonly TimeSpan PutOffFor = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan MaxPostponement = TimeSpan.FromMinutes(5);
 
     /// <summary>If the server does not retry an aborted fork within this time, the file is no longer needed.</summary>
     static readonly TimeSpan RetriesWithin = TimeSpan.FromMinutes(2);
@@ -16,7 +16,7 @@ public sealed class FileForks
     /// <summary>The fraction of a volume above which the volume is reported as nearly full.</summary>
     const double UsablePart = 0.8;
 
-    (TimeSpan First, TimeSpan Last)? _givenUp;
+    (TimeSpan First, TimeSpan Last)? _aborted;
 
     /// <summary>Identifies the latest complete files. Changes with each completed AOF rewrite or RDB save.</summary>
     (string Process, long AofBase, long SavedAt) _written;
@@ -29,28 +29,28 @@ public sealed class FileForks
     /// <summary>The capacity of the server's volume in bytes; null if unknown.</summary>
     public long? Volume { get; set; }
 
-    public bool PodEndsForks { get; set; }
+    public bool PodKillsForks { get; set; }
 
     /// <summary>Whether a fork was aborted, and no later fork has completed its file.</summary>
-    public bool IsBehind => _givenUp is not null;
+    public bool IsPostponed => _aborted is not null;
 
     /// <summary>Returns <c>proc-title-template</c> with a request that start.sh kill the running fork.</summary>
     /// <remarks>
     /// A fork inherits the title, and start.sh kills only a fork whose title lacks the request, so a leftover request
     /// affects no later fork. The request adds no space, because other parsers of the title count its words.
     /// </remarks>
-    public static string WithRequest(string title, long fork) => string.Join(
+    public static string WithKillRequest(string title, long fork) => string.Join(
         ' ',
         title.Split(' ').Select(word => word.StartsWith("{server-mode}", StringComparison.Ordinal)
-            ? $"{{server-mode}}{PodScripts.EndFork}{fork}."
+            ? $"{{server-mode}}{PodScripts.KillForkMarker}{fork}."
             : word));
 
-    public void Follow(TimeSpan now, RedisInfo info)
+    public void Update(TimeSpan now, RedisInfo info)
     {
         var written = (info.RunId, info.AofBaseSize, info.Number("rdb_last_save_time"));
-        if (written != _written || (!info.HasFork && now - _givenUp?.Last > RetriesWithin))
+        if (written != _written || (!info.HasFork && now - _aborted?.Last > RetriesWithin))
         {
-            _givenUp = null;
+            _aborted = null;
         }
 
         _hasAof = info.IsAofEnabled && (!info.IsAofBehind || (_hasAof && info.RunId == _written.Process));
@@ -58,24 +58,24 @@ public sealed class FileForks
     }
 
     /// <summary>Whether the server's running fork may be aborted and retried later.</summary>
-    public bool CanPutOff(TimeSpan now, RedisInfo info)
+    public bool CanPostpone(TimeSpan now, RedisInfo info)
     {
         // The next rewrite needs disk space for the keys, plus the concurrent writes, which are smaller.
-        var lacksRoom = info.AofSize + (2 * info.KeyMemory) > Volume * UsablePart;
-        return PodEndsForks
-            && now - (_givenUp?.First ?? now) < PutOffFor
-            && !(info.IsRewritingAof && (lacksRoom || (info.IsMaster && !_hasAof)));
+        var lacksSpace = info.AofSize + (2 * info.KeyMemory) > Volume * UsablePart;
+        return PodKillsForks
+            && now - (_aborted?.First ?? now) < MaxPostponement
+            && !(info.IsRewritingAof && (lacksSpace || (info.IsMaster && !_hasAof)));
     }
 
     /// <summary>Returns whether the running fork may be aborted, and if so records the abort.</summary>
-    public bool TryPutOff(TimeSpan now, RedisInfo info)
+    public bool TryPostpone(TimeSpan now, RedisInfo info)
     {
-        if (!CanPutOff(now, info))
+        if (!CanPostpone(now, info))
         {
             return false;
         }
 
-        _givenUp = (_givenUp?.First ?? now, now);
+        _aborted = (_aborted?.First ?? now, now);
         return true;
     }
 }

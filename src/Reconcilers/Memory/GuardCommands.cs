@@ -16,18 +16,18 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         ServerCommands.Info("server", "clients", "memory", "persistence", "stats", "replication", "keyspace");
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Settings = ServerCommands.ConfigGet(
-        MemoryDefaults.Clients, Defragmentation.Directive, VolumeReport.Directive, SocketReport.PeersDirective);
+        MemoryDefaults.ClientsDirective, Defragmentation.Directive, VolumeReport.Directive, SocketReport.PeersDirective);
 
     static readonly RedisCommand<RedisInfo> PauseInfo = ServerCommands.Info("server", "clients", "commandstats");
 
     static readonly RedisCommand ListReplicas = new("CLIENT", "LIST", "TYPE", "replica");
 
     /// <summary>The command timeout. It is long because a server is unresponsive during the fork call.</summary>
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
     IRedisServer Connection => redis.Get(server.Endpoint, $"{server.PodUid}/forks", login);
 
-    public async Task<Reading> AskAsync() => Read(await SendAsync([Settings, Info]));
+    public async Task<PollReply> PollAsync() => Read(await SendAsync([Settings, Info]));
 
     /// <summary>
     /// Runs one throttling cycle on a master: finish the current pause, accept writes, pause again. The server does the
@@ -36,7 +36,7 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
     /// <param name="rest">The remaining time of the current pause.</param>
     /// <param name="open">How long the master then accepts writes; zero to stay paused.</param>
     /// <param name="pause">The duration of the next pause.</param>
-    public async Task<Reading> PaceAsync(TimeSpan rest, TimeSpan open, TimeSpan pause)
+    public async Task<PollReply> ThrottleAsync(TimeSpan rest, TimeSpan open, TimeSpan pause)
     {
         RedisCommand[] commands = open > TimeSpan.Zero
             ? [Pause(rest), Wait(rest), Wait(open), Pause(pause), Settings, Info]
@@ -59,7 +59,7 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
     }
 
     /// <summary>Aborts a full sync by closing the connections that wait for the RDB, which stops the fork.</summary>
-    public async Task DropCopiesAsync(RedisInfo info)
+    public async Task AbortFullSyncsAsync(RedisInfo info)
     {
         var addresses = info.Replicas.Where(one => one.State != "online").Select(one => one.Ip).ToList();
         var lines = ((await SendAsync([ListReplicas]))[0].AsText() ?? "").Split('\n');
@@ -77,13 +77,13 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
     }
 
     /// <summary>Requests that the pod's start.sh kill the running fork, identified by <c>total_forks</c>.</summary>
-    public async Task EndForkAsync(long fork)
+    public async Task KillForkAsync(long fork)
     {
         try
         {
-            var question = ServerCommands.ConfigGet(VolumeReport.Directive);
-            var title = question.Read((await SendAsync([question]))[0])[VolumeReport.Directive];
-            await SendAsync([ServerCommands.ConfigSet(VolumeReport.Directive, FileForks.WithRequest(title, fork))]);
+            var query = ServerCommands.ConfigGet(VolumeReport.Directive);
+            var title = query.Read((await SendAsync([query]))[0])[VolumeReport.Directive];
+            await SendAsync([ServerCommands.ConfigSet(VolumeReport.Directive, FileForks.WithKillRequest(title, fork))]);
         }
         catch (RedisException)
         {
@@ -97,9 +97,9 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         try
         {
             var replies = await SendAsync([PauseInfo, ClusterCommands.Info]);
-            var info = Prove(replies[0]);
+            var info = ReadVerifiedInfo(replies[0]);
             var pauses = StrandedClients.CountPauses(info, Info.Read(replies[1]));
-            if (!stranded.Follow(now(), pauses, TimeSpan.FromMilliseconds(info.Number("paused_timeout_milliseconds"))))
+            if (!stranded.Update(now(), pauses, TimeSpan.FromMilliseconds(info.Number("paused_timeout_milliseconds"))))
             {
                 return 0;
             }
@@ -132,8 +132,8 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
     /// <summary>Cancels Valkey's slot migrations; the source keeps the keys. Redis cancels at any pause.</summary>
     public Task CancelMoveAsync() => SendAsync([SlotJobCommands.CancelValkeyJobs]);
 
-    public Task DelayCopiesAsync(TimeSpan delay) =>
-        SendAsync([ServerCommands.ConfigSet(CopyHold.Delay, $"{(long)delay.TotalSeconds}")]);
+    public Task DelayFullSyncsAsync(TimeSpan delay) =>
+        SendAsync([ServerCommands.ConfigSet(CopyHold.DelayDirective, $"{(long)delay.TotalSeconds}")]);
 
     static RedisCommand Pause(TimeSpan time) => new("CLIENT", "PAUSE", Milliseconds(time), "WRITE");
 
@@ -151,19 +151,19 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
     /// <summary>Sends a pipeline. On NOPERM, grants the permissions that earlier releases lack, and retries.</summary>
     async Task<IReadOnlyList<RespValue>> SendAsync(RedisCommand[] commands)
     {
-        var replies = await Connection.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
+        var replies = await Connection.ExecuteAsync(commands, CommandTimeout, CancellationToken.None);
         if (replies.Any(reply => reply.ErrorCode == "NOPERM"))
         {
-            await GuardRights.GrantAsync(async command => await Connection.ExecuteAsync([command], AnswerWithin, default));
-            replies = await Connection.ExecuteAsync(commands, AnswerWithin, CancellationToken.None);
+            await GuardPermissions.GrantAsync(async command => await Connection.ExecuteAsync([command], CommandTimeout, default));
+            replies = await Connection.ExecuteAsync(commands, CommandTimeout, CancellationToken.None);
         }
 
         return [.. replies.Select(reply => reply.ThrowIfError())];
     }
 
-    Reading Read(IReadOnlyList<RespValue> replies) => new(Prove(replies[^1]), Settings.Read(replies[^2]));
+    PollReply Read(IReadOnlyList<RespValue> replies) => new(ReadVerifiedInfo(replies[^1]), Settings.Read(replies[^2]));
 
-    RedisInfo Prove(RespValue reply) =>
+    RedisInfo ReadVerifiedInfo(RespValue reply) =>
         Info.Read(reply) is var info && ServerIdentity.TryRead(info, out var identity, out _)
         && identity.PodUid == server.PodUid
             ? info
@@ -171,4 +171,4 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
 }
 
 /// <summary>A server's answer to one poll.</summary>
-sealed record Reading(RedisInfo Info, IReadOnlyDictionary<string, string> Settings);
+sealed record PollReply(RedisInfo Info, IReadOnlyDictionary<string, string> Settings);

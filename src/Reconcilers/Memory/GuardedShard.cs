@@ -4,13 +4,13 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>What the memory guard knows about one shard from the last reconcile.</summary>
-/// <param name="AppendsOnly">Whether <c>appendonly</c> is enabled.</param>
+/// <param name="IsAofEnabled">Whether <c>appendonly</c> is enabled.</param>
 /// <param name="Login">The operator's Redis credentials.</param>
 /// <param name="Servers">The pods that have an address.</param>
 /// <param name="BufferLimit">The replica output buffer limit in bytes; null for no limit.</param>
 /// <param name="AwaitsReplica">Whether a replica is missing or not in sync.</param>
 sealed record GuardedShard(
-    bool AppendsOnly,
+    bool IsAofEnabled,
     RedisCredentials Login,
     IReadOnlyList<GuardedServer> Servers,
     long? BufferLimit,
@@ -18,7 +18,7 @@ sealed record GuardedShard(
     MemoryPolicy Policy)
 {
     /// <summary>A master with fewer bytes than this completes a full sync before any buffer can fill.</summary>
-    const long LeastMemory = 8 << 20;
+    const long MinMemory = 8 << 20;
 
     /// <summary>Returns null unless the shard has a memory limit, a pending full sync or Valkey's pause bug.</summary>
     public static GuardedShard? Of(ClusterView view, int shard)
@@ -32,10 +32,10 @@ sealed record GuardedShard(
         var members = view.MembersOf(shard).ToList();
         var awaitsReplica = view.Spec.ReplicasPerShard > members.Count(member =>
             !member.Pod.IsTerminating && ServerHealth.IsInSyncWithItsShard(view, member));
-        var isCopyDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= LeastMemory);
+        var isSyncDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= MinMemory);
         var mayStrand = members.Exists(member => StrandedClients.IsAffected(member.Server.Info));
-        var isLimited = MemoryPolicy.Of(view).MaxMemory > 0 || pods.Exists(pod => ForkRoom.LimitOf(pod) is not null);
-        if (!isCopyDue && !mayStrand && !isLimited)
+        var isLimited = MemoryPolicy.Of(view).MaxMemory > 0 || pods.Exists(pod => ForkHeadroom.LimitOf(pod) is not null);
+        if (!isSyncDue && !mayStrand && !isLimited)
         {
             return null;
         }
@@ -55,7 +55,7 @@ sealed record GuardedShard(
     /// </summary>
     static long? ReadBufferLimit(string? limits) => (limits ?? "").Split(' ').Chunk(4)
         .Where(words => words is ["slave" or "replica", _, _, _])
-        .SelectMany(words => words[1..3].Select(DirectiveText.Amount))
+        .SelectMany(words => words[1..3].Select(DirectiveValues.ParseBytes))
         .Where(bytes => bytes > 0)
         .Min();
 }

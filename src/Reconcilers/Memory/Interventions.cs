@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Memory;
 sealed class Interventions
 {
     /// <summary>The minimum interval between events. Each costs a reconcile, so counts are batched.</summary>
-    static readonly TimeSpan MergedFor = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan BatchInterval = TimeSpan.FromSeconds(10);
 
     readonly Lock _lock = new();
     readonly SortedDictionary<(Intervention Kind, string Pod), long> _unreported = new(
@@ -27,11 +27,11 @@ sealed class Interventions
     }
 
     /// <summary>Whether a reconcile should be requested now, which then calls <see cref="Take"/>.</summary>
-    public bool TryAnnounce(TimeSpan now)
+    public bool TryBeginReport(TimeSpan now)
     {
         lock (_lock)
         {
-            var isDue = _unreported.Count > 0 && !(now - _announcedAt < MergedFor);
+            var isDue = _unreported.Count > 0 && !(now - _announcedAt < BatchInterval);
             _announcedAt = isDue ? now : _announcedAt;
             return isDue;
         }

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Memory;
 public sealed class LongPauses
 {
     /// <summary>A pause is not extended by less than this, as later writes copy fewer pages.</summary>
-    static readonly TimeSpan Tolerance = ShardPace.Cycle * 1.5;
+    static readonly TimeSpan Tolerance = WriteThrottle.Cycle * 1.5;
 
     /// <summary>The longest pause. Needed because a stalled fork's estimated time grows without bound.</summary>
     static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
@@ -18,17 +18,17 @@ public sealed class LongPauses
     TimeSpan _roundAt;
 
     /// <summary>The server for whose fork the current pause is extended; null if writes may resume.</summary>
-    public ServerTrack? HeldFor { get; private set; }
+    public MemoryTracker? HeldFor { get; private set; }
 
     /// <summary>Decides from the master's latest poll whether to extend the current pause.</summary>
     /// <param name="forks">The budgets; empty until regular throttling has reached its maximum.</param>
-    public void Advance(ServerTrack master, IEnumerable<Budget> forks)
+    public void Advance(MemoryTracker master, IEnumerable<WriteBudget> forks)
     {
         var now = master.AnsweredAt!.Value;
-        var isSequel = _last.Process == master.Info.RunId && now - _last.At <= 2 * ShardPace.Cycle;
-        if (HeldFor is null || !isSequel)
+        var isConsecutive = _last.Process == master.Info.RunId && now - _last.At <= 2 * WriteThrottle.Cycle;
+        if (HeldFor is null || !isConsecutive)
         {
-            _round = isSequel ? master.Work - _last.Work : 0;
+            _round = isConsecutive ? master.Work - _last.Work : 0;
             _roundAt = now;
         }
 

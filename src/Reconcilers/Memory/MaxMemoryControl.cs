@@ -29,17 +29,17 @@ public sealed class MaxMemoryControl
     public bool IsLowered { get; private set; }
 
     /// <summary>Returns the master's current maxmemory. For 0 (unlimited), returns the levels' maxmemory.</summary>
-    public static long PresentOf(RedisInfo master, MemoryLevels levels) =>
+    public static long CurrentOf(RedisInfo master, MemoryLevels levels) =>
         master.MaxMemory > 0 ? master.MaxMemory : levels.MaxMemory;
 
     /// <summary>Returns the maxmemory to set on the master; null to leave it unchanged.</summary>
     /// <param name="allowed">The highest maxmemory that every server of the shard can afford.</param>
-    /// <param name="isPressed">Whether a server is above the level at which the guard takes over maxmemory.</param>
-    public long? Advance(ServerTrack master, MemoryLevels levels, long allowed, bool isPressed)
+    /// <param name="isUnderPressure">Whether a server is above the level at which the guard takes over maxmemory.</param>
+    public long? Advance(MemoryTracker master, MemoryLevels levels, long allowed, bool isUnderPressure)
     {
         var (info, now) = (master.Info, master.AnsweredAt!.Value);
         var step = Math.Max(1, levels.MaxMemory / Steps);
-        var present = PresentOf(info, levels);
+        var present = CurrentOf(info, levels);
 
         // Leave some memory for keys, or a cache would refuse writes even after evicting everything.
         var least = info.UsedMemory - info.KeyMemory - master.Use.WriteBuffers + (2 * step);
@@ -47,7 +47,7 @@ public sealed class MaxMemoryControl
         _neededAt = wanted <= present ? now : _neededAt;
 
         // A lower value that the guard did not set is a spec change being rolled out, and must not be undone.
-        IsLowered = wanted < levels.MaxMemory || ((IsLowered || isPressed) && present < levels.MaxMemory);
+        IsLowered = wanted < levels.MaxMemory || ((IsLowered || isUnderPressure) && present < levels.MaxMemory);
         if (!IsLowered || wanted >= present)
         {
             _fallFrom = now;

@@ -16,20 +16,20 @@ public sealed class MaxMemoryCurve
     /// <summary>Returns the maxmemory that the server can afford, at most the configured value.</summary>
     /// <param name="start">The memory use above which maxmemory is lowered.</param>
     /// <param name="present">The current maxmemory of the shard's master.</param>
-    public long Follow(MemoryUse use, MemoryLevels levels, long start, long present)
+    public long Update(MemoryUse use, MemoryLevels levels, long start, long present)
     {
         var subject = (use.Info.RunId, levels, start);
-        _found = use.Lasting <= start ? null : subject == _subject ? _found : (use.Lasting, present);
+        _found = use.SteadyState <= start ? null : subject == _subject ? _found : (use.SteadyState, present);
         _subject = subject;
-        var allowed = Lower(levels.MaxMemory, use.Lasting, start, levels.Top);
+        var allowed = Lower(levels.MaxMemory, use.SteadyState, start, levels.Critical);
         if (_found is not var (lasting, maxMemory))
         {
             return allowed;
         }
 
         // A server first seen above the start may have been stable for months, so only further growth evicts keys.
-        var top = Math.Max(levels.Top, lasting + (new ContainerMemory(lasting, levels.Limit).Room / 2));
-        return Math.Clamp(Lower(maxMemory, use.Lasting, lasting, top), allowed, levels.MaxMemory);
+        var top = Math.Max(levels.Critical, lasting + (new ContainerMemory(lasting, levels.Limit).Headroom / 2));
+        return Math.Clamp(Lower(maxMemory, use.SteadyState, lasting, top), allowed, levels.MaxMemory);
     }
 
     /// <summary>Lowers maxmemory quadratically from start to top, so that a small excess evicts few keys.</summary>

@@ -11,10 +11,10 @@ namespace Slotwise.Reconcilers.Memory;
 public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<NamespacedName> onChange) : IClusterWatcher
 {
     /// <summary>The poll rate that all idle shards share, so that a large fleet costs little CPU.</summary>
-    const double CalmLooksPerSecond = 100;
+    const double IdlePollsPerSecond = 100;
 
     /// <summary>The longest wait for running forks at shutdown; less than the operator's grace period.</summary>
-    static readonly TimeSpan FinishesWithin = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     readonly Lock _lock = new();
     readonly SortedDictionary<string, GuardedCluster> _clusters = new(StringComparer.Ordinal);
@@ -28,12 +28,12 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
             shards[shard] = GuardedShard.Of(view, shard);
         }
 
-        Follow(view.Observation.Key, shards);
+        UpdateLoops(view.Observation.Key, shards);
     }
 
     public void Forget(NamespacedName key)
     {
-        Follow(key, []);
+        UpdateLoops(key, []);
         lock (_lock)
         {
             _clusters.Remove($"{key}");
@@ -57,9 +57,9 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     /// <summary>At shutdown, keeps guarding running forks while the next operator starts.</summary>
     public async Task FinishAsync()
     {
-        for (var began = time.GetTimestamp(); IsNeeded() && time.GetElapsedTime(began) < FinishesWithin;)
+        for (var began = time.GetTimestamp(); IsNeeded() && time.GetElapsedTime(began) < ShutdownTimeout;)
         {
-            await Task.Delay(ShardPace.Cycle, time);
+            await Task.Delay(WriteThrottle.Cycle, time);
         }
     }
 
@@ -67,13 +67,13 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     {
         lock (_lock)
         {
-            return _clusters.Values.Any(cluster => cluster.Shards.Values.Any(shard => shard.Guard.IsNeeded));
+            return _clusters.Values.Any(cluster => cluster.Shards.Values.Any(shard => shard.Guard.IsActive));
         }
     }
 
     /// <summary>Starts, updates and stops the loops of a cluster's shards.</summary>
     /// <remarks>A cluster's reconciles never overlap. A loop runs at once, so it starts outside the lock.</remarks>
-    void Follow(NamespacedName key, SortedDictionary<int, GuardedShard?> wanted)
+    void UpdateLoops(NamespacedName key, SortedDictionary<int, GuardedShard?> wanted)
     {
         GuardedCluster? cluster;
         lock (_lock)
@@ -88,10 +88,10 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
         {
             var shard = wanted.GetValueOrDefault(index);
             var running = cluster!.Shards.GetValueOrDefault(index);
-            running?.Guard.Follow(shard);
+            running?.Guard.SetShard(shard);
             if (running is null && shard is not null)
             {
-                var guard = new ShardGuard(index, shard, redis, time, CalmLook, () => onChange(key));
+                var guard = new ShardGuard(index, shard, redis, time, IdlePollInterval, () => onChange(key));
                 Replace(cluster, index, new Running(guard, guard.RunAsync()));
             }
             else if (running is not null && (shard is null || running.Loop.IsCompleted))
@@ -115,15 +115,15 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
             {
                 cluster.Shards[index] = running;
             }
-            else if (cluster.Shards.Remove(index, out var ended))
+            else if (cluster.Shards.Remove(index, out var stopped))
             {
-                cluster.Paused += ended.Guard.Paused;
-                cluster.GivenUp += ended.Guard.GivenUp;
+                cluster.Paused += stopped.Guard.Paused;
+                cluster.AbortedForks += stopped.Guard.AbortedForks;
             }
         }
     }
 
-    TimeSpan CalmLook() => TimeSpan.FromSeconds(_shards / CalmLooksPerSecond);
+    TimeSpan IdlePollInterval() => TimeSpan.FromSeconds(_shards / IdlePollsPerSecond);
 
     sealed record Running(ShardGuard Guard, Task Loop);
 
@@ -134,15 +134,15 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
         /// <summary>The total pause time of the shard loops that have stopped.</summary>
         public TimeSpan Paused { get; set; }
 
-        public int GivenUp { get; set; }
+        public int AbortedForks { get; set; }
 
         public MemoryReport TakeReport()
         {
             var guards = Shards.Values.Select(shard => shard.Guard).ToList();
             return new MemoryReport(
-                [.. guards.Select(guard => guard.Trouble).OfType<SlowedShard>()],
+                [.. guards.Select(guard => guard.Throttling).OfType<ThrottledShard>()],
                 guards.Aggregate(Paused, (sum, guard) => sum + guard.Paused),
-                GivenUp + guards.Sum(guard => guard.GivenUp))
+                AbortedForks + guards.Sum(guard => guard.AbortedForks))
             {
                 Pressured = [.. guards.Select(guard => guard.Pressured).OfType<PressuredShard>()],
                 Interventions = [.. guards.SelectMany(guard => guard.Interventions.Take())],

@@ -5,19 +5,19 @@ namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>The user's settings that determine what the memory guard may change.</summary>
 /// <param name="MaxMemory">The validated maxmemory in redis.conf; 0 for none.</param>
-/// <param name="Given">The directives set in spec.config, in lower case.</param>
-public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Given)
+/// <param name="UserDirectives">The directives set in spec.config, in lower case.</param>
+public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> UserDirectives)
 {
     const string Directive = "maxmemory";
 
     /// <summary>The fraction of keys that must be evictable. With less, a server would soon refuse writes.</summary>
-    const double LeastEvictable = 0.25;
+    const double MinEvictable = 0.25;
 
-    public static MemoryPolicy Of(ClusterView view) => view.GetOrDerive(nameof(MemoryPolicy), view =>
+    public static MemoryPolicy Of(ClusterView view) => view.GetOrCompute(nameof(MemoryPolicy), view =>
     {
         var file = RedisConfig.Parse(view.ConfigMap?.Data?.GetValueOrDefault(ConfigMaps.RedisConfKey) ?? "");
         return new MemoryPolicy(
-            DirectiveText.Amount(file.GetValueOrDefault(Directive, "")) ?? 0,
+            DirectiveValues.ParseBytes(file.GetValueOrDefault(Directive, "")) ?? 0,
             [.. view.Spec.Config.Keys.Select(name => name.ToLowerInvariant())]);
     });
 
@@ -25,13 +25,13 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Gi
     /// <param name="value">The directive's value according to the spec.</param>
     public static bool Overrides(ClusterView view, Member member, string name, string value) => name switch
     {
-        MemoryDefaults.Clients => ForkRoom.LimitOf(member.Pod) is not null && !Of(view).Given.Contains(name),
+        MemoryDefaults.ClientsDirective => ForkHeadroom.LimitOf(member.Pod) is not null && !Of(view).UserDirectives.Contains(name),
         SocketReport.PeersDirective => SocketReport.IsIn(member.Server.Config),
 
         // Derived only from the servers' state, so that a new operator keeps what the previous one has set.
-        Directive when DirectiveText.Amount(value) is { } wanted && member.Server.Info.MaxMemory is > 0 and var present
+        Directive when DirectiveValues.ParseBytes(value) is { } wanted && member.Server.Info.MaxMemory is > 0 and var present
             && (present < wanted || wanted == 0) =>
-            IsPressed(view, member.Shard, wanted) || IsPressed(view, member.Shard, Of(view).MaxMemory),
+            IsUnderPressure(view, member.Shard, wanted) || IsUnderPressure(view, member.Shard, Of(view).MaxMemory),
         _ => false,
     };
 
@@ -39,10 +39,10 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Gi
     /// Returns the memory use above which the master's maxmemory is lowered. That is before throttling if the master
     /// can evict keys. It is after throttling if writes would be refused, or if spec.config sets maxmemory.
     /// </summary>
-    public long LowersFrom(RedisInfo master, MemoryLevels levels) =>
-        master.EvictablePart < LeastEvictable || Given.Contains(Directive) ? levels.Refuse : levels.Evict;
+    public long LoweringThreshold(RedisInfo master, MemoryLevels levels) =>
+        master.EvictableFraction < MinEvictable || UserDirectives.Contains(Directive) ? levels.RefuseWritesFrom : levels.EvictFrom;
 
-    static bool IsPressed(ClusterView view, int shard, long maxMemory) => view.MembersOf(shard).Any(member =>
-        ForkRoom.LimitOf(member.Pod) is { } limit
-        && member.Server.Memory.Lasting > Of(view).LowersFrom(member.Server.Info, new(limit, maxMemory)));
+    static bool IsUnderPressure(ClusterView view, int shard, long maxMemory) => view.MembersOf(shard).Any(member =>
+        ForkHeadroom.LimitOf(member.Pod) is { } limit
+        && member.Server.Memory.SteadyState > Of(view).LoweringThreshold(member.Server.Info, new(limit, maxMemory)));
 }

@@ -23,15 +23,15 @@ public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
     /// Returns the idle poll interval: 1 s, or less if writes at full speed would use up half of a full server's
     /// headroom sooner.
     /// </summary>
-    public TimeSpan CalmInterval(IEnumerable<ServerTrack> servers)
+    public TimeSpan IdleInterval(IEnumerable<MemoryTracker> servers)
     {
-        var headroom = servers.Select(MemoryOf).Where(memory => memory is { IsTight: true }).Min(one => one?.Room);
+        var headroom = servers.Select(MemoryOf).Where(memory => memory is { IsTight: true }).Min(one => one?.Headroom);
         var seconds = Math.Clamp(headroom / 2 / FullSpeed ?? 1, 0.1, 1);
         return TimeSpan.FromSeconds(Math.Max(seconds, fleetInterval().TotalSeconds));
     }
 
     /// <summary>Whether to poll the replicas now. They mirror the master, so rarely while it has headroom.</summary>
-    public bool TryPollReplicas(ServerTrack master, IEnumerable<ServerTrack> replicas, bool awaitsReplica)
+    public bool TryPollReplicas(MemoryTracker master, IEnumerable<MemoryTracker> replicas, bool awaitsReplica)
     {
         var connections = master.Info.Number("connected_clients");
         var isTight = replicas.Any(replica => MemoryOf(replica) is { IsTight: true }
@@ -44,5 +44,5 @@ public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
         return isDue;
     }
 
-    static ContainerMemory? MemoryOf(ServerTrack server) => ContainerMemory.Of(server.Info, server.ProcessLimit);
+    static ContainerMemory? MemoryOf(MemoryTracker server) => ContainerMemory.Of(server.Info, server.ProcessLimit);
 }

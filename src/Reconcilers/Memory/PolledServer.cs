@@ -10,26 +10,26 @@ sealed class PolledServer(string pod, Interventions interventions)
     Task _sending = Task.CompletedTask;
     Task _sweeping = Task.CompletedTask;
 
-    public ServerTrack Track { get; } = new(pod);
+    public MemoryTracker Tracker { get; } = new(pod);
 
     public StrandedClients Stranded { get; } = new();
 
     public GuardCommands Commands { get; set; } = null!;
 
     /// <summary>The poll that is in flight, or whose result has not been consumed yet.</summary>
-    public Task<Answer?>? Asking { get; set; }
+    public Task<PollResult?>? PendingPoll { get; set; }
 
     /// <summary>Whether the server's last poll failed, so that its last result may be stale.</summary>
     public bool IsUnreachable { get; private set; }
 
-    public (long Fork, TimeSpan EndsBy)? GivenUp { get; set; }
+    public (long Fork, TimeSpan ExitsBy)? AbortedFork { get; set; }
 
-    public void Add(Answer answer)
+    public void Add(PollResult result)
     {
         IsUnreachable = false;
-        Track.Add(answer.At, answer.Reading.Info, answer.MasterOffset, answer.Reading.Settings);
-        interventions.Add(Intervention.ClientBuffers, pod, Track.EvictedClients);
-        if (_stalled.Follow(Track) is [_, ..] peers)
+        Tracker.Add(result.At, result.Reply.Info, result.MasterOffset, result.Reply.Settings);
+        interventions.Add(Intervention.ClientBuffers, pod, Tracker.EvictedClients);
+        if (_stalled.Update(Tracker) is [_, ..] peers)
         {
             // Not awaited: a busy server must not delay the next poll.
             _ = DropStalledReadersAsync(peers);
@@ -39,19 +39,19 @@ sealed class PolledServer(string pod, Interventions interventions)
     /// <summary>
     /// Adds the result of a completed poll, if any, to the server's history, and returns the history.
     /// </summary>
-    public ServerTrack Take()
+    public MemoryTracker CollectPoll()
     {
-        if (Asking is { IsCompleted: true, Result: var answer })
+        if (PendingPoll is { IsCompleted: true, Result: var result })
         {
-            Asking = null;
-            IsUnreachable = answer is null;
-            if (answer is not null)
+            PendingPoll = null;
+            IsUnreachable = result is null;
+            if (result is not null)
             {
-                Add(answer);
+                Add(result);
             }
         }
 
-        return Track;
+        return Tracker;
     }
 
     /// <summary>Sends the commands in the background. Drops them if the previous ones are still in flight.</summary>
@@ -90,4 +90,4 @@ sealed class PolledServer(string pod, Interventions interventions)
 /// <summary>The result of one poll of a server.</summary>
 /// <param name="At">When the reply arrived.</param>
 /// <param name="MasterOffset">For a replica: its master's replication offset when the poll was sent.</param>
-sealed record Answer(TimeSpan At, Reading Reading, long MasterOffset);
+sealed record PollResult(TimeSpan At, PollReply Reply, long MasterOffset);

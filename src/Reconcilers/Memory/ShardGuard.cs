@@ -3,14 +3,14 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// The loop that polls the servers of one shard, and does what <see cref="ShardPressure"/> and <see cref="ShardPace"/>
+/// The loop that polls the servers of one shard, and does what <see cref="ShardPressure"/> and <see cref="WriteThrottle"/>
 /// decide.
 /// </summary>
 /// <param name="first">The shard's initial state, from the last reconcile.</param>
-/// <param name="calmLook">The shortest poll interval while writes pose no risk.</param>
+/// <param name="idleInterval">The shortest poll interval while writes pose no risk.</param>
 /// <param name="onChange">Called when there is something new to report.</param>
 sealed class ShardGuard(
-    int index, GuardedShard first, IRedisServers redis, TimeProvider time, Func<TimeSpan> calmLook, Action onChange)
+    int index, GuardedShard first, IRedisServers redis, TimeProvider time, Func<TimeSpan> idleInterval, Action onChange)
 {
     /// <summary>
     /// How long throttling stays reported, so that frequent AOF forks do not make the condition flap.
@@ -20,31 +20,31 @@ sealed class ShardGuard(
     /// <summary>The longest write stop for an unabortable fork. Then it counts as hung; writes resume slowly.</summary>
     static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
 
-    static readonly TimeSpan ForkEndsWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan ForkExitTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The time for a pod to kill a fork. After that it is assumed unable, as with set-proc-title no.
     /// </summary>
-    static readonly TimeSpan PodObeysWithin = ShardPace.Cycle * 1.5;
+    static readonly TimeSpan ForkKillTimeout = WriteThrottle.Cycle * 1.5;
 
-    static readonly TimeSpan ReplicaAnswersWithin = TimeSpan.FromMilliseconds(20);
+    static readonly TimeSpan ReplicaPollTimeout = TimeSpan.FromMilliseconds(20);
 
     readonly long _started = time.GetTimestamp();
-    readonly ShardPace _pace = new();
+    readonly WriteThrottle _throttle = new();
     readonly ShardPressure _pressure = new();
-    readonly PollSchedule _schedule = new(calmLook);
+    readonly PollSchedule _schedule = new(idleInterval);
     readonly SortedDictionary<string, PolledServer> _servers = new(StringComparer.Ordinal);
     volatile GuardedShard? _shard = first;
-    volatile TaskCompletionSource _news = new();
+    volatile TaskCompletionSource _wakeUp = new();
     PolledServer? _master;
     TimeSpan _pausedUntil;
-    TimeSpan _troubledAt;
+    TimeSpan _reportedAt;
     TimeSpan? _heldSince;
     TimeSpan _exhaustedAt;
     TimeSpan _delay;
 
     /// <summary>Why writes were throttled or a fork aborted within the last minute; null if neither happened.</summary>
-    public SlowedShard? Trouble { get; private set; }
+    public ThrottledShard? Throttling { get; private set; }
 
     /// <summary>What has recently consumed the shard's headroom; null if nothing has.</summary>
     public PressuredShard? Pressured { get; private set; }
@@ -53,21 +53,21 @@ sealed class ShardGuard(
 
     public TimeSpan Paused { get; private set; }
 
-    public int GivenUp { get; private set; }
+    public int AbortedForks { get; private set; }
 
     /// <summary>Whether writes are currently consuming a memory budget, such as a fork's headroom.</summary>
-    public bool IsNeeded => _pace.Budgets is not [];
+    public bool IsActive => _throttle.Budgets is not [];
 
     TimeSpan Now => time.GetElapsedTime(_started);
 
     /// <summary>Updates the shard's state from a reconcile. Null stops the loop.</summary>
-    public void Follow(GuardedShard? shard)
+    public void SetShard(GuardedShard? shard)
     {
-        var isNews = shard?.AwaitsReplica != _shard?.AwaitsReplica;
+        var mustWake = shard?.AwaitsReplica != _shard?.AwaitsReplica;
         _shard = shard;
-        if (isNews)
+        if (mustWake)
         {
-            _news.TrySetResult();
+            _wakeUp.TrySetResult();
         }
     }
 
@@ -75,43 +75,43 @@ sealed class ShardGuard(
     {
         while (_shard is { } shard)
         {
-            _news = new();
-            var lookAgain = await TryLookAsync(shard);
-            if (Trouble is { Cause: not SlowCause.CopiesDelayed } && Now - _troubledAt > ReportedFor)
+            _wakeUp = new();
+            var nextPoll = await TryPollShardAsync(shard);
+            if (Throttling is { Cause: not ThrottleCause.CopiesDelayed } && Now - _reportedAt > ReportedFor)
             {
                 Report(null);
             }
 
-            if (Interventions.TryAnnounce(Now))
+            if (Interventions.TryBeginReport(Now))
             {
                 onChange();
             }
 
-            if (lookAgain != TimeSpan.Zero)
+            if (nextPoll != TimeSpan.Zero)
             {
-                var calm = _schedule.CalmInterval(_servers.Values.Select(server => server.Track));
-                var wait = lookAgain < calm ? lookAgain.Value : calm;
-                await Task.WhenAny(Task.Delay(wait, time), _news.Task);
+                var idle = _schedule.IdleInterval(_servers.Values.Select(server => server.Tracker));
+                var wait = nextPoll < idle ? nextPoll.Value : idle;
+                await Task.WhenAny(Task.Delay(wait, time), _wakeUp.Task);
             }
         }
     }
 
-    async Task<TimeSpan?> TryLookAsync(GuardedShard shard)
+    async Task<TimeSpan?> TryPollShardAsync(GuardedShard shard)
     {
         try
         {
-            return await LookAsync(shard);
+            return await PollShardAsync(shard);
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
             // A master closes the connection after a handover. Poll again soon, as its successor may fork at once.
             _master = null;
-            return IsNeeded || _pace.LookAgain is not null ? ShardPace.Cycle / 4 : null;
+            return IsActive || _throttle.NextPoll is not null ? WriteThrottle.Cycle / 4 : null;
         }
     }
 
     /// <summary>Polls the shard once and acts. Returns the delay until the next poll; null if not urgent.</summary>
-    async Task<TimeSpan?> LookAsync(GuardedShard shard)
+    async Task<TimeSpan?> PollShardAsync(GuardedShard shard)
     {
         Update(shard);
         var master = _master ??= await FindMasterAsync();
@@ -120,24 +120,24 @@ sealed class ShardGuard(
             return null;
         }
 
-        var reading = await (_pace.Share < 1 ? PaceAsync(master) : master.Commands.AskAsync());
+        var reading = await (_throttle.OpenFraction < 1 ? ThrottleAsync(master) : master.Commands.PollAsync());
         master.Add(new(Now, reading, MasterOffset: 0));
         if (!reading.Info.IsMaster)
         {
             _master = null;
-            return ShardPace.Cycle / 4;
+            return WriteThrottle.Cycle / 4;
         }
 
         var others = _servers.Values.Where(server => server != master).ToList();
-        if (_schedule.TryPollReplicas(master.Track, others.Select(other => other.Track), shard.AwaitsReplica))
+        if (_schedule.TryPollReplicas(master.Tracker, others.Select(other => other.Tracker), shard.AwaitsReplica))
         {
-            await AskReplicasAsync(others, reading.Info);
+            await PollReplicasAsync(others, reading.Info);
         }
 
-        var tracks = others.ConvertAll(other => other.Take());
-        _pace.Advance(master.Track, tracks, shard.BufferLimit, shard.AwaitsReplica, shard.Policy);
-        var reachable = others.Where(other => !other.IsUnreachable).Select(other => other.Track);
-        Relieve(_pressure.Advance(master.Track, reachable, shard.Policy));
+        var tracks = others.ConvertAll(other => other.CollectPoll());
+        _throttle.Advance(master.Tracker, tracks, shard.BufferLimit, shard.AwaitsReplica, shard.Policy);
+        var reachable = others.Where(other => !other.IsUnreachable).Select(other => other.Tracker);
+        SendRemedies(_pressure.Advance(master.Tracker, reachable, shard.Policy));
         await ActAsync(shard, master);
         if (StrandedClients.IsAffected(reading.Info))
         {
@@ -145,15 +145,15 @@ sealed class ShardGuard(
             others.Append(master).ToList().ForEach(server => server.DropStrandedClients(() => Now));
         }
 
-        return _pace.Share < 1 ? TimeSpan.Zero : _pace.LookAgain;
+        return _throttle.OpenFraction < 1 ? TimeSpan.Zero : _throttle.NextPoll;
     }
 
     /// <summary>Sends the remedies without awaiting them, as a busy server must not delay the next pause.</summary>
-    void Relieve(List<Remedy> remedies)
+    void SendRemedies(List<Remedy> remedies)
     {
         foreach (var server in _servers.Values)
         {
-            server.Send(remedies.FindAll(remedy => remedy.Server == server.Track));
+            server.Send(remedies.FindAll(remedy => remedy.Server == server.Tracker));
         }
 
         var (pressure, toCompact) = (_pressure.Pressure, _pressure.ToCompact);
@@ -168,12 +168,12 @@ sealed class ShardGuard(
     /// Polls the replicas, waiting only briefly: one that loads or hangs must not delay the next pause.
     /// </summary>
     /// <remarks>A later poll picks up late replies.</remarks>
-    async Task AskReplicasAsync(List<PolledServer> replicas, RedisInfo master)
+    async Task PollReplicasAsync(List<PolledServer> replicas, RedisInfo master)
     {
-        replicas.ForEach(replica => replica.Take());
-        var polls = replicas.FindAll(replica => replica.Asking is null)
-            .ConvertAll(replica => replica.Asking = AskAsync(replica, master));
-        await Task.WhenAny(Task.WhenAll(polls), Task.Delay(ReplicaAnswersWithin, time));
+        replicas.ForEach(replica => replica.CollectPoll());
+        var polls = replicas.FindAll(replica => replica.PendingPoll is null)
+            .ConvertAll(replica => replica.PendingPoll = PollAsync(replica, master));
+        await Task.WhenAny(Task.WhenAll(polls), Task.Delay(ReplicaPollTimeout, time));
     }
 
     void Update(GuardedShard shard)
@@ -181,16 +181,16 @@ sealed class ShardGuard(
         var gone = _servers.Keys.Except(shard.Servers.Select(one => one.Server.PodUid)).ToList();
         gone.ForEach(uid => _servers.Remove(uid));
         _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
-        foreach (var (server, limit, volume, endsForks) in shard.Servers)
+        foreach (var (server, limit, volume, killsForks) in shard.Servers)
         {
             var watched = _servers.GetValueOrDefault(server.PodUid) ?? new PolledServer(server.Pod, Interventions);
             _servers[server.PodUid] = watched;
             watched.Commands = new GuardCommands(redis, server, shard.Login);
-            watched.Track.Limit = limit;
-            watched.Track.AppendsOnly = shard.AppendsOnly;
-            watched.Track.MaxMemory = shard.Policy.MaxMemory;
-            watched.Track.Files.Volume = volume;
-            watched.Track.Files.PodEndsForks = endsForks;
+            watched.Tracker.Limit = limit;
+            watched.Tracker.IsAofEnabled = shard.IsAofEnabled;
+            watched.Tracker.MaxMemory = shard.Policy.MaxMemory;
+            watched.Tracker.Persistence.Volume = volume;
+            watched.Tracker.Persistence.PodKillsForks = killsForks;
         }
     }
 
@@ -200,21 +200,21 @@ sealed class ShardGuard(
     async Task<PolledServer?> FindMasterAsync()
     {
         var servers = _servers.Values.ToList();
-        var answers = await Task.WhenAll(servers.Select(server => AskAsync(server, master: null)));
+        var answers = await Task.WhenAll(servers.Select(server => PollAsync(server, master: null)));
         return (
             from one in servers.Zip(answers)
-            let info = one.Second?.Reading.Info
+            let info = one.Second?.Reply.Info
             where info is { IsMaster: true }
             orderby info.UsedMemory descending
             select one.First).FirstOrDefault();
     }
 
-    async Task<Answer?> AskAsync(PolledServer server, RedisInfo? master)
+    async Task<PollResult?> PollAsync(PolledServer server, RedisInfo? master)
     {
         try
         {
-            var reading = await server.Commands.AskAsync();
-            return new Answer(Now, reading, master?.MasterOffset ?? 0);
+            var reading = await server.Commands.PollAsync();
+            return new PollResult(Now, reading, master?.MasterOffset ?? 0);
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
@@ -222,12 +222,12 @@ sealed class ShardGuard(
         }
     }
 
-    async Task<Reading> PaceAsync(PolledServer master)
+    async Task<PollReply> ThrottleAsync(PolledServer master)
     {
-        var open = Now - _heldSince < LongestHold ? TimeSpan.Zero : ShardPace.Cycle * _pace.Share;
-        var (began, pause) = (Now, ShardPace.Cycle - open);
+        var open = Now - _heldSince < LongestHold ? TimeSpan.Zero : WriteThrottle.Cycle * _throttle.OpenFraction;
+        var (began, pause) = (Now, WriteThrottle.Cycle - open);
         var rest = _pausedUntil > began ? _pausedUntil - began : pause;
-        var reading = await master.Commands.PaceAsync(rest, open, pause);
+        var reading = await master.Commands.ThrottleAsync(rest, open, pause);
         Paused += Now - began > open ? Now - began - open : TimeSpan.Zero;
         _pausedUntil = Now + pause;
         master.Stranded.RecordPause(_pausedUntil);
@@ -236,70 +236,70 @@ sealed class ShardGuard(
 
     async Task ActAsync(GuardedShard shard, PolledServer master)
     {
-        var exhausted = _pace.Budgets.Where(budget => budget.IsExhausted).Select(budget => budget.Server);
-        var holding = _pace.LongPauses.HeldFor;
+        var exhausted = _throttle.Budgets.Where(budget => budget.IsExhausted).Select(budget => budget.Server);
+        var holding = _throttle.LongPauses.HeldFor;
         _exhaustedAt = holding is null ? _exhaustedAt : Now;
         foreach (var server in exhausted)
         {
             _exhaustedAt = Now;
-            holding = await TryGiveUpAsync(shard, server) ? holding : server;
+            holding = await TryAbortForkAsync(shard, server) ? holding : server;
         }
 
         _heldSince = holding is null ? null : _heldSince ?? Now;
-        await DelayCopiesAsync(shard, master);
+        await DelayFullSyncsAsync(shard, master);
         if (holding is not null && _delay == TimeSpan.Zero)
         {
-            Report(Trouble?.Cause == SlowCause.Stopped ? Trouble : GuardWords.OfStopped(index, holding));
+            Report(Throttling?.Cause == ThrottleCause.Stopped ? Throttling : GuardMessages.ForStopped(index, holding));
         }
-        else if (_pace.Share < 1)
+        else if (_throttle.OpenFraction < 1)
         {
             // Keep the first reported cause for as long as it applies, so that the status is written only once.
-            var isOver = Trouble is null
-                || (Trouble.Cause is SlowCause.CopyGivenUp or SlowCause.Stopped
-                    && _pace.Copies.Failures == 0 && Now - _exhaustedAt > ReportedFor);
-            Report(isOver ? GuardWords.OfSlowed(index, _pace.Budgets[0]) : Trouble);
+            var isOver = Throttling is null
+                || (Throttling.Cause is ThrottleCause.CopyAborted or ThrottleCause.Stopped
+                    && _throttle.FullSyncs.Failures == 0 && Now - _exhaustedAt > ReportedFor);
+            Report(isOver ? GuardMessages.ForThrottled(index, _throttle.Budgets[0]) : Throttling);
         }
     }
 
     /// <summary>Tries to abort a server's fork. Returns false if the fork continues, so writes must stop.</summary>
-    async Task<bool> TryGiveUpAsync(GuardedShard shard, ServerTrack forking)
+    async Task<bool> TryAbortForkAsync(GuardedShard shard, MemoryTracker forking)
     {
-        var server = _servers.Values.First(one => one.Track == forking);
+        var server = _servers.Values.First(one => one.Tracker == forking);
         var (info, commands) = (forking.Info, server.Commands);
         var fork = info.Number("total_forks");
-        if (server.GivenUp is var (given, endsBy) && given == fork)
+        if (server.AbortedFork is var (given, exitsBy) && given == fork)
         {
-            return forking.AnsweredAt < endsBy;
+            return forking.AnsweredAt < exitsBy;
         }
 
         if (forking.IsSendingKeys)
         {
             // Set the sync delay before aborting, as a replica retries at once.
-            _pace.Copies.RecordAbort(Now, isOfMaster: info.IsMaster);
-            await DelayCopiesAsync(shard, _master!);
-            await (info.IsForkingForSlots ? commands.CancelMoveAsync() : commands.DropCopiesAsync(info));
-            server.GivenUp = (fork, Now + ForkEndsWithin);
+            _throttle.FullSyncs.RecordAbort(Now, isOfMaster: info.IsMaster);
+            await DelayFullSyncsAsync(shard, _master!);
+            await (info.IsForkingForSlots ? commands.CancelMoveAsync() : commands.AbortFullSyncsAsync(info));
+            server.AbortedFork = (fork, Now + ForkExitTimeout);
         }
         else if (forking.IsUnmeasuredReplica)
         {
             // Only this replica is at risk, not the master, so writes continue.
             return true;
         }
-        else if (forking.Files.TryPutOff(Now, info))
+        else if (forking.Persistence.TryPostpone(Now, info))
         {
             // Not awaited: a replica that is blocked on its disk must not delay the next pause.
-            _ = commands.EndForkAsync(fork);
-            server.GivenUp = (fork, Now + PodObeysWithin);
+            _ = commands.KillForkAsync(fork);
+            server.AbortedFork = (fork, Now + ForkKillTimeout);
         }
         else
         {
             return false;
         }
 
-        GivenUp++;
+        AbortedForks++;
         if (_delay == TimeSpan.Zero)
         {
-            Report(GuardWords.OfGivenUp(index, forking));
+            Report(GuardMessages.ForAborted(index, forking));
         }
 
         return true;
@@ -308,15 +308,15 @@ sealed class ShardGuard(
     /// <summary>
     /// Raises the master's full sync delay as a backoff. A reconcile resets it once no longer reported.
     /// </summary>
-    async Task DelayCopiesAsync(GuardedShard shard, PolledServer master)
+    async Task DelayFullSyncsAsync(GuardedShard shard, PolledServer master)
     {
-        var delay = shard.AwaitsReplica ? _pace.Copies.Delay : TimeSpan.Zero;
+        var delay = shard.AwaitsReplica ? _throttle.FullSyncs.Delay : TimeSpan.Zero;
         if (delay > _delay)
         {
-            Report(GuardWords.OfDelayed(index, master.Track, delay));
-            await master.Commands.DelayCopiesAsync(delay);
+            Report(GuardMessages.ForDelayed(index, master.Tracker, delay));
+            await master.Commands.DelayFullSyncsAsync(delay);
         }
-        else if (delay == TimeSpan.Zero && Trouble?.Cause == SlowCause.CopiesDelayed)
+        else if (delay == TimeSpan.Zero && Throttling?.Cause == ThrottleCause.CopiesDelayed)
         {
             Report(null);
         }
@@ -324,12 +324,12 @@ sealed class ShardGuard(
         _delay = delay;
     }
 
-    void Report(SlowedShard? trouble)
+    void Report(ThrottledShard? throttling)
     {
-        _troubledAt = Now;
-        if (trouble != Trouble)
+        _reportedAt = Now;
+        if (throttling != Throttling)
         {
-            Trouble = trouble;
+            Throttling = throttling;
             onChange();
         }
     }

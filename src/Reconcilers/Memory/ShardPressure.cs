@@ -5,10 +5,10 @@ namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>A command that protects a server's memory, and the server to send it to.</summary>
 /// <param name="Intervention">What to report once the command has succeeded; null if no client notices it.</param>
-public sealed record Remedy(ServerTrack Server, RedisCommand Command, Intervention? Intervention = null);
+public sealed record Remedy(MemoryTracker Server, RedisCommand Command, Intervention? Intervention = null);
 
 /// <summary>
-/// Decides all memory remedies for one shard except throttling, which <see cref="ShardPace"/> decides. In the order in
+/// Decides all memory remedies for one shard except throttling, which <see cref="WriteThrottle"/> decides. In the order in
 /// which rising memory triggers them: defragment, release free pages and cached scripts, evict, refuse writes. Replicas
 /// hold the same keys as their master, so the server with the least headroom determines the master's maxmemory.
 /// </summary>
@@ -36,18 +36,18 @@ public sealed class ShardPressure
     public IReadOnlyList<string> ToCompact { get; private set; } = [];
 
     /// <summary>Returns the commands to send, based on the latest polls of the shard's servers.</summary>
-    public List<Remedy> Advance(ServerTrack master, IEnumerable<ServerTrack> others, MemoryPolicy policy)
+    public List<Remedy> Advance(MemoryTracker master, IEnumerable<MemoryTracker> others, MemoryPolicy policy)
     {
         var now = master.AnsweredAt!.Value;
 
         // Skip servers that are loading or awaiting a full sync: their memory says nothing about the master's.
-        List<ServerTrack> servers =
+        List<MemoryTracker> servers =
         [
             .. others.Where(one => one.Info.IsMasterLinkUp && one.IsCurrentAt(now)).Prepend(master)
                 .Where(one => one is { Levels: not null, Info.IsLoading: false }),
         ];
         List<Remedy> remedies = [.. servers.SelectMany(server => Protect(server, master, policy))];
-        if (servers.Contains(master) && LimitKeys(master, servers, policy) is { } maxMemory)
+        if (servers.Contains(master) && FindMaxMemory(master, servers, policy) is { } maxMemory)
         {
             remedies.Add(new(master, ServerCommands.ConfigSet("maxmemory", $"{maxMemory}")));
         }
@@ -56,11 +56,11 @@ public sealed class ShardPressure
         ToCompact =
         [
             .. from server in servers
-               where _compaction.Follow(server, isHarmful: _maxMemory.IsLowered && fragmented.Contains(server))
+               where _compaction.Update(server, isHarmful: _maxMemory.IsLowered && fragmented.Contains(server))
                select server.Pod,
         ];
         var pressure = _maxMemory.IsLowered && servers is not []
-            ? new PressureCause(LargestConsumer(servers.MaxBy(server => server.Use.Lasting)!), IsLimiting: true)
+            ? new PressureCause(LargestConsumer(servers.MaxBy(server => server.Use.SteadyState)!), IsLimiting: true)
             : fragmented is not [] ? new PressureCause(MemoryConsumer.Fragmentation, IsLimiting: false)
             : null;
         Report(pressure, now);
@@ -68,7 +68,7 @@ public sealed class ShardPressure
     }
 
     /// <summary>Returns the remedies that concern only this server. Each poll result is acted on only once.</summary>
-    List<Remedy> Protect(ServerTrack server, ServerTrack master, MemoryPolicy policy)
+    List<Remedy> Protect(MemoryTracker server, MemoryTracker master, MemoryPolicy policy)
     {
         var (state, use, levels) = (StateOf(server), server.Use, server.Levels!.Value);
         var at = server.AnsweredAt!.Value;
@@ -79,13 +79,13 @@ public sealed class ShardPressure
 
         state.AnsweredAt = at;
         List<Remedy> remedies = [];
-        if (!policy.Given.Contains(MemoryDefaults.Clients)
+        if (!policy.UserDirectives.Contains(MemoryDefaults.ClientsDirective)
             && state.Clients.FindChange(server, master, levels) is { } limit)
         {
-            remedies.Add(new(server, ServerCommands.ConfigSet(MemoryDefaults.Clients, $"{limit}")));
+            remedies.Add(new(server, ServerCommands.ConfigSet(MemoryDefaults.ClientsDirective, $"{limit}")));
         }
 
-        if (state.Defragmentation.Advance(server, levels, policy.Given) is [_, ..] settings)
+        if (state.Defragmentation.Advance(server, levels, policy.UserDirectives) is [_, ..] settings)
         {
             remedies.Add(new(server, ServerCommands.ConfigSet(settings)));
         }
@@ -102,42 +102,42 @@ public sealed class ShardPressure
     /// <summary>
     /// Returns a command that frees replica buffers, cached scripts or free pages; null if none is due.
     /// </summary>
-    static Remedy? Release(ServerTrack server, MemoryUse use, MemoryLevels levels)
+    static Remedy? Release(MemoryTracker server, MemoryUse use, MemoryLevels levels)
     {
         // The replica output buffer limit assumes no fragmentation. A replica in sync resumes from the backlog.
-        var headroom = new ContainerMemory(use.Lasting, levels.Limit).Room;
+        var headroom = new ContainerMemory(use.SteadyState, levels.Limit).Headroom;
         if (server.Info.Number("mem_clients_slaves") > headroom)
         {
             return new(server, DropReplicas, Intervention.ReplicaBuffer);
         }
 
-        if (use.Lasting > levels.Evict && use.Scripts >= levels.Notable)
+        if (use.SteadyState > levels.EvictFrom && use.Scripts >= levels.ReportFrom)
         {
             return new(server, FlushScripts, Intervention.ScriptFlush);
         }
 
         // Purging is useless during a fork, which keeps the pages that its parent releases.
         var isWorthPurging = use.Releasable >= levels.DefragmentFrom / 2 && !server.Info.HasFork;
-        return isWorthPurging && use.Lasting + use.Releasable > levels.Evict ? new(server, Purge) : null;
+        return isWorthPurging && use.SteadyState + use.Releasable > levels.EvictFrom ? new(server, Purge) : null;
     }
 
-    long? LimitKeys(ServerTrack master, List<ServerTrack> servers, MemoryPolicy policy)
+    long? FindMaxMemory(MemoryTracker master, List<MemoryTracker> servers, MemoryPolicy policy)
     {
         var levels = master.Levels!.Value;
-        var present = MaxMemoryControl.PresentOf(master.Info, levels);
-        var allowed = servers.Min(server => StateOf(server).Curve.Follow(
-            server.Use, server.Levels!.Value, policy.LowersFrom(master.Info, server.Levels.Value), present));
-        var isPressed = servers.Exists(one => one.Use.Lasting > policy.LowersFrom(master.Info, one.Levels!.Value));
-        return _maxMemory.Advance(master, levels, allowed, isPressed) is not { } bytes ? null
+        var present = MaxMemoryControl.CurrentOf(master.Info, levels);
+        var allowed = servers.Min(server => StateOf(server).Curve.Update(
+            server.Use, server.Levels!.Value, policy.LoweringThreshold(master.Info, server.Levels.Value), present));
+        var isUnderPressure = servers.Exists(one => one.Use.SteadyState > policy.LoweringThreshold(master.Info, one.Levels!.Value));
+        return _maxMemory.Advance(master, levels, allowed, isUnderPressure) is not { } bytes ? null
             : bytes < levels.MaxMemory ? bytes
             : policy.MaxMemory;
     }
 
-    static MemoryConsumer LargestConsumer(ServerTrack server)
+    static MemoryConsumer LargestConsumer(MemoryTracker server)
     {
         // The levels allow for the overhead that every full server has, so it takes none of the headroom.
         var (use, levels) = (server.Use, server.Levels!.Value);
-        var usualOverhead = levels.Full - levels.MaxMemory;
+        var usualOverhead = levels.FullUsage - levels.MaxMemory;
         return new (long Bytes, MemoryConsumer Consumer)[]
         {
             (use.Fragmentation, MemoryConsumer.Fragmentation),
@@ -160,7 +160,7 @@ public sealed class ShardPressure
         }
     }
 
-    ServerState StateOf(ServerTrack server) =>
+    ServerState StateOf(MemoryTracker server) =>
         _servers.GetValueOrDefault(server.Pod) ?? (_servers[server.Pod] = new());
 
     sealed class ServerState

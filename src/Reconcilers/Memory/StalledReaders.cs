@@ -18,7 +18,7 @@ public sealed class StalledReaders
     long? _sockets;
 
     /// <summary>Processes the server's latest poll, and returns the peers that must be disconnected.</summary>
-    public List<IPEndPoint> Follow(ServerTrack server)
+    public List<IPEndPoint> Update(MemoryTracker server)
     {
         var (use, growth) = (server.Use, server.Use.Sockets - _sockets);
         _sockets = use.Sockets;
@@ -40,5 +40,5 @@ public sealed class StalledReaders
 
     /// <summary>Whether socket buffers are about to cause a refusal of writes, which would last for minutes.</summary>
     static bool IsEndangered(MemoryUse use, MemoryLevels levels) =>
-        use.Sockets >= levels.Notable && use.Lasting > levels.Refuse - (levels.Headroom / 8);
+        use.Sockets >= levels.ReportFrom && use.SteadyState > levels.RefuseWritesFrom - (levels.Headroom / 8);
 }

@@ -52,7 +52,7 @@ public sealed class StrandedClients
     /// <summary>Records a poll, and returns whether CLIENT LIST must be checked for stranded clients.</summary>
     /// <param name="pauses">The result of <see cref="CountPauses"/>.</param>
     /// <param name="rest">The remaining time of the current pause.</param>
-    public bool Follow(TimeSpan now, long pauses, TimeSpan rest)
+    public bool Update(TimeSpan now, long pauses, TimeSpan rest)
     {
         var (before, known) = _last ?? (now - Takeover, 0);
         _last = (now, pauses);

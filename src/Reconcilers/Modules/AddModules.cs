@@ -14,12 +14,12 @@ public static class AddModules
     {
         var modules = ModuleState.Of(view);
         var closed = from file in modules.Files
-                     where modules.IsWanted(file) && modules.Having(file).Count == view.Members.Count
-                     where view.Members.Any(member => IsClosed(view, member, file))
+                     where modules.IsWanted(file) && modules.MembersWith(file).Count == view.Members.Count
+                     where view.Members.Any(member => IsDenied(view, member, file))
                      select file;
         if (string.Join(", ", closed) is not { Length: > 0 } files)
         {
-            return RuleResult.Of(FindComplaints(view));
+            return RuleResult.Of(FindLoadErrors(view));
         }
 
         // A container that restarted with the old ACL file would deny the commands again.
@@ -27,22 +27,22 @@ public static class AddModules
         var message = $"clients get the commands of {files} as soon as every pod has answered with the module";
         return new RuleResult(
             [.. CredentialFiles.Refresh(view, isOpening ? view.Observation.Pods : [])],
-            [new Wait("AddingModule", message, TimeSpan.FromSeconds(1)) { IsLocal = true, HoldsReady = true }],
-            FindComplaints(view));
+            [new Wait("AddingModule", message, TimeSpan.FromSeconds(1)) { IsLocal = true, BlocksReady = true }],
+            FindLoadErrors(view));
     }
 
-    static bool IsClosed(ClusterView view, Member member, string file) =>
-        ClosedModules.On(view, member).Contains(file)
-        || member.Server.Users?.Any(user => user.Name == AclUser.Default && ClosedModules.For(user).Contains(file))
+    static bool IsDenied(ClusterView view, Member member, string file) =>
+        ClosedModules.OnServer(view, member).Contains(file)
+        || member.Server.Users?.Any(user => user.Name == AclUser.Default && ClosedModules.ForUser(user).Contains(file))
             == true;
 
-    static List<Refusal> FindComplaints(ClusterView view)
+    static List<Refusal> FindLoadErrors(ClusterView view)
     {
-        var complaints = from pod in view.Observation.Pods
+        var errors = from pod in view.Observation.Pods
                          where pod is { Server: null, IsTerminating: false, IsAtGate: false, IsLoading: false }
-                         let complaint = ReleasedWords.ModuleComplaintOf(pod)
-                         where complaint is not null
-                         select $"spec.modules: {pod.Name} does not start: {complaint}";
-        return [.. complaints.Take(1).Select(message => new Refusal("BadModule", message))];
+                         let error = StablePhrases.ModuleErrorOf(pod)
+                         where error is not null
+                         select $"spec.modules: {pod.Name} does not start: {error}";
+        return [.. errors.Take(1).Select(message => new Refusal("BadModule", message))];
     }
 }

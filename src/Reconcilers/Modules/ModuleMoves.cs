@@ -20,7 +20,7 @@ public static class ModuleMoves
     /// Waits while the target shard lacks a module of the source. Retained volumes can bring a module's keys before
     /// every server has the module.
     /// </summary>
-    public static Wait? FindLack(ClusterView view, Member source, Member target) => (
+    public static Wait? AwaitMissingModule(ClusterView view, Member source, Member target) => (
         from file in PodModules.Of(source).Loaded
         where ModuleState.Of(view).Stages[file] != ModuleStage.Leaving
         from member in view.MembersOf(target.Shard)

@@ -17,13 +17,13 @@ public sealed class ModuleState
     ModuleState(ClusterView view)
     {
         _view = view;
-        _wanted = ModuleLines.Of(view.Spec.Modules);
+        _wanted = ModuleVariable.Of(view.Spec.Modules);
         Stages = ModuleStages.Read(view.Observation.CredentialsSecret);
         var loaded = view.Members.SelectMany(member => PodModules.Of(member).Loaded);
         Files = [.. Stages.Files.Union(loaded).Order(StringComparer.Ordinal)];
-        Held = [.. Files.Where(file => Stages[file] != ModuleStage.Leaving && !IsWanted(file))];
-        Searched = [.. Held.Where(MayHaveKeys)];
-        Search = Searched.Count == 0 ? null : SearchProgress.Read(view.Observation.CredentialsSecret, SubjectOfSearch());
+        StillLoaded = [.. Files.Where(file => Stages[file] != ModuleStage.Leaving && !IsWanted(file))];
+        ToSearch = [.. StillLoaded.Where(MayHaveKeys)];
+        Search = ToSearch.Count == 0 ? null : SearchProgress.Read(view.Observation.CredentialsSecret, HashSearchInputs());
     }
 
     /// <summary>The stages that are recorded in the credentials Secret.</summary>
@@ -33,10 +33,10 @@ public sealed class ModuleState
     public IReadOnlyList<string> Files { get; }
 
     /// <summary>The modules that were removed from the spec, but that servers must still load.</summary>
-    public IReadOnlyList<string> Held { get; }
+    public IReadOnlyList<string> StillLoaded { get; }
 
     /// <summary>The held modules that may have keys.</summary>
-    public IReadOnlyList<string> Searched { get; }
+    public IReadOnlyList<string> ToSearch { get; }
 
     /// <summary>The progress of the search for those keys; null if there is nothing to search for.</summary>
     public SearchProgress? Search { get; }
@@ -45,7 +45,7 @@ public sealed class ModuleState
     /// Whether clients can no longer create module keys, so that the search is conclusive. The earlier search, with the
     /// commands still allowed, only avoids breaking applications that still use the modules.
     /// </summary>
-    public bool IsLastSearch => Searched.All(file => Stages[file] != ModuleStage.Open);
+    public bool IsFinalSearch => ToSearch.All(file => Stages[file] != ModuleStage.Open);
 
     /// <summary>Whether ACL rule changes are pending. The ACL file accepts none once a module is closed.</summary>
     public bool AreRulesChanging => NewRules.Of(_view).Any(rules => rules.IsDue && rules.Refuse(_view) is null);
@@ -53,15 +53,15 @@ public sealed class ModuleState
     /// <summary>The stages to write to the Secret.</summary>
     public ModuleStages Next => InvalidSpec.Of(_view).Count > 0
         ? Stages
-        : ModuleStages.Of(Files.Where(file => !IsGone(file)).Select(file => (file, Advance(file))));
+        : ModuleStages.Of(Files.Where(file => !IsGone(file)).Select(file => (file, NextStage(file))));
 
     /// <summary>The pod template's module lines: the spec's, or the current ones while a module is held.</summary>
-    public string Lines => Held.Count == 0 ? _wanted : FindLinesWithHeld() ?? _wanted;
+    public string Lines => StillLoaded.Count == 0 ? _wanted : FindLinesWithStillLoaded() ?? _wanted;
 
     /// <summary>
     /// The pods that still load a leaving module. They are replaced even if their template is current.
     /// </summary>
-    public IReadOnlyList<PodObservation> WithLeftovers => field ??=
+    public IReadOnlyList<PodObservation> PodsWithLeftovers => field ??=
     [
         .. from member in Files.Count == 0 ? [] : _view.Members
            where PodModules.LeftOverOn(member).Any(file => Stages[file] == ModuleStage.Leaving)
@@ -72,27 +72,27 @@ public sealed class ModuleState
         _view.Observation.Objects.StatefulSets.Where(_view.IsOurs).Select(set => set.Spec?.Template.Spec);
 
     public static ModuleState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(ModuleState), view => new ModuleState(view));
+        view.GetOrCompute(nameof(ModuleState), view => new ModuleState(view));
 
     /// <summary>
     /// Whether the spec requests the module. Without a running server to ask, the image is assumed to include it.
     /// </summary>
-    public bool IsWanted(string file) => Having(file) is [_, ..] members
-        ? members.Exists(member => Loads(_wanted, PodModules.Of(member).Brought, file))
+    public bool IsWanted(string file) => MembersWith(file) is [_, ..] members
+        ? members.Exists(member => Loads(_wanted, PodModules.Of(member).Bundled, file))
         : Loads(_wanted, [file], file);
 
-    public List<Member> Having(string file) =>
+    public List<Member> MembersWith(string file) =>
         [.. _view.Members.Where(member => PodModules.Of(member).Loaded.Contains(file))];
 
     /// <summary>Returns the next stage of a module, from its current stage and whether the spec requests it.</summary>
-    ModuleStage Advance(string file) => (Stages[file], IsWanted(file)) switch
+    ModuleStage NextStage(string file) => (Stages[file], IsWanted(file)) switch
     {
         (ModuleStage.Open or ModuleStage.Closing, true) => ModuleStage.Open,
         (_, true) => IsEverywhere(file) ? ModuleStage.Open : ModuleStage.Arriving,
-        _ when !Searched.Contains(file) => ModuleStage.Leaving,
+        _ when !ToSearch.Contains(file) => ModuleStage.Leaving,
         (ModuleStage.Closing, _) when Search!.HasFound || _view.Spec.ReplicasPerShard == 0 => ModuleStage.Open,
         (ModuleStage.Open, _) when Search!.IsDone && !AreRulesChanging => ModuleStage.Closing,
-        (var stage, _) => Search!.IsDone && IsLastSearch ? ModuleStage.Leaving : stage,
+        (var stage, _) => Search!.IsDone && IsFinalSearch ? ModuleStage.Leaving : stage,
     };
 
     /// <summary>
@@ -109,39 +109,39 @@ public sealed class ModuleState
         bool IsOnMasterWithKeys() => _view.Masters.Any(master => master.Server.HoldsKeys && IsLeftOverOn(master));
 
         bool MayHaveLostStage() =>
-            _view is { Observation.WasFormed: true, Members.Count: > 0 } && Having(file).Count == _view.Members.Count;
+            _view is { Observation.WasFormed: true, Members.Count: > 0 } && MembersWith(file).Count == _view.Members.Count;
     }
 
     /// <summary>Whether every server has the module, and so will every pod that a StatefulSet creates.</summary>
     bool IsEverywhere(string file) =>
         _view is { Unreachable: [], Members: [var first, ..] }
-        && Having(file).Count == _view.Members.Count
+        && MembersWith(file).Count == _view.Members.Count
         && Templates.Concat(_view.Observation.Pods.Select(pod => pod.Pod.Spec))
-            .All(pod => Loads(ModuleLines.Of(pod), PodModules.Of(first).Brought, file));
+            .All(pod => Loads(ModuleVariable.Of(pod), PodModules.Of(first).Bundled, file));
 
     bool IsGone(string file) => Stages[file] is ModuleStage.Arriving or ModuleStage.Leaving
         && _view.Unreachable.Count == 0
-        && Having(file).Count == 0;
+        && MembersWith(file).Count == 0;
 
     /// <summary>
     /// Finds module lines that load all held modules. It prefers the masters', which are known to work.
     /// </summary>
-    string? FindLinesWithHeld() => _view.Masters.Concat(_view.Members).Select(member => member.Pod.Pod.Spec)
+    string? FindLinesWithStillLoaded() => _view.Masters.Concat(_view.Members).Select(member => member.Pod.Pod.Spec)
         .Concat(Templates)
-        .Select(ModuleLines.Of)
-        .FirstOrDefault(lines => Held.All(file => Loads(lines, Held, file)));
+        .Select(ModuleVariable.Of)
+        .FirstOrDefault(lines => StillLoaded.All(file => Loads(lines, StillLoaded, file)));
 
     /// <summary>
     /// Hashes what invalidates a search. A SCAN cursor is valid in one process only, and misses keys whose slot moves.
     /// </summary>
-    string SubjectOfSearch()
+    string HashSearchInputs()
     {
-        var masters = from master in IsLastSearch ? _view.Masters : []
+        var masters = from master in IsFinalSearch ? _view.Masters : []
                       select $"{master.Server.Info.RunId} {master.Server.Myself.ConfigEpoch} {master.Server.Slots}";
         var request = $"{_view.Observation.Cluster.Metadata.Generation} {Stages.Text}";
-        return ContentHash.Of(string.Join('\n', [request, .. Searched, .. masters]));
+        return ContentHash.Of(string.Join('\n', [request, .. ToSearch, .. masters]));
     }
 
-    static bool Loads(string lines, IEnumerable<string> brought, string file) =>
-        ModuleLines.Files(lines, brought).Contains(file);
+    static bool Loads(string lines, IEnumerable<string> bundled, string file) =>
+        ModuleVariable.Files(lines, bundled).Contains(file);
 }

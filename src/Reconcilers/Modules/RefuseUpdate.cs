@@ -19,8 +19,8 @@ public static class RefuseUpdate
             return null;
         }
 
-        var isNewImage = templates.All(template => PodTemplates.WantedImageOf(template) != view.Spec.Image);
-        var areNewLines = templates.All(template => ModuleLines.Of(template.Spec) != modules.Lines);
+        var isNewImage = templates.All(template => PodTemplates.DesiredImageOf(template) != view.Spec.Image);
+        var areNewLines = templates.All(template => ModuleVariable.Of(template.Spec) != modules.Lines);
         if (view.Spec.ReplicasPerShard == 0 && (areNewLines || (isNewImage && modules.Files.Count > 0)))
         {
             return new Refusal(
@@ -33,7 +33,7 @@ public static class RefuseUpdate
         return isNewImage && modules.Search is { } search && (search.HasFound || view.Spec.ReplicasPerShard == 0)
             ? new Refusal(
                 "ModuleInUse",
-                $"spec.image: no pod is replaced while servers keep {string.Join(", ", modules.Held)}, which "
+                $"spec.image: no pod is replaced while servers keep {string.Join(", ", modules.StillLoaded)}, which "
                 + $"{view.Spec.Image} may lack. Finish the removal, or put the module back into spec.modules")
             : null;
     }

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Modules;
 /// </summary>
 public static class RemoveModules
 {
-    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -21,7 +21,7 @@ public static class RemoveModules
             return RuleResult.Nothing;
         }
 
-        if (view.Spec.ReplicasPerShard == 0 && modules.Searched.Count + modules.WithLeftovers.Count > 0)
+        if (view.Spec.ReplicasPerShard == 0 && modules.ToSearch.Count + modules.PodsWithLeftovers.Count > 0)
         {
             return RuleResult.Refuse(
                 "ModuleNeedsReplica",
@@ -34,12 +34,12 @@ public static class RemoveModules
         {
             var awaited =
                 modules.AreRulesChanging ? "new rules of users come first" : "the next stage is being recorded";
-            return modules.Held.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, awaited));
+            return modules.StillLoaded.Count == 0 ? RuleResult.Nothing : RuleResult.Of(WaitFor(view, awaited));
         }
 
-        if (WhyNotYet(view) is { } reason)
+        if (FindBlocker(view) is { } reason)
         {
-            var refresh = CredentialFiles.Refresh(view, modules.IsLastSearch ? view.Observation.Pods : []);
+            var refresh = CredentialFiles.Refresh(view, modules.IsFinalSearch ? view.Observation.Pods : []);
             return new RuleResult([.. refresh], [WaitFor(view, reason) with { IsLocal = search.HasFound }], []);
         }
 
@@ -48,17 +48,17 @@ public static class RemoveModules
         return new RuleResult([NewSearch(view, search)], search.HasFound ? [] : [WaitFor(view, progress)], []);
     }
 
-    static string? WhyNotYet(ClusterView view) =>
+    static string? FindBlocker(ClusterView view) =>
         !view.MastersAgree ? "the search for keys needs a master for every slot"
         : view.Masters.FirstOrDefault(master => master.Server.IsMovingSlots) is { } moving ? $"{moving} moves slots"
-        : ModuleState.Of(view).IsLastSearch
-            ? view.Observation.Pods.Select(pod => WhyStillOpen(view, pod)).FirstOrDefault(why => why is not null)
+        : ModuleState.Of(view).IsFinalSearch
+            ? view.Observation.Pods.Select(pod => WhyStillAllowed(view, pod)).FirstOrDefault(why => why is not null)
         : null;
 
     /// <summary>Returns why a client could still create a module key on this pod, now or after a restart.</summary>
-    static string? WhyStillOpen(ClusterView view, PodObservation pod)
+    static string? WhyStillAllowed(ClusterView view, PodObservation pod)
     {
-        if (!FileArrival.HaveArrived(view, pod))
+        if (!CredentialsSync.IsSynced(view, pod))
         {
             return $"{pod.Name} has not got the file that disables the commands";
         }
@@ -68,7 +68,7 @@ public static class RemoveModules
             return pod.IsRunning ? $"{pod.Name} does not list its users" : null;
         }
 
-        return users.FirstOrDefault(user => !ClosedModules.Fit(user, ClosedModules.On(view, member))) is { } open
+        return users.FirstOrDefault(user => !ClosedModules.Match(user, ClosedModules.OnServer(view, member))) is { } open
             ? $"user {open} of {member} may still call the commands; delete that user if the spec does not have it"
             : null;
     }
@@ -76,23 +76,23 @@ public static class RemoveModules
     /// <summary>
     /// Creates the search step. The first search skips the ACL file, which will match the spec shortly.
     /// </summary>
-    static SearchForUse NewSearch(ClusterView view, SearchProgress from)
+    static SearchModuleUsage NewSearch(ClusterView view, SearchProgress from)
     {
         var (modules, secret) = (ModuleState.Of(view), view.Observation.CredentialsSecret!);
         var isFileStuck = NewRules.Of(view).Any(rules => !rules.IsDue || rules.Refuse(view) is not null);
-        var inFile = modules.IsLastSearch || isFileStuck ? ClientUsers.Read(secret)?.Users : null;
+        var inFile = modules.IsFinalSearch || isFileStuck ? ClientUsers.Read(secret)?.Users : null;
         var masters = view.Masters.Select(master => (master.Reference, master.Server.Info.RunId));
-        return new SearchForUse(modules.Searched, [.. masters], from, ObjectReference.Of(secret))
+        return new SearchModuleUsage(modules.ToSearch, [.. masters], from, ObjectReference.Of(secret))
         {
             Users = [.. view.Spec.Users.Select(user => new AclUser(user.Name, "", user.Rules)), .. inFile ?? []],
             Directives = [.. view.Spec.Config.Keys],
-            StayingTypes = [.. view.Spec.Modules?.Load.SelectMany(module => module.DataTypes) ?? []],
+            RemainingTypes = [.. view.Spec.Modules?.Load.SelectMany(module => module.DataTypes) ?? []],
         };
     }
 
     static Wait WaitFor(ClusterView view, string reason) =>
-        new("RemovingModule", $"servers still keep {string.Join(", ", ModuleState.Of(view).Held)}: {reason}", Soon)
+        new("RemovingModule", $"servers still keep {string.Join(", ", ModuleState.Of(view).StillLoaded)}: {reason}", PollInterval)
         {
-            HoldsReady = true,
+            BlocksReady = true,
         };
 }

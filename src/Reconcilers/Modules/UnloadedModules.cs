@@ -15,16 +15,16 @@ public static class UnloadedModules
     {
         var spec = seen.Cluster.Spec;
         var modules = Member.Of(pods).ConvertAll(PodModules.Of);
-        var unloaded = modules.SelectMany(pod => pod.Brought.Except(pod.Loaded)).ToList();
-        var unwanted = unloaded.Except(ModuleLines.Files(ModuleLines.Of(spec.Modules), unloaded));
+        var unloaded = modules.SelectMany(pod => pod.Bundled.Except(pod.Loaded)).ToList();
+        var unwanted = unloaded.Except(ModuleVariable.Files(ModuleVariable.Of(spec.Modules), unloaded));
         return string.Join(", ", unwanted) is { Length: > 0 } files
             ? $"the image brings modules that servers do not load ({files})"
-            : spec.Modules is null && pods.Any(pod => IsKnownToBring(spec.Image, pod) && !Reports(seen, pod))
+            : spec.Modules is null && pods.Any(pod => IsKnownToBundleModules(spec.Image, pod) && !ReportsModules(seen, pod))
             ? $"the official image {spec.Image} brings modules that servers do not load (JSON, search and others)"
             : null;
     }
 
-    static bool IsKnownToBring(string image, PodObservation pod) =>
+    static bool IsKnownToBundleModules(string image, PodObservation pod) =>
         pod.Server is { } server && image.Split('@')[0].Split('/') switch
         {
             [.., var name] when name.Split(':')[0] == "valkey-bundle" => true,
@@ -36,7 +36,7 @@ public static class UnloadedModules
     /// <summary>
     /// Whether the pod reports its image's modules. Earlier releases' scripts do not, so only the image name helps.
     /// </summary>
-    static bool Reports(ClusterObservation seen, PodObservation pod)
+    static bool ReportsModules(ClusterObservation seen, PodObservation pod)
     {
         var script = ScriptSet.KeyOf(PodTemplates.ScriptSetOf(pod.Pod.Metadata), ConfigMaps.StartScript);
         return seen.Objects.ConfigMaps.All(map =>

@@ -21,41 +21,41 @@ public sealed record AclUser(string Name, string Login, string Rules)
     /// The rules of the default user during a restore: disabled, but with all permissions. A server replays its
     /// append-only file with these permissions, and would silently drop transactions without them (redis #14541).
     /// </summary>
-    public const string SwitchedOff = $"{AllRules} off";
+    public const string DisabledRules = $"{AllRules} off";
 
     /// <summary>A flag that newer servers report for every user. It is ignored, as all versions behave so.</summary>
-    const string Sanitize = "sanitize-payload";
+    const string SanitizeFlag = "sanitize-payload";
 
-    public string[] LoginWords => Split(Login);
+    public string[] PasswordHashes => Split(Login);
 
-    public string[] RuleWords => Split(Rules);
+    public string[] RuleTokens => Split(Rules);
 
-    public string[] Denials => Array.FindAll(RuleWords, word => word is ['-', ..]);
+    public string[] DenyRules => Array.FindAll(RuleTokens, word => word is ['-', ..]);
     /// <summary>
     /// The arguments for ACL SETUSER. They reset the rules first, as a server appends selectors to the existing ones.
     /// The operator's own users keep their existing passwords, as they have several during a rotation.
     /// </summary>
-    public string[] Words => Credentials.IsOwn(this)
-        ? ["on", .. LoginWords, "resetkeys", "resetchannels", "clearselectors", "-@all", .. RuleWords]
-        : ["reset", "on", .. LoginWords, .. RuleWords];
+    public string[] SetUserArguments => Credentials.IsSystemUser(this)
+        ? ["on", .. PasswordHashes, "resetkeys", "resetchannels", "clearselectors", "-@all", .. RuleTokens]
+        : ["reset", "on", .. PasswordHashes, .. RuleTokens];
 
     /// <summary>Whether the user that a server reports has the passwords that this user should have.</summary>
-    public bool IsLoginOf(AclUser reported) =>
-        Credentials.IsOwn(this) ? reported.LoginWords.Contains(Login) : reported.Login == Login;
+    public bool MatchesPasswordsOf(AclUser reported) =>
+        Credentials.IsSystemUser(this) ? reported.PasswordHashes.Contains(Login) : reported.Login == Login;
 
     /// <summary>The user's line in an ACL file.</summary>
-    public string Line => string.Join(' ', ["user", Name, "on", .. LoginWords, .. RuleWords]);
+    public string Line => string.Join(' ', ["user", Name, "on", .. PasswordHashes, .. RuleTokens]);
 
     /// <summary>
     /// A fingerprint of the rules as a server reports them. The order of adjacent commands is ignored, as Redis 7.0
     /// reports them in a different order in every process. The order of all other rules is significant.
     /// </summary>
-    public string Reading
+    public string ReportedRulesHash
     {
         get
         {
             // The last command of a selector has the closing bracket at its end.
-            var sorted = RuleWords
+            var sorted = RuleTokens
                 .SelectMany(word => IsCommand(word) && word[^1] == ')' ? [word[..^1], ")"] : new[] { word })
                 .ToList();
             for (var start = 0; start < sorted.Count; start++)
@@ -70,7 +70,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
     }
 
     /// <summary>A fingerprint of the rules exactly as they were specified.</summary>
-    public string RulesHash => HashOf(RuleWords);
+    public string RulesHash => HashOf(RuleTokens);
 
     /// <summary>The rules of the user <see cref="Default"/> outside of restores.</summary>
     public static string RulesFor(RedisClusterSpec spec)
@@ -89,25 +89,25 @@ public sealed record AclUser(string Name, string Login, string Rules)
         }
 
         var login = words.Where(IsLogin).Order(StringComparer.Ordinal);
-        var rules = words.Where(word => !IsLogin(word) && word is not ("on" or Sanitize));
+        var rules = words.Where(word => !IsLogin(word) && word is not ("on" or SanitizeFlag));
         return new AclUser(name, string.Join(' ', login), string.Join(' ', rules));
     }
 
     /// <summary>
     /// Returns the user with deny rules appended, also inside each selector, and with marker selectors.
     /// </summary>
-    public AclUser Deny(string denied, IEnumerable<string> marks)
+    public AclUser Deny(string denied, IEnumerable<string> markers)
     {
         var words = new List<string>();
         var isInSelector = false;
-        foreach (var word in RuleWords)
+        foreach (var word in RuleTokens)
         {
             isInSelector |= word[0] == '(';
             words.Add(isInSelector && word[^1] == ')' ? $"{word[..^1]} {denied})" : word);
             isInSelector &= word[^1] != ')';
         }
 
-        return this with { Rules = string.Join(' ', [.. words, denied, .. marks]) };
+        return this with { Rules = string.Join(' ', [.. words, denied, .. markers]) };
     }
 
     /// <summary>Whether the rules outside of selectors allow a command. The last matching rule decides.</summary>
@@ -115,7 +115,7 @@ public sealed record AclUser(string Name, string Login, string Rules)
     {
         string[] names = ["@all", command.Name, .. command.Categories];
         var (isInSelector, isAllowed) = (false, false);
-        foreach (var word in RuleWords)
+        foreach (var word in RuleTokens)
         {
             isInSelector |= word[0] == '(';
             isAllowed = word.ToLowerInvariant() switch

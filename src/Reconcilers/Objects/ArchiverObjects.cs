@@ -20,11 +20,11 @@ public static class ArchiverObjects
     public const string UidKey = "uid";
 
     /// <summary>How long a deleted pod keeps archiving, so that its successor starts without a gap.</summary>
-    public static readonly TimeSpan Lingers = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan ShutdownDelay = TimeSpan.FromSeconds(20);
 
     const int LastUploadSeconds = 30;
-    const long Memory = 256 << 20;
-    const int ShardsInMemory = 30;
+    const long MemoryPerBlock = 256 << 20;
+    const int ShardsPerBlock = 30;
 
     public static string NameOf(string cluster) => $"{cluster}-slotwise-archiver";
 
@@ -60,7 +60,7 @@ public static class ArchiverObjects
         var annotations = ServiceMesh.ExcludeInbound(
             settings.PodAnnotations, $"{ClusterPorts.ArchiveReport},{ClusterPorts.ArchiverReady}");
         var pod = BuildPod(cluster, task, settings, isOpenShift ? null : JobObjects.UserId);
-        var template = PodAdditions.Apply(cluster.Spec, settings with { PodAnnotations = annotations }, labels, pod);
+        var template = PodOverrides.Apply(cluster.Spec, settings with { PodAnnotations = annotations }, labels, pod);
         return new V1Deployment
         {
             Metadata = ClusterMetadata.Owned(cluster, NameOf(name)),
@@ -89,12 +89,12 @@ public static class ArchiverObjects
             (JobObjects.SecretDirectory, new() { Name = "job", Secret = new(NameOf(task.Cluster)) }),
             ("/tmp", new() { Name = "spool", EmptyDir = new() }),
             .. JobObjects.VolumesOf(task).Where(one => one.Path != JobObjects.SecretDirectory),
-            .. LoginVolumes(task.Store),
+            .. CredentialVolumes(task.Store),
         ];
         return JobObjects.BuildPod(spec, container, volumes, user) with
         {
             ServiceAccountName = settings.ServiceAccountName,
-            TerminationGracePeriodSeconds = (long)Lingers.TotalSeconds + LastUploadSeconds,
+            TerminationGracePeriodSeconds = (long)ShutdownDelay.TotalSeconds + LastUploadSeconds,
             PriorityClassName = spec.Scheduling.PriorityClassName,
             Tolerations = [.. spec.Scheduling.Tolerations ?? [], FollowerObjects.LostNodeToleration],
         };
@@ -104,8 +104,8 @@ public static class ArchiverObjects
     /// Mounts the store's credentials as files. The pod also keeps them as environment variables, as only those make
     /// Kubernetes report a missing Secret or key.
     /// </summary>
-    static IEnumerable<(string, V1Volume)> LoginVolumes(BackupStore store) =>
-        from login in JobObjects.Logins(store)
+    static IEnumerable<(string, V1Volume)> CredentialVolumes(BackupStore store) =>
+        from login in JobObjects.CredentialVariables(store)
         let source = login.ValueFrom!.SecretKeyRef!
         group new V1KeyToPath { Key = source.Key, Path = login.Name } by source.Name into files
         select (LoginDirectory, new V1Volume { Name = "login", Secret = new(files.Key, null, true, [.. files]) });
@@ -113,7 +113,7 @@ public static class ArchiverObjects
     /// <summary>Returns the backup Job's resources, with the memory limit raised if the archiver needs more.</summary>
     static V1ResourceRequirements ResourcesOf(V1ResourceRequirements? given, int shards)
     {
-        var needed = Memory * (1 + ((shards - 1) / ShardsInMemory));
+        var needed = MemoryPerBlock * (1 + ((shards - 1) / ShardsPerBlock));
         var memory = $"{needed >> 20}Mi";
         if (given is null || RedisConfig.MemoryLimit(given) is not { } limit || limit >= needed)
         {

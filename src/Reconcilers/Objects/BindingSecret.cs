@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.Objects;
 public static class BindingSecret
 {
     /// <summary>Whether a Secret is a binding Secret of the cluster. A copy under another name is not.</summary>
-    public static bool IsOne(V1ObjectMeta secret, string cluster) => secret.Name == ClusterNames.BindingSecret(
+    public static bool IsBindingSecret(V1ObjectMeta secret, string cluster) => secret.Name == ClusterNames.BindingSecret(
         cluster, secret.Labels?.GetValueOrDefault(RedisClusterLabels.User) ?? AclUser.Default);
 
     /// <summary>Builds the Secret. It always has every key, so that a pod that references one can start.</summary>

@@ -11,16 +11,16 @@ public static class BusProtection
     public const string Off = "no";
 
     /// <summary>Whether a container is down, and its termination message says that the bus requires TLS.</summary>
-    public static bool HasRefused(V1ContainerStatus? container) =>
+    public static bool HasRefusedToStart(V1ContainerStatus? container) =>
         container?.State?.Running is null
-        && (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } words
-        && words.Contains($"{Directive} is enabled", StringComparison.Ordinal);
+        && (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } message
+        && message.Contains($"{Directive} is enabled", StringComparison.Ordinal);
 
     /// <summary>
     /// Removes a user's "no" for this directive: servers that need it get it anyway, and the others would reject it. A
     /// line that is already in redis.conf stays, as pods of an earlier release cannot start without it.
     /// </summary>
-    public static SortedDictionary<string, string> WithoutNeedlessOff(
+    public static SortedDictionary<string, string> WithoutRedundantOff(
         SortedDictionary<string, string> directives, V1ConfigMap? map)
     {
         var wanted = new SortedDictionary<string, string>(directives, StringComparer.Ordinal);

@@ -8,12 +8,12 @@ namespace Slotwise.Reconcilers.Objects;
 static class CanonicalTemplate
 {
     /// <summary>The fields that map resource names to quantities.</summary>
-    static readonly SortedSet<string> AmountMaps = new(StringComparer.Ordinal) { "limits", "requests" };
+    static readonly SortedSet<string> QuantityMaps = new(StringComparer.Ordinal) { "limits", "requests" };
 
-    static readonly SortedSet<string> AmountFields = new(StringComparer.Ordinal) { "sizeLimit", "divisor" };
+    static readonly SortedSet<string> QuantityFields = new(StringComparer.Ordinal) { "sizeLimit", "divisor" };
 
     /// <summary>The fields that are maps with user-defined keys, in which an empty string is a valid value.</summary>
-    static readonly SortedSet<string> TextMaps = new(StringComparer.Ordinal)
+    static readonly SortedSet<string> StringMaps = new(StringComparer.Ordinal)
     {
         "labels", "annotations", "matchLabels", "nodeSelector", "volumeAttributes", "options",
     };
@@ -22,7 +22,7 @@ static class CanonicalTemplate
     /// The objects that can be omitted when empty. Other empty objects have a meaning: <c>emptyDir: {}</c> is a volume,
     /// and an empty selector selects everything.
     /// </summary>
-    static readonly SortedSet<string> OptionalObjects = new(AmountMaps.Concat(TextMaps), StringComparer.Ordinal)
+    static readonly SortedSet<string> OptionalObjects = new(QuantityMaps.Concat(StringMaps), StringComparer.Ordinal)
     {
         "resources", "affinity", "nodeAffinity", "podAffinity", "podAntiAffinity", "securityContext", "dnsConfig",
         "lifecycle", "metadata",
@@ -43,7 +43,7 @@ static class CanonicalTemplate
         JsonObject fields => NormalizeObject(fields, field),
         JsonArray { Count: 0 } => null,
         JsonArray elements => new JsonArray([.. elements.Select(NormalizeElement)]),
-        _ when AmountFields.Contains(field) => Shorten(value),
+        _ when QuantityFields.Contains(field) => Shorten(value),
 
         // An empty storageClassName disables provisioning, whereas a missing one selects the default class.
         JsonValue text when IsEmpty(text) && field != "storageClassName" => null,
@@ -58,8 +58,8 @@ static class CanonicalTemplate
     static JsonObject? NormalizeObject(JsonObject fields, string field)
     {
         var meaningful = from entry in fields
-                         let value = TextMaps.Contains(field) ? entry.Value?.DeepClone()
-                             : AmountMaps.Contains(field) ? Shorten(entry.Value)
+                         let value = StringMaps.Contains(field) ? entry.Value?.DeepClone()
+                             : QuantityMaps.Contains(field) ? Shorten(entry.Value)
                              : Normalize(entry.Value, entry.Key)
                          where value is not null
                          select KeyValuePair.Create(entry.Key, (JsonNode?)value);

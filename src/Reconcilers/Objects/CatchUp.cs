@@ -10,7 +10,7 @@ public sealed record CatchUp(DateTimeOffset Since, CatchUpStage Stage)
 {
     /// <summary>Whether the keys may be partly restored, by this catch-up or by an unfinished earlier one.</summary>
     [JsonPropertyName("mayBeHalf")]
-    public bool MayBeHalf { get; init; }
+    public bool MayBePartial { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<CatchUpStage>))]

@@ -12,17 +12,17 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
     /// Returns a certificate's chains, the longest-lived first. There are several if a root was renewed with the same
     /// key. Validity dates are ignored here, and checked in every reconcile.
     /// </summary>
-    /// <param name="shown">The certificate, and the intermediates that servers send with it.</param>
+    /// <param name="presented">The certificate, and the intermediates that servers send with it.</param>
     /// <param name="trusted">The trusted roots, which may be mixed with intermediates.</param>
-    /// <param name="faults">The verification errors for the roots whose names match.</param>
+    /// <param name="errors">The verification errors for the roots whose names match.</param>
     public static List<CertificateChain> FindAll(
-        IReadOnlyList<PemCertificate> shown, IReadOnlyList<PemCertificate> trusted, out List<string> faults)
+        IReadOnlyList<PemCertificate> presented, IReadOnlyList<PemCertificate> trusted, out List<string> errors)
     {
-        var issuers = shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]);
-        var loaded = issuers.Prepend(shown[0]).Distinct().ToLookup(link => link, link => link.Load());
+        var issuers = presented[0].FindIssuers([.. trusted, .. presented.Skip(1)]);
+        var loaded = issuers.Prepend(presented[0]).Distinct().ToLookup(link => link, link => link.Load());
         var chains = new List<CertificateChain>();
-        var leaf = loaded[shown[0]].Single();
-        faults = [];
+        var leaf = loaded[presented[0]].Single();
+        errors = [];
 
         // Try one root at a time, as X509Chain only uses the first of several roots with the same name.
         foreach (var root in issuers.Where(issuer => issuer.IsRoot && trusted.Contains(issuer)))
@@ -33,9 +33,9 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
             chain.ChainPolicy.CustomTrustStore.Add(loaded[root].Single());
             var intermediates = issuers.Where(link => !link.IsRoot || !trusted.Contains(link));
             chain.ChainPolicy.ExtraStore.AddRange(intermediates.SelectMany(link => loaded[link]).ToArray());
-            var isSound = chain.Build(leaf);
+            var isValid = chain.Build(leaf);
             var links = chain.ChainElements.Select(element => element.Certificate).ToList();
-            if (isSound)
+            if (isValid)
             {
                 chains.Add(new CertificateChain(
                     [.. links.Select(link => loaded.First(one => one.Single().Thumbprint == link.Thumbprint).Key)],
@@ -43,7 +43,7 @@ sealed record CertificateChain(IReadOnlyList<PemCertificate> Links, DateTimeOffs
                     links.Min(link => link.NotAfter.ToUniversalTime())));
             }
 
-            faults.AddRange(chain.ChainStatus.Select(status => status.StatusInformation.Trim()).Except(faults));
+            errors.AddRange(chain.ChainStatus.Select(status => status.StatusInformation.Trim()).Except(errors));
             links.ForEach(link => link.Dispose());
         }
 

@@ -11,13 +11,13 @@ namespace Slotwise.Reconcilers.Objects;
 public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<OldLogin> OldLogins)
 {
     /// <summary>The users of a cluster that never configured any: no password, and all commands allowed.</summary>
-    public static readonly ClientUsers Open = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
+    public static readonly ClientUsers Unrestricted = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
     /// <summary>Which modules these users may call.</summary>
     public ModuleStages Modules { get; init; } = ModuleStages.None;
 
     /// <summary>Whether a restore is running. The disabled default user is the only record of that.</summary>
-    public bool AwaitRestore => Find(AclUser.Default)?.Rules == AclUser.SwitchedOff;
+    public bool AreAwaitingRestore => Find(AclUser.Default)?.Rules == AclUser.DisabledRules;
 
     /// <summary>The result of the restore; null if there was none.</summary>
     public JobReport? RestoreResult { get; init; }
@@ -38,7 +38,7 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
             return null;
         }
 
-        var users = (CredentialKeys.OpenUsers.Read(secret) ?? file).Where(user => !Credentials.IsOwn(user));
+        var users = (CredentialKeys.WritableUsers.Read(secret) ?? file).Where(user => !Credentials.IsSystemUser(user));
         return new ClientUsers([.. users], CredentialKeys.OldLogins.Read(secret) ?? [])
         {
             Modules = ModuleStages.Read(secret),
@@ -57,8 +57,8 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
         || spec.Users.Count > 0
         || spec.DeniedCommands is not null
         || before is { Modules.Text.Length: > 0 } or { RestoreResult: not null }
-            or { Writes.WasAlwaysOpen: false }
-        || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Open.Users)));
+            or { Writes.WasAlwaysWritable: false }
+        || (before is not null && (before.OldLogins.Count > 0 || !before.Users.SequenceEqual(Unrestricted.Users)));
 
     /// <summary>Returns a copy in which the default user of a new cluster gets its first password.</summary>
     public ClientUsers WithFirstPassword(string password) =>
@@ -73,7 +73,7 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     /// Returns the ACL hashes for a password. A file written by an editor or <c>echo</c> ends with a newline, which
     /// some applications send and some do not, so both variants are accepted.
     /// </summary>
-    public static IEnumerable<string> LoginWords(byte[] password)
+    public static IEnumerable<string> PasswordHashes(byte[] password)
     {
         var length = password.AsSpan().TrimEnd("\r\n"u8).Length;
         return length == 0 ? []
@@ -89,17 +89,17 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
 }
 
 /// <summary>A replaced credential that is still accepted during its grace period.</summary>
-/// <param name="Word">
+/// <param name="Credential">
 /// The password's hash, or <see cref="AclUser.NoPassword"/>; <see cref="Deleted"/> for a removed user, and
 /// <see cref="New"/> for a user that servers may have before it is in the ACL file.
 /// </param>
 /// <param name="Since">When the credential was replaced.</param>
-public sealed record OldLogin(string User, string Word, DateTimeOffset Since)
+public sealed record OldLogin(string User, string Credential, DateTimeOffset Since)
 {
     public const string Deleted = "deleted";
     public const string New = "new";
 
-    public string Line => $"{User} {Word} {Since.ToUnixTimeSeconds()}";
+    public string Line => $"{User} {Credential} {Since.ToUnixTimeSeconds()}";
 
     public static OldLogin? Parse(string line) =>
         line.Split(' ') is [var user, var word, var since]

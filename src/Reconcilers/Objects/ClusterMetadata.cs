@@ -36,7 +36,7 @@ public static class ClusterMetadata
     /// The labels of objects that outlive the cluster. They lack <see cref="RedisClusterLabels.Instance"/>: Argo CD
     /// recognizes its own objects by that label, and would delete those that have no owner.
     /// </summary>
-    public static SortedDictionary<string, string> KeptLabels(RedisCluster cluster, int? shard)
+    public static SortedDictionary<string, string> RetainedLabels(RedisCluster cluster, int? shard)
     {
         var labels = Labels(cluster, shard);
         labels.Remove(RedisClusterLabels.Instance);
@@ -66,7 +66,7 @@ public static class ClusterMetadata
     };
 
     /// <summary>Whether two owners have the same name, kind and API group; other operators use this kind too.</summary>
-    public static bool IsNamesakeOf(this V1OwnerReference owner, V1OwnerReference other) =>
+    public static bool HasSameKindAndName(this V1OwnerReference owner, V1OwnerReference other) =>
         (owner.Kind, owner.Name) == (other.Kind, other.Name)
         && owner.ApiVersion.Split('/')[0] == other.ApiVersion.Split('/')[0];
 

@@ -23,7 +23,7 @@ public static class ClusterNames
     public static string ConfigMap(string cluster) => $"{cluster}-config";
 
     /// <summary>The ConfigMap that keeps a former primary cluster read-only if it is recreated.</summary>
-    public static string HandoverMap(string cluster) => $"{cluster}-slotwise-handover";
+    public static string SwitchoverMap(string cluster) => $"{cluster}-slotwise-handover";
 
     /// <summary>The Secret with the generated passwords and the ACL file built from them.</summary>
     public static string CredentialsSecret(string cluster) => $"{cluster}-credentials";

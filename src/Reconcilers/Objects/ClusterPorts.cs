@@ -25,11 +25,11 @@ public static class ClusterPorts
     public const int ArchiverReady = 6383;
 
     const int FirstBusPort = 20000;
-    const int BusPorts = 10000;
+    const int BusPortCount = 10000;
 
-    /// <summary>An annotation, only in memory, that <see cref="WithBusInUse"/> sets to keep an old bus port.</summary>
-    static readonly Annotation<bool> KeepsBus =
-        new("slotwise.dev/keeps-bus", Carrier.RedisCluster, Lasts.OneReconcile, Codecs.Mark(""));
+    /// <summary>An annotation, only in memory, that <see cref="WithExistingBusPort"/> sets to keep an old bus port.</summary>
+    static readonly Annotation<bool> KeepsBusPort =
+        new("slotwise.dev/keeps-bus", StoredOn.RedisCluster, Lasts.OneReconcile, Codecs.Flag(""));
 
     /// <summary>The ports on which Valkey Search modules call each other: a client port plus 20294.</summary>
     public static IReadOnlyList<int> Search { get; } = [26673, 26675];
@@ -40,7 +40,7 @@ public static class ClusterPorts
     /// Service still routed to the previous pod would hang for two minutes.
     /// </summary>
     /// <param name="bus">The cluster bus port on which the servers listen.</param>
-    public static int ServiceBus(int bus) => bus - BusPorts;
+    public static int ServiceBus(int bus) => bus - BusPortCount;
 
     /// <summary>
     /// Returns the cluster bus port, 20000 to 29999, derived from the cluster's namespace and name. The bus accepts any
@@ -51,7 +51,7 @@ public static class ClusterPorts
     public static int Bus(NamespacedName cluster) => Derive(cluster) + (Search.Contains(Derive(cluster)) ? 1 : 0);
 
     /// <summary>Returns the bus port of a cluster that may already exist and keep an earlier release's port.</summary>
-    public static int Bus(RedisCluster cluster) => KeepsBus.Read(cluster)
+    public static int Bus(RedisCluster cluster) => KeepsBusPort.Read(cluster)
         ? Derive(NamespacedName.Of(cluster))
         : Bus(NamespacedName.Of(cluster));
 
@@ -59,7 +59,7 @@ public static class ClusterPorts
     /// Marks a cluster that already uses a <see cref="Search"/> port for its bus, which earlier releases did not skip.
     /// Such a cluster keeps that port, as a change would restart its pods.
     /// </summary>
-    public static RedisCluster WithBusInUse(
+    public static RedisCluster WithExistingBusPort(
         RedisCluster cluster, IEnumerable<V1StatefulSet> sets, IEnumerable<V1ConfigMap> maps)
     {
         var port = Derive(NamespacedName.Of(cluster));
@@ -68,7 +68,7 @@ public static class ClusterPorts
             return cluster;
         }
 
-        return cluster with { Metadata = cluster.Metadata.With(KeepsBus.To(true)) };
+        return cluster with { Metadata = cluster.Metadata.With(KeepsBusPort.To(true)) };
 
         bool IsInTemplate(V1StatefulSet set) => set.Spec is { } spec
             && PodTemplates.RedisOf(spec.Template)?.Ports?.Any(open => open.ContainerPort == port) == true;
@@ -86,6 +86,6 @@ public static class ClusterPorts
             hash = unchecked((hash ^ octet) * 16777619u);
         }
 
-        return FirstBusPort + (int)(hash % BusPorts);
+        return FirstBusPort + (int)(hash % BusPortCount);
     }
 }

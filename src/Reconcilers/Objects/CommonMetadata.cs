@@ -4,8 +4,8 @@ namespace Slotwise.Reconcilers.Objects;
 public static class CommonMetadata
 {
     /// <summary>The common keys that a PVC was given. PVCs are patched, so no apply removes stale keys.</summary>
-    public static readonly Annotation<(string Labels, string Annotations)?> Given =
-        new("slotwise.dev/common", Carrier.Claim, Lasts.WhileNeeded, Codecs.TwoWords);
+    public static readonly Annotation<(string Labels, string Annotations)?> AppliedKeys =
+        new("slotwise.dev/common", StoredOn.Claim, Lasts.WhileNeeded, Codecs.TwoWords);
 
     /// <param name="spec">Null if the cluster has been deleted.</param>
     public static V1ObjectMeta WithCommon(this V1ObjectMeta metadata, RedisClusterSpec? spec) => metadata with
@@ -21,7 +21,7 @@ public static class CommonMetadata
     /// <summary>Returns the patch that gives a PVC exactly the common entries; null if it has them.</summary>
     public static JsonObject? PatchFor(V1PersistentVolumeClaim claim, RedisClusterSpec spec)
     {
-        var (present, given) = (claim.Metadata, Given.Read(claim));
+        var (present, given) = (claim.Metadata, AppliedKeys.Read(claim));
         if (given is null && spec is { CommonLabels: null, CommonAnnotations: null })
         {
             return null;
@@ -41,8 +41,8 @@ public static class CommonMetadata
 
     static AnnotationChange AnnotationFor(RedisClusterSpec spec) =>
         spec.CommonLabels?.Count > 0 || spec.CommonAnnotations?.Count > 0
-            ? Given.To((NamesOf(spec.CommonLabels), NamesOf(spec.CommonAnnotations)))
-            : Given.Removal;
+            ? AppliedKeys.To((NamesOf(spec.CommonLabels), NamesOf(spec.CommonAnnotations)))
+            : AppliedKeys.Removal;
 
     static string NamesOf(IReadOnlyDictionary<string, string>? entries) =>
         string.Join(',', (entries?.Keys ?? []).Order(StringComparer.Ordinal));

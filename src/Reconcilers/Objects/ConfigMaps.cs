@@ -14,7 +14,7 @@ public static class ConfigMaps
     public const string ProbeScript = "probe.sh";
 
     /// <summary>The preStop hook: a master hands over to a replica.</summary>
-    public const string StopScript = "prestop.sh";
+    public const string PreStopScript = "prestop.sh";
 
     /// <summary>
     /// Shell variables with a shard's settings and the handover limits, for the probe and the preStop hook. Scripts of
@@ -41,7 +41,7 @@ public static class ConfigMaps
     /// The longest time until a changed file reaches all pods. Kubelets sync once a minute, and their cached copy of a
     /// ConfigMap or Secret may be as old again.
     /// </summary>
-    public static readonly TimeSpan FilesAreUpdatedWithin = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan MaxFileSyncDelay = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// The scripts of this release. A released file name must never change, as the script sets of earlier releases are
@@ -54,7 +54,7 @@ public static class ConfigMaps
         [DatasetScript] = ReadScript(DatasetScript),
         [ProbeScript] = ReadScript(ProbeScript),
         [QueryScript] = ReadScript(QueryScript),
-        [StopScript] = ReadScript(StopScript),
+        [PreStopScript] = ReadScript(PreStopScript),
         [VolumeScript] = ReadScript(VolumeScript),
         [ReserveScript] = ReadScript(ReserveScript),
     });
@@ -115,7 +115,7 @@ public static class ConfigMaps
         replicas={cluster.Spec.ReplicasPerShard}
         grace={cluster.Spec.TerminationGracePeriodSeconds}
         volume={(cluster.Spec.Storage is null || lacksVolumes ? "no" : "yes")}
-        node_mark={new NodeNames(NamespacedName.Of(cluster)).Mark}
+        node_mark={new NodeNames(NamespacedName.Of(cluster)).ClusterTag}
         hostnames={(hostnames ? "yes" : "no")}
         {HandoverLimits.Script}
         {MemoryDefaults.AllocatorScript}

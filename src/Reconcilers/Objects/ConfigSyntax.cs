@@ -11,14 +11,14 @@ public static class ConfigSyntax
     /// Directives with several arguments. Redis 7.0 reads these only as separate words. Later servers also split a
     /// quoted text, so directives that they add need not be listed here.
     /// </summary>
-    static readonly SortedSet<string> SeveralArguments = new(StringComparer.Ordinal)
+    static readonly SortedSet<string> ListDirectives = new(StringComparer.Ordinal)
     {
         "client-output-buffer-limit", "latency-tracking-info-percentiles", "oom-score-adj-values", "save",
         "shutdown-on-sigint", "shutdown-on-sigterm",
     };
 
     /// <summary>Whether the directive takes several arguments, so that its value is a list of words.</summary>
-    public static bool IsList(string name) => SeveralArguments.Contains(name);
+    public static bool IsList(string name) => ListDirectives.Contains(name);
 
     /// <summary>
     /// Parses a directive's text into its value. As in redis.conf, quotes around the entire text are removed. Any other
@@ -32,7 +32,7 @@ public static class ConfigSyntax
         {
             words ??= [.. text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)];
             var value = string.Join(' ', words);
-            return name == OutputBufferLimits.Directive ? OutputBufferLimits.Complete(value) : value;
+            return name == OutputBufferLimits.Directive ? OutputBufferLimits.WithDefaults(value) : value;
         }
 
         return text.Length > 0 && text[0] is '"' or '\'' && words is [var word] ? word : text;
@@ -45,14 +45,14 @@ public static class ConfigSyntax
     static string Quote(string word) =>
         word.Length == 0 || word.Any(NeedsQuotes) ? $"\"{string.Concat(word.Select(Escape))}\"" : word;
 
-    static bool NeedsQuotes(char letter) =>
-        letter is '"' or '\'' || char.IsWhiteSpace(letter) || char.IsControl(letter);
+    static bool NeedsQuotes(char character) =>
+        character is '"' or '\'' || char.IsWhiteSpace(character) || char.IsControl(character);
 
-    static string Escape(char letter) => letter switch
+    static string Escape(char character) => character switch
     {
-        '"' or '\\' => $"\\{letter}",
-        < ' ' or '\x7f' => string.Create(CultureInfo.InvariantCulture, $"\\x{(int)letter:x2}"),
-        _ => letter.ToString(),
+        '"' or '\\' => $"\\{character}",
+        < ' ' or '\x7f' => string.Create(CultureInfo.InvariantCulture, $"\\x{(int)character:x2}"),
+        _ => character.ToString(),
     };
 
     /// <summary>
@@ -132,7 +132,7 @@ public static class ConfigSyntax
                     (byte)'t' when quote == '"' => (byte)'\t',
                     (byte)'b' when quote == '"' => (byte)'\b',
                     (byte)'a' when quote == '"' => (byte)'\a',
-                    var letter => letter,
+                    var character => character,
                 });
             }
         }
@@ -140,9 +140,9 @@ public static class ConfigSyntax
         return false;
     }
 
-    static bool IsHexDigit(byte letter) => char.IsAsciiHexDigit((char)letter);
+    static bool IsHexDigit(byte character) => char.IsAsciiHexDigit((char)character);
 
-    static bool IsSpace(byte letter) => letter is (byte)' ' or (>= (byte)'\t' and <= (byte)'\r');
+    static bool IsSpace(byte character) => character is (byte)' ' or (>= (byte)'\t' and <= (byte)'\r');
 }
 
 /// <summary>
@@ -158,7 +158,7 @@ static class OutputBufferLimits
         [("normal", "0 0 0"), ("replica", "256mb 64mb 60"), ("pubsub", "32mb 8mb 60")];
 
     /// <summary>Adds the defaults of the missing classes. An invalid value is returned unchanged.</summary>
-    public static string Complete(string value)
+    public static string WithDefaults(string value)
     {
         var groups = value.Split(' ').Chunk(4).ToList();
         if (groups.Exists(group => group.Length < 4 || !Defaults.Any(known => known.Class == ClassOf(group))))
@@ -174,13 +174,13 @@ static class OutputBufferLimits
     }
 
     /// <summary>Whether a value from the spec has limits for the replica class.</summary>
-    public static bool NamesReplicas(string text) =>
+    public static bool HasReplicaClass(string text) =>
         text.Contains("replica", StringComparison.OrdinalIgnoreCase)
         || text.Contains("slave", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the value with other limits for replicas. An invalid value is returned unchanged.</summary>
     public static string WithReplicas(string value, string limits) =>
-        NamesReplicas(value) ? Complete($"{value} replica {limits}") : value;
+        HasReplicaClass(value) ? WithDefaults($"{value} replica {limits}") : value;
 
     static string ClassOf(string[] group) => group[0].ToLowerInvariant() switch
     {

@@ -5,21 +5,21 @@ namespace Slotwise.Reconcilers.Objects;
 /// a family of keys.
 /// </summary>
 public sealed class CredentialKey<T>(string name, Lasts lifetime, Codec<T> codec)
-    : StoredValue(name, Carrier.Credentials, lifetime)
+    : StoredValue(name, StoredOn.Credentials, lifetime)
 {
     public Codec<T> Codec => codec;
 
-    string Start => Name[..Name.AsSpan().IndexOfAnyInRange('A', 'Z')];
+    string Prefix => Name[..Name.AsSpan().IndexOfAnyInRange('A', 'Z')];
 
-    string End => Name[(Name.AsSpan().LastIndexOfAnyInRange('A', 'Z') + 1)..];
+    string Suffix => Name[(Name.AsSpan().LastIndexOfAnyInRange('A', 'Z') + 1)..];
 
     /// <summary>Returns one key of the family, by replacing the placeholder.</summary>
-    public CredentialKey<T> For(string member) => new(Start + member + End, Lifetime, codec);
+    public CredentialKey<T> For(string member) => new(Prefix + member + Suffix, Lifetime, codec);
 
     /// <summary>The reverse of <see cref="For"/>; null for a key outside the family.</summary>
     public string? MemberOf(string key) =>
-        key.StartsWith(Start, StringComparison.Ordinal) && key.EndsWith(End, StringComparison.Ordinal)
-            ? key[Start.Length..^End.Length]
+        key.StartsWith(Prefix, StringComparison.Ordinal) && key.EndsWith(Suffix, StringComparison.Ordinal)
+            ? key[Prefix.Length..^Suffix.Length]
             : null;
 
     /// <summary>Reads the key's value from the Secret. An empty value counts as missing.</summary>

@@ -10,8 +10,8 @@ public static class CredentialKeys
     /// <summary>The password with which one of the operator's own users currently logs in.</summary>
     public static readonly CredentialKey<string> Login = new("ROLE-login", Lasts.WhileNeeded, Codecs.Text);
 
-    public static readonly CredentialKey<IReadOnlyList<ReplacementCount>> Replacements =
-        new("replacements", Lasts.WhileNeeded, Codecs.Lines(ReplacementCount.Parse, count => count.Line));
+    public static readonly CredentialKey<IReadOnlyList<RotationCount>> Rotations =
+        new("replacements", Lasts.WhileNeeded, Codecs.Lines(RotationCount.Parse, count => count.Line));
 
     public static readonly CredentialKey<IReadOnlyList<AclUser>> AclFile =
         new("users.acl", Lasts.WithObject, Codecs.Lines(AclUser.Parse, user => user.Line));
@@ -38,7 +38,7 @@ public static class CredentialKeys
     /// The IDs of the certificates, while two have different roots with the same subject. No single CA file suits both,
     /// so the scripts then detect which certificate a server presents.
     /// </summary>
-    public static readonly CredentialKey<IReadOnlyList<string>> Namesakes =
+    public static readonly CredentialKey<IReadOnlyList<string>> AmbiguousRoots =
         new("tls-namesakes", Lasts.WhileNeeded, Codecs.Lines<string>(line => line == "" ? null : line, id => id));
 
     public static readonly CredentialKey<ModuleStages> Modules = new(
@@ -51,11 +51,11 @@ public static class CredentialKeys
     public static readonly CredentialKey<WriteRecord> Writes = new("writes", Lasts.WithObject, WriteRecord.Codec);
 
     /// <summary>The client users with their write permissions, while the ACL file has them read-only.</summary>
-    public static readonly CredentialKey<IReadOnlyList<AclUser>> OpenUsers =
+    public static readonly CredentialKey<IReadOnlyList<AclUser>> WritableUsers =
         new("open-users", Lasts.WhileNeeded, AclFile.Codec);
 
     /// <summary>The rules that the default user gets once a read-only server has loaded its files.</summary>
-    public static readonly CredentialKey<string> AfterLoading =
+    public static readonly CredentialKey<string> RulesAfterLoading =
         new("default-after-loading", Lasts.WhileNeeded, Codecs.Text);
 
     public static CredentialKey<string> PasswordOf(string user) => Password.For(RoleOf(user));

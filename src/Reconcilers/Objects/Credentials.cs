@@ -28,20 +28,20 @@ public static class Credentials
     public const string FollowerUser = "slotwise-follower";
 
     /// <summary>The longest password in bytes. Servers disconnect a client that sends more before logging in.</summary>
-    public const int LongestPassword = 16 << 10;
+    public const int MaxPasswordLength = 16 << 10;
 
     /// <summary>The directive with the password that a replica sends to its master.</summary>
-    public const string MasterLoginDirective = "masterauth";
+    public const string MasterAuthDirective = "masterauth";
 
     /// <summary>The Secret key that holds the generated client password.</summary>
     public const string ClientPasswordKey = "password";
 
     /// <summary>The operator's permissions that the guards and handovers need, and earlier releases lack.</summary>
     public const string GuardRules =
-        $"+wait +client|kill +client|pause +client|list {Spared} +memory|purge +script|flush +cluster|links";
+        $"+wait +client|kill +client|pause +client|list {NoEvictRule} +memory|purge +script|flush +cluster|links";
 
     /// <summary>Lets a connection exempt itself from <c>maxmemory-clients</c>.</summary>
-    const string Spared = "+client|no-evict";
+    const string NoEvictRule = "+client|no-evict";
 
     /// <summary>
     /// The operator's permissions: exactly the commands that it sends. Data access is limited to what slot migration
@@ -52,7 +52,7 @@ public static class Credentials
         + "-cluster|addslots -cluster|count-failure-reports -cluster|delslots -cluster|flushslots -cluster|keyslot "
         + "-cluster|replicas -cluster|reset -cluster|saveconfig -cluster|slaves "
         + "+acl|list +acl|setuser +acl|deluser +acl|load +wait +role +client|kill "
-        + $"+client|pause +client|list {Spared} +memory|purge +script|flush "
+        + $"+client|pause +client|list {NoEvictRule} +memory|purge +script|flush "
         + "+function|list +function|dump +function|restore "
         + "+memory|usage +migrate +asking +dump +type +hgetall +lrange +smembers +zrange";
 
@@ -84,32 +84,32 @@ public static class Credentials
         "resetchannels -@all +info +cluster|info +latency|latest +latency|histogram +slowlog|len +client|setname";
 
     /// <summary>The gateway's permissions: only server discovery, as the gateway faces untrusted clients.</summary>
-    const string GatewayRules = $"resetchannels -@all +ping +cluster|nodes {Spared}";
+    const string GatewayRules = $"resetchannels -@all +ping +cluster|nodes {NoEvictRule}";
 
     const string BackupRules =
         $"%R~{FollowKeys.Report} resetchannels -@all +info +cluster|nodes +cluster|info +client|pause +client|unpause "
-        + $"+replconf +psync +hgetall {Spared}";
+        + $"+replconf +psync +hgetall {NoEvictRule}";
 
     /// <summary>The restore user's permissions. The commands after RESTORE build a large value in parts.</summary>
     const string RestoreRules =
         "~* resetchannels -@all +ping +info +cluster|nodes +cluster|info +config|get "
         + "+function|list +function|dump +function|load +function|delete +wait +restore "
         + "+exists +multi +exec +append +rpush +sadd +hset +zadd +strlen +llen +scard +hlen +zcard "
-        + $"+expire +pexpireat +persist +renamenx +unlink +scan {Spared}";
+        + $"+expire +pexpireat +persist +renamenx +unlink +scan {NoEvictRule}";
 
     /// <summary>The follower's permissions after a promotion: read all keys, and write only its own state.</summary>
     /// <remarks>The empty pattern is needed because * does not match a key with an empty name.</remarks>
     const string FollowerRules =
         $"%R~* %R~ ~{FollowKeys.Prefix}* resetchannels -@all +ping +info +time +multi +exec +cluster|nodes "
         + "+cluster|info +script|load +scan +randomkey +dump +pexpiretime +hgetall +memory|usage +unlink +hset +expire "
-        + Spared;
+        + NoEvictRule;
 
     /// <summary>The users that only some clusters have, with their rules, in the order of the ACL file.</summary>
     public static readonly IReadOnlyList<AclUser> OptionalUsers =
     [
         new(ExporterUser, "", ExporterRules), new(GatewaySettings.User, "", GatewayRules),
         new(BackupUser, "", BackupRules), new(RestoreUser, "", RestoreRules),
-        new(RestoreGrant.User, "", InPlaceRights.Reading), new(FollowerUser, "", FollowerRules),
+        new(RestoreGrant.User, "", InPlacePermissions.Reading), new(FollowerUser, "", FollowerRules),
         new(ArchiverUser, "", ArchiveUser.Rules),
     ];
 
@@ -124,50 +124,50 @@ public static class Credentials
     {
         (string User, string Password)[] always =
             [(OperatorUser, operatorPassword), (ReplicationUser, replicationPassword)];
-        var logins = always.Concat(optional).Select(login => new OwnLogin(login.User, login.Password, login.Password));
-        return BuildSecret(cluster, [.. logins], clients ?? ClientUsers.Open, certificates);
+        var logins = always.Concat(optional).Select(login => new SystemLogin(login.User, login.Password, login.Password));
+        return BuildSecret(cluster, [.. logins], clients ?? ClientUsers.Unrestricted, certificates);
     }
 
     /// <summary>Builds the credentials Secret from logins whose passwords may be in the middle of a rotation.</summary>
     public static V1Secret BuildSecret(
-        RedisCluster cluster, IReadOnlyList<OwnLogin> logins, ClientUsers clients, TlsFiles? certificates)
+        RedisCluster cluster, IReadOnlyList<SystemLogin> logins, ClientUsers clients, TlsFiles? certificates)
     {
         var own =
             from login in logins
             let more = login.User == FollowerUser ? FollowingRules(clients.Writes) : ""
-            select new AclUser(login.User, string.Join(' ', login.Accepted), RulesOf(login.User) + more);
-        var atStart = ClosedWrites.AtStart(cluster.Spec, clients).ToList();
+            select new AclUser(login.User, string.Join(' ', login.AcceptedHashes), RulesOf(login.User) + more);
+        var atStart = ReadOnlyAcl.UsersAtStartup(cluster.Spec, clients).ToList();
         AclUser[] users = [.. atStart.Take(1), .. WithModuleRules(own, clients.Modules), .. atStart.Skip(1)];
         var file = CredentialKeys.AclFile.Codec.Write(users);
-        var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.InUse)));
+        var inUse = string.Concat(logins.Select(login => ClientUsers.Hash(login.Current)));
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         CredentialKeys.AclFile.Write(data, users);
 
         // Include this in the stamp, as the ACL file does not show the default user's rules after loading.
-        var hidden = clients.Writes is { StartsHidden: true } ? HalfMark.Denial : "";
+        var hidden = clients.Writes is { StartsUnreadable: true } ? PartialRestoreMarker.DenyRules : "";
         CredentialKeys.Stamp.Write(data, ContentHash.Of(file + inUse + clients.Modules.Text + hidden));
         foreach (var login in logins)
         {
-            CredentialKeys.PasswordOf(login.User).Write(data, login.Wanted);
-            CredentialKeys.LoginOf(login.User).Write(data, login.InUse);
+            CredentialKeys.PasswordOf(login.User).Write(data, login.Desired);
+            CredentialKeys.LoginOf(login.User).Write(data, login.Current);
         }
 
         var counts = from login in logins
-                     where login.Replacements is not null
-                     select new ReplacementCount(login.User, login.Replacements!.Value);
-        CredentialKeys.Replacements.Write(data, [.. counts]);
+                     where login.Rotations is not null
+                     select new RotationCount(login.User, login.Rotations!.Value);
+        CredentialKeys.Rotations.Write(data, [.. counts]);
         CredentialKeys.OldLogins.Write(data, clients.OldLogins);
         CredentialKeys.Restore.Write(data, clients.RestoreResult);
         CredentialKeys.Writes.Write(data, clients.Writes);
         CredentialKeys.Modules.Write(data, clients.Modules);
-        if (clients.Writes is { StartsClosed: true })
+        if (clients.Writes is { StartsReadOnly: true })
         {
-            CredentialKeys.OpenUsers.Write(data, clients.Users);
+            CredentialKeys.WritableUsers.Write(data, clients.Users);
         }
 
-        if (atStart is [{ Rules: AclUser.SwitchedOff }, ..] && !clients.AwaitRestore)
+        if (atStart is [{ Rules: AclUser.DisabledRules }, ..] && !clients.AreAwaitingRestore)
         {
-            CredentialKeys.AfterLoading.Write(data, ClosedWrites.AfterLoading(clients));
+            CredentialKeys.RulesAfterLoading.Write(data, ReadOnlyAcl.RulesAfterLoading(clients));
         }
 
         foreach (var (name, text) in certificates?.ByName.AsEnumerable() ?? [])
@@ -185,14 +185,14 @@ public static class Credentials
 
     /// <summary>The user and password with which the operator connects; null while there is no Secret yet.</summary>
     public static RedisCredentials? ForOperator(V1Secret? secret) =>
-        InUse(secret, OperatorUser) is { } password ? new RedisCredentials(OperatorUser, password) : null;
+        CurrentPassword(secret, OperatorUser) is { } password ? new RedisCredentials(OperatorUser, password) : null;
 
     /// <summary>The user and password for replication; null while there is no Secret yet.</summary>
     public static RedisCredentials? ForReplication(V1Secret? secret) =>
-        InUse(secret, ReplicationUser) is { } password ? new RedisCredentials(ReplicationUser, password) : null;
+        CurrentPassword(secret, ReplicationUser) is { } password ? new RedisCredentials(ReplicationUser, password) : null;
 
     /// <summary>The password with which one of the operator's own users logs in; null where there is none.</summary>
-    public static string? InUse(V1Secret? secret, string user) => OwnLogin.Read(secret, user)?.InUse;
+    public static string? CurrentPassword(V1Secret? secret, string user) => SystemLogin.Read(secret, user)?.Current;
 
     /// <summary>Reads one value of any Secret; null if it is missing or empty.</summary>
     public static string? Read(V1Secret? secret, string key) =>
@@ -201,21 +201,21 @@ public static class Credentials
             : null;
 
     /// <summary>The operator and replication users, whose passwords and permissions the spec cannot set.</summary>
-    public static IReadOnlyList<AclUser> OwnUsers(string operatorPassword, string replicationPassword) =>
+    public static IReadOnlyList<AclUser> SystemUsers(string operatorPassword, string replicationPassword) =>
     [
         new(OperatorUser, ClientUsers.Hash(operatorPassword), OperatorRules),
         new(ReplicationUser, ClientUsers.Hash(replicationPassword), ReplicationRules),
     ];
 
     /// <summary>The operator and replication users, with the Secret's passwords; empty if one is missing.</summary>
-    public static IReadOnlyList<AclUser> OwnUsers(V1Secret? secret) =>
-        InUse(secret, OperatorUser) is { } operatorPassword
-        && InUse(secret, ReplicationUser) is { } replicationPassword
-            ? [.. WithModuleRules(OwnUsers(operatorPassword, replicationPassword), ModuleStages.Read(secret))]
+    public static IReadOnlyList<AclUser> SystemUsers(V1Secret? secret) =>
+        CurrentPassword(secret, OperatorUser) is { } operatorPassword
+        && CurrentPassword(secret, ReplicationUser) is { } replicationPassword
+            ? [.. WithModuleRules(SystemUsers(operatorPassword, replicationPassword), ModuleStages.Read(secret))]
             : [];
 
     /// <summary>Returns a list with one of the <see cref="OptionalUsers"/>; empty without a password.</summary>
-    public static IReadOnlyList<AclUser> Optional(string user, string? password) =>
+    public static IReadOnlyList<AclUser> OptionalUser(string user, string? password) =>
         password is null ? [] : [new(user, ClientUsers.Hash(password), RulesOf(user))];
 
     /// <summary>Builds the Secret with the generated password for applications.</summary>
@@ -236,7 +236,7 @@ public static class Credentials
     public static string FollowingRules(WriteRecord? record) =>
         record?.Stage == FollowStage.Following ? " ~* +@all -@admin -flushall -flushdb +config|get +client|kill" : "";
 
-    public static bool IsOwn(AclUser user) => OwnLogin.Users.Contains(user.Name);
+    public static bool IsSystemUser(AclUser user) => SystemLogin.Users.Contains(user.Name);
 
     static string RulesOf(string name) => name switch
     {

@@ -14,7 +14,7 @@ public static class ExporterSidecar
     public static bool IsIn(V1ObjectMeta? metadata) => PodAnnotations.Exporter.Read(metadata);
 
     /// <summary>How often the exporter's password had been rotated when a pod or template was created.</summary>
-    public static int ReplacementsOf(V1ObjectMeta? metadata) => PodAnnotations.ExporterPasswords.Read(metadata) ?? 0;
+    public static int RotationsOf(V1ObjectMeta? metadata) => PodAnnotations.ExporterRotations.Read(metadata) ?? 0;
 
     /// <summary>The exporter's container; null in a template that has none.</summary>
     public static V1Container? Of(V1PodTemplateSpec template) => IsIn(template.Metadata)
@@ -22,7 +22,7 @@ public static class ExporterSidecar
         : null;
 
     /// <summary>Returns the template with the exporter; unchanged if metrics are disabled.</summary>
-    internal static V1PodTemplateSpec AddTo(V1PodTemplateSpec template, RedisCluster cluster, int replacements)
+    internal static V1PodTemplateSpec AddTo(V1PodTemplateSpec template, RedisCluster cluster, int rotations)
     {
         if (cluster.Spec.Metrics is not { Enabled: true } metrics)
         {
@@ -33,7 +33,7 @@ public static class ExporterSidecar
             template.Metadata!.Annotations!.ToDictionary(), StringComparer.Ordinal);
         annotations[PodTemplates.EvictableVolumes] += $",{RedisClusterMetrics.VolumeName}";
         var metadata = (template.Metadata with { Annotations = annotations }).With(
-            PodAnnotations.Exporter.To(true), PodAnnotations.ExporterPasswords.To(replacements > 0 ? replacements : null));
+            PodAnnotations.Exporter.To(true), PodAnnotations.ExporterRotations.To(rotations > 0 ? rotations : null));
 
         var mount = new V1VolumeMount { Name = RedisClusterMetrics.VolumeName, MountPath = SocketDirectory };
         var volume = new V1Volume
@@ -109,10 +109,10 @@ public static class ExporterSidecar
     /// </summary>
     static V1ResourceRequirements DefaultResources(V1ResourceRequirements server) =>
         server.Limits?.ContainsKey("cpu") == true
-            ? new() { Requests = Amounts("100m", "128Mi"), Limits = Amounts("100m", "128Mi") }
-            : new() { Requests = Amounts("10m", "32Mi"), Limits = Amounts(cpu: null, "128Mi") };
+            ? new() { Requests = Quantities("100m", "128Mi"), Limits = Quantities("100m", "128Mi") }
+            : new() { Requests = Quantities("10m", "32Mi"), Limits = Quantities(cpu: null, "128Mi") };
 
-    static SortedDictionary<string, Quantity> Amounts(string? cpu, string memory)
+    static SortedDictionary<string, Quantity> Quantities(string? cpu, string memory)
     {
         var amounts = new SortedDictionary<string, Quantity>(StringComparer.Ordinal) { ["memory"] = new(memory) };
         if (cpu is not null)

@@ -10,7 +10,7 @@ public static class ExternalServices
     const int FirstListenPort = 10000;
 
     /// <summary>The route to any live server, for a client's first connection.</summary>
-    public static GatewayRoute FirstRoute { get; } = new(FirstListenPort);
+    public static GatewayRoute BootstrapRoute { get; } = new(FirstListenPort);
 
     /// <summary>
     /// Returns a pod's route. Its port is independent of the cluster's size, so scaling changes none.
@@ -22,23 +22,23 @@ public static class ExternalServices
     public static string NameOf(string cluster, GatewayRoute route) => $"{route.Pod ?? cluster}-external";
 
     /// <summary>Whether a Service is one of the external Services of <c>spec.access</c>.</summary>
-    public static bool IsOne(V1Service service) =>
+    public static bool IsExternal(V1Service service) =>
         service.Metadata.Labels?.ContainsKey(RedisClusterLabels.Gateway) == true;
 
     /// <summary>Replaces {pod} in the text with the name of the route's pod, or else of the cluster.</summary>
-    public static string Fill(string text, string cluster, GatewayRoute route) =>
+    public static string ExpandPodName(string text, string cluster, GatewayRoute route) =>
         text.Replace(RedisClusterAccess.PodPlaceholder, route.Pod ?? cluster, StringComparison.Ordinal);
 
     public static V1Service Build(RedisCluster cluster, GatewayRoute route)
     {
         var (name, access) = (cluster.Metadata.Name!, cluster.Spec.Access!);
-        var isBalanced = access.Type == AccessType.LoadBalancer;
-        var firstPort = isBalanced ? access.FirstLoadBalancerPort : null;
-        var firstNodePort = isBalanced && access.AllocateLoadBalancerNodePorts == false ? null : access.FirstNodePort;
+        var isLoadBalancer = access.Type == AccessType.LoadBalancer;
+        var firstPort = isLoadBalancer ? access.FirstLoadBalancerPort : null;
+        var firstNodePort = isLoadBalancer && access.AllocateLoadBalancerNodePorts == false ? null : access.FirstNodePort;
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in access.ServiceAnnotations?.AsEnumerable() ?? [])
         {
-            annotations[key] = Fill(value, name, route);
+            annotations[key] = ExpandPodName(value, name, route);
         }
 
         return new V1Service
@@ -51,11 +51,11 @@ public static class ExternalServices
 
                 // Many clouds reject a dual-stack load balancer, or need an annotation for it. The policy is always
                 // set, as a Service otherwise keeps its previous one.
-                IpFamilyPolicy = isBalanced ? "SingleStack" : "PreferDualStack",
+                IpFamilyPolicy = isLoadBalancer ? "SingleStack" : "PreferDualStack",
                 ExternalTrafficPolicy = (access.ExternalTrafficPolicy ?? TrafficPolicy.Cluster).ToString(),
-                LoadBalancerClass = isBalanced ? access.LoadBalancerClass : null,
-                AllocateLoadBalancerNodePorts = isBalanced ? access.AllocateLoadBalancerNodePorts : null,
-                LoadBalancerSourceRanges = isBalanced ? access.LoadBalancerSourceRanges : null,
+                LoadBalancerClass = isLoadBalancer ? access.LoadBalancerClass : null,
+                AllocateLoadBalancerNodePorts = isLoadBalancer ? access.AllocateLoadBalancerNodePorts : null,
+                LoadBalancerSourceRanges = isLoadBalancer ? access.LoadBalancerSourceRanges : null,
                 Selector = GatewayObjects.Selector(cluster),
                 Ports =
                 [

@@ -10,14 +10,14 @@ public static class Fence
     /// The <c>min-replicas-to-write</c> of a fenced master. It is not set in the shared redis.conf, nor on a replica,
     /// as a newly promoted master has no replica yet.
     /// </summary>
-    public const int Raised = 1;
+    public const int MinReplicas = 1;
 
-    /// <summary>The value of the <see cref="Periods"/> with fencing, in seconds.</summary>
+    /// <summary>The value of the <see cref="PeriodDirectives"/> with fencing, in seconds.</summary>
     public const string Period = "1";
     public const string DefaultPeriod = "10";
 
     /// <summary>The directives for the oldest allowed replica ACK and the master's ping interval, in seconds.</summary>
-    public static readonly IReadOnlyList<string> Periods = ["min-replicas-max-lag", "repl-ping-replica-period"];
+    public static readonly IReadOnlyList<string> PeriodDirectives = ["min-replicas-max-lag", "repl-ping-replica-period"];
 
     /// <summary>The allowance for the usual delays of a master's timer.</summary>
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(0.1);
@@ -26,19 +26,19 @@ public static class Fence
     /// The longest time from a replica's last ACK to the last write that an unsaturated master accepts. A master
     /// compares whole seconds, so a lag of 1 lasts up to 2 s, and it counts its replicas once a second.
     /// </summary>
-    public static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3) + Margin;
+    public static readonly TimeSpan StopsWritesWithin = TimeSpan.FromSeconds(3) + Margin;
 
     /// <summary>The time until writes stop on a master whose latency is unmeasured. Allows 300 ms commands.</summary>
-    public static readonly TimeSpan ClosesUnmeasuredWithin = ClosesWithin + TimeSpan.FromSeconds(3.6);
+    public static readonly TimeSpan StopsUnmeasuredWithin = StopsWritesWithin + TimeSpan.FromSeconds(3.6);
 
     /// <summary>
     /// Whether a master counts connections besides its own replicas, such as a backup. Duplicates are ignored, as after
     /// a partition a master also lists a replica's dead link.
     /// </summary>
-    public static bool HasStrangers(RedisInfo master, int replicas) =>
-        master.Readers > 0 || master.Replicas.DistinctBy(link => (link.Ip, link.Port)).Count() > replicas;
+    public static bool HasForeignReplicas(RedisInfo master, int replicas) =>
+        master.StreamReaders > 0 || master.Replicas.DistinctBy(link => (link.Ip, link.Port)).Count() > replicas;
 
     /// <summary>Whether a server has the directives on which the fence's timing depends.</summary>
     public static bool IsPrepared(IReadOnlyDictionary<string, string> directives) =>
-        Periods.All(name => directives.GetValueOrDefault(name) == Period);
+        PeriodDirectives.All(name => directives.GetValueOrDefault(name) == Period);
 }

@@ -21,7 +21,7 @@ public static class FollowerObjects
     public const string BindingDirectory = "/etc/slotwise/binding";
 
     /// <summary>The hint for a failing pod whose spec has fields that an image of release 3 would misread.</summary>
-    public const string NeedsNewerImage =
+    public const string NewerImageHint =
         "an image of an earlier release knows neither URLs nor database and keys: remove or update spec.follow.image";
 
     const string Application = "redis-follower";
@@ -95,7 +95,7 @@ public static class FollowerObjects
             Name = JobObjects.Container,
             Image = image,
             Args = ["follower", .. arguments],
-            Env = [JobObjects.Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.FollowTask))],
+            Env = [JobObjects.EnvVar(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.FollowTask))],
             Resources = task.Follow.Resources ?? JobObjects.Resources("250m", "256Mi"),
         };
         var pod = JobObjects.BuildPod(cluster.Spec, container, [.. VolumesOf(task)], user: null) with
@@ -103,7 +103,7 @@ public static class FollowerObjects
             PriorityClassName = cluster.Spec.Scheduling.PriorityClassName,
             Tolerations = [.. cluster.Spec.Scheduling.Tolerations ?? [], LostNodeToleration],
         };
-        return PodAdditions.Apply(cluster.Spec, task.Follow, labels, pod);
+        return PodOverrides.Apply(cluster.Spec, task.Follow, labels, pod);
     }
 
     static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(FollowTask task)
@@ -123,7 +123,7 @@ public static class FollowerObjects
         {
             yield return key is null
                 ? (path, new() { Name = Path.GetFileName(path), Secret = new(secret, null, true) })
-                : JobObjects.FileOf(path, secret!, key);
+                : JobObjects.SecretFileVolume(path, secret!, key);
         }
     }
 }

@@ -17,7 +17,7 @@ public static class GatewayObjects
     /// seconds. Load balancers depend on their health checks, and clients of a node-local port on their next topology
     /// refresh.
     /// </summary>
-    public static int SwitchSeconds(RedisClusterAccess access) =>
+    public static int TrafficSwitchSeconds(RedisClusterAccess access) =>
         access is { Type: AccessType.LoadBalancer } or { ExternalTrafficPolicy: TrafficPolicy.Local } ? 60 : 3;
 
     /// <summary>
@@ -68,7 +68,7 @@ public static class GatewayObjects
             Spec = new V1DeploymentSpec
             {
                 Replicas = gateway.Replicas,
-                MinReadySeconds = SwitchSeconds(cluster.Spec.Access),
+                MinReadySeconds = TrafficSwitchSeconds(cluster.Spec.Access),
                 RevisionHistoryLimit = 2,
 
                 // A pod is deleted only once its successor is ready, so a bad image causes no outage.
@@ -104,7 +104,7 @@ public static class GatewayObjects
         {
             AutomountServiceAccountToken = false,
             EnableServiceLinks = false,
-            TerminationGracePeriodSeconds = SwitchSeconds(spec.Access!) + DrainSeconds,
+            TerminationGracePeriodSeconds = TrafficSwitchSeconds(spec.Access!) + DrainSeconds,
             ImagePullSecrets = spec.ImagePullSecrets.Count == 0
                 ? null
                 : [.. spec.ImagePullSecrets.Select(secret => new V1LocalObjectReference { Name = secret.Name })],
@@ -116,7 +116,7 @@ public static class GatewayObjects
             NodeSelector = spec.Scheduling.NodeSelector,
             Tolerations = spec.Scheduling.Tolerations,
             PriorityClassName = spec.Scheduling.PriorityClassName,
-            Affinity = Placement.BuildGatewayAffinity(cluster),
+            Affinity = PodAffinities.BuildGatewayAffinity(cluster),
             Containers = [BuildContainer(spec.Access!, gateway, image)],
             Volumes = [new V1Volume { Name = SettingsVolume, Secret = settings }],
         };
@@ -126,7 +126,7 @@ public static class GatewayObjects
     {
         Name = Container,
         Image = image,
-        Args = ["gateway", string.Create(CultureInfo.InvariantCulture, $"--shutdown-delay={SwitchSeconds(access)}")],
+        Args = ["gateway", string.Create(CultureInfo.InvariantCulture, $"--shutdown-delay={TrafficSwitchSeconds(access)}")],
         TerminationMessagePolicy = "FallbackToLogsOnError",
         Resources = gateway.Resources ?? new V1ResourceRequirements
         {

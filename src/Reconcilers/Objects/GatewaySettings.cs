@@ -32,10 +32,10 @@ public sealed record GatewaySettings(
     public const int HealthPort = 8081;
 
     /// <summary>
-    /// A plaintext probe that the gateway answers itself with <see cref="AnswerOf"/>, instead of proxying the
+    /// A plaintext probe that the gateway answers itself with <see cref="ProbeReplyOf"/>, instead of proxying the
     /// connection. The operator uses it to learn where an address leads without sending a password there.
     /// </summary>
-    public const string Question = "SLOTWISE ROUTE\r\n";
+    public const string ProbeRequest = "SLOTWISE ROUTE\r\n";
 
     const int HashLength = 16;
 
@@ -57,10 +57,10 @@ public sealed record GatewaySettings(
         Convert.ToHexStringLower(SHA256.HashData(json))[..HashLength];
 
     /// <summary>Returns a hash that identifies a route across all clusters without revealing any name.</summary>
-    public string MarkOf(GatewayRoute route) => StampOf(Encoding.UTF8.GetBytes($"{ClusterUid}/{route.Pod}"));
+    public string RouteIdOf(GatewayRoute route) => StampOf(Encoding.UTF8.GetBytes($"{ClusterUid}/{route.Pod}"));
 
-    /// <summary>Returns the reply to <see cref="Question"/> from a gateway whose settings have this hash.</summary>
-    public string AnswerOf(GatewayRoute route, string stamp) => $"+slotwise {MarkOf(route)} {stamp}\r\n";
+    /// <summary>Returns the reply to <see cref="ProbeRequest"/> from a gateway whose settings have this hash.</summary>
+    public string ProbeReplyOf(GatewayRoute route, string stamp) => $"+slotwise {RouteIdOf(route)} {stamp}\r\n";
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, GatewayJson.Default.GatewaySettings);
 

@@ -10,29 +10,29 @@ public static class HandoverLimits
     /// The most bytes that a replica may lag before a planned handover. The master pauses clients until the replica has
     /// caught up.
     /// </summary>
-    public const long PlannedLag = 1 << 20;
+    public const long MaxPlannedLag = 1 << 20;
 
     /// <summary>
     /// The most bytes that a replica may lag if its master is terminating anyway, or to count as ready. Waiting for a
     /// smaller lag could lose the writes that the replica lacks.
     /// </summary>
-    public const long FinalLag = 16 << 20;
+    public const long MaxFinalLag = 16 << 20;
 
     /// <summary>
     /// The multiple of cluster-node-timeout for which masters refuse a second vote about the same master (failover auth
     /// in cluster.c). A handover that is requested earlier fails, and clients wait five seconds for nothing.
     /// </summary>
-    public const int VoterMemory = 2;
+    public const int VoterCooldownFactor = 2;
 
     /// <summary>
     /// The multiple of cluster-node-timeout for which a server keeps the votes of its last election. In another
     /// failover within that time, it could promote itself with the old votes, and the shard would briefly have two
     /// masters.
     /// </summary>
-    public const int CandidateMemory = 4;
+    public const int CandidateCooldownFactor = 4;
 
     /// <summary>The time after which a server aborts a manual failover (CLUSTER_MF_TIMEOUT).</summary>
-    public static readonly TimeSpan Duration = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Seconds that a master waits at its shutdown for replicas to catch up (shutdown-timeout).</summary>
     public const int ShutdownSeconds = 15;
@@ -47,7 +47,7 @@ public static class HandoverLimits
     /// The seconds for which DNS may cache that a name does not exist: the 30 that are common for CoreDNS, plus a
     /// margin.
     /// </summary>
-    public const int NameMemorySeconds = 35;
+    public const int NegativeDnsCacheSeconds = 35;
 
     /// <summary>
     /// The <c>proc-title-template</c> by which the operator signals to the preStop hook that the pod will not be
@@ -57,12 +57,12 @@ public static class HandoverLimits
 
     /// <summary>The limits as shell variables, for shard.sh.</summary>
     public static string Script { get; } = string.Create(CultureInfo.InvariantCulture, $"""
-        max_lag={FinalLag}
-        voter_memory={VoterMemory}
-        candidate_memory={CandidateMemory}
-        failover_seconds={Duration.TotalSeconds}
+        max_lag={MaxFinalLag}
+        voter_memory={VoterCooldownFactor}
+        candidate_memory={CandidateCooldownFactor}
+        failover_seconds={Timeout.TotalSeconds}
         reserved_seconds={ReservedSeconds}
         busy_seconds={BusySeconds}
-        name_memory={NameMemorySeconds}
+        name_memory={NegativeDnsCacheSeconds}
         """);
 }

@@ -18,10 +18,10 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
     /// Used instead of <see cref="Keep"/>, so that an image unaware of pinned backups deletes nothing.
     /// </summary>
     [JsonPropertyName("keepBesidePins")]
-    public BackupsToKeep? KeepBesidePins { get; init; }
+    public BackupsToKeep? KeepUnpinned { get; init; }
 
     [JsonPropertyName("spare")]
-    public BackupsToSpare? Spare { get; init; }
+    public RetentionExemptions? Exemptions { get; init; }
 
     public bool IsPinned { get; init; }
 
@@ -72,7 +72,7 @@ public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? 
 }
 
 /// <summary>The input to retention besides its limits: IDs of backups, and the time of the last loss of keys.</summary>
-public sealed record BackupsToSpare(
+public sealed record RetentionExemptions(
     IReadOnlyList<string> Pinned,
     IReadOnlyList<string> Unpinned,
     IReadOnlyList<string> Released,
@@ -91,7 +91,7 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
 
     /// <summary>The name of a field in use that an image of commit f3a98a99 would ignore; null if none.</summary>
     [JsonIgnore]
-    public string? NewField =>
+    public string? FieldNeedingNewImage =>
         Time is not null ? "restoreFrom.time"
         : Database is not null ? "restoreFrom.database"
         : Keys is [_, ..] ? "restoreFrom.keys"
@@ -122,7 +122,7 @@ public sealed record JobReport(string Reason, string Message)
     public static readonly Codec<JobReport> Codec = new(Parse, report => report.ToJson());
 
     public static readonly Annotation<JobReport> Annotation =
-        new("slotwise.dev/result", Carrier.RedisBackup, Lasts.WithObject, Codec);
+        new("slotwise.dev/result", StoredOn.RedisBackup, Lasts.WithObject, Codec);
 
     /// <summary>Whether the failure may be transient, so that the Job's next pod may succeed.</summary>
     [JsonPropertyName("mayPass")]
@@ -138,14 +138,14 @@ public sealed record JobReport(string Reason, string Message)
 
     /// <summary>For a restore: a warning that an earlier backup has many more keys.</summary>
     [JsonPropertyName("fuller")]
-    public string? Fuller { get; init; }
+    public string? LargerBackup { get; init; }
 
     /// <summary>For a restore: a warning that the store has newer writes than the restored keys.</summary>
     public string? NewerHistory { get; init; }
 
     /// <summary>For a restore: whether an ID or time was specified. The spec may have changed since.</summary>
     [JsonPropertyName("wasNamed")]
-    public bool? WasNamed { get; init; }
+    public bool? WasExplicit { get; init; }
 
     /// <summary>For a restore from a specified ID or time: a warning about the writes of a later cluster.</summary>
     public string? SuccessorWrites { get; init; }
@@ -195,35 +195,35 @@ public sealed record StoredBackup(
 public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyList<string> Older)
 {
     /// <summary>The most backups that are listed by ID, as a Job's report is limited to 4 KiB.</summary>
-    const int MostNamed = 8;
-    const int MostPrints = 150;
+    const int MaxIds = 8;
+    const int MaxHashes = 150;
 
     /// <summary>Short hashes of the older backups whose IDs do not fit into the report.</summary>
     [JsonPropertyName("prints")]
-    public string? Prints { get; init; }
+    public string? OlderHashes { get; init; }
 
     public IReadOnlyList<HeldBackup>? Held { get; init; }
 
     /// <summary>Builds the record. If even the hashes do not fit, it reports no backup as deleted.</summary>
     public static KeptBackups Of(string series, DateTimeOffset since, IReadOnlyList<string> older) =>
-        older.Count > MostNamed + MostPrints ? new(series, default, [])
-        : new(series, since, [.. older.TakeLast(MostNamed)])
+        older.Count > MaxIds + MaxHashes ? new(series, default, [])
+        : new(series, since, [.. older.TakeLast(MaxIds)])
         {
-            Prints = string.Join(' ', older.SkipLast(MostNamed).Select(PrintOf)),
+            OlderHashes = string.Join(' ', older.SkipLast(MaxIds).Select(ShortHashOf)),
         };
 
-    public static string SeriesOf(string identity, BackupStore store) =>
-        ContentHash.Of($"{identity} {StoreSeries.TextOf(store)}");
+    public static string SeriesIdOf(string identity, BackupStore store) =>
+        ContentHash.Of($"{identity} {StoreFingerprint.TextOf(store)}");
 
     /// <summary>Whether retention has deleted the backup: it is of this series, but is not among those kept.</summary>
-    public bool Lack(StoredBackup backup) =>
+    public bool Excludes(StoredBackup backup) =>
         backup.TakenAt < Since && !Older.Contains(backup.Id) && IsInSeries(backup) && !IsListedByHash(backup);
 
-    bool IsInSeries(StoredBackup backup) => Series == SeriesOf(backup.Identity, backup.Store);
+    bool IsInSeries(StoredBackup backup) => Series == SeriesIdOf(backup.Identity, backup.Store);
 
-    bool IsListedByHash(StoredBackup backup) => Prints?.Contains(PrintOf(backup.Id), StringComparison.Ordinal) == true;
+    bool IsListedByHash(StoredBackup backup) => OlderHashes?.Contains(ShortHashOf(backup.Id), StringComparison.Ordinal) == true;
 
-    static string PrintOf(string id) => ContentHash.Of(id)[..6];
+    static string ShortHashOf(string id) => ContentHash.Of(id)[..6];
 }
 
 /// <summary>A backup that retention holds, as it is the last before a loss or a sharp drop in keys.</summary>

@@ -19,7 +19,7 @@ public static class JobObjects
     public const string InPlaceOption = "--in-place";
 
     /// <summary>An option that makes an image fail if it would delete the keys of <c>spec.except</c>.</summary>
-    public const string SparingOption = "--needs-a-newer-job-image-for-except";
+    public const string ExceptOption = "--needs-a-newer-job-image-for-except";
 
     /// <summary>The user ID of the operator's image.</summary>
     internal const int UserId = 1654;
@@ -43,9 +43,9 @@ public static class JobObjects
             : task.InPlace is not null ? InPlaceName(task.Cluster)
             : RestoreName(task.Cluster, task.HasLoader);
         var pod = BuildPod(cluster, name, task, settings, VolumesOf(task), isOpenShift ? null : UserId);
-        var undisturbed = settings with { PodAnnotations = JobEvictions.Discourage(settings.PodAnnotations) };
+        var undisturbed = settings with { PodAnnotations = JobEvictions.WithDoNotEvict(settings.PodAnnotations) };
         var template =
-            StoreAffinity.ForJob(PodAdditions.Apply(cluster.Spec, undisturbed, labels, pod), task, cluster.Spec);
+            StoreAffinity.ForJob(PodOverrides.Apply(cluster.Spec, undisturbed, labels, pod), task, cluster.Spec);
         var controller = ClusterMetadata.Owner(cluster) with
         {
             Kind = owner.Kind,
@@ -62,7 +62,7 @@ public static class JobObjects
                 Labels = labels,
                 OwnerReferences = [controller],
             }.WithCommon(cluster.Spec),
-            Spec = new V1JobSpec(template, BackoffLimit: 4, TimeSpan.SecondsPerDay, JobEvictions.AreNoFailures),
+            Spec = new V1JobSpec(template, BackoffLimit: 4, TimeSpan.SecondsPerDay, JobEvictions.IgnoreDisruptions),
         };
     }
 
@@ -70,7 +70,7 @@ public static class JobObjects
     /// Builds a pod for the CLI that accesses a store exactly as a Job does, without Redis passwords.
     /// </summary>
     /// <param name="spec">Null if the cluster has been deleted.</param>
-    public static V1Pod BuildRelay(
+    public static V1Pod BuildRelayPod(
         RedisClusterSpec? spec, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
     {
         var pod = BuildPod(
@@ -78,24 +78,24 @@ public static class JobObjects
             BuildContainer(task, settings, shards: 0) with { Args = arguments },
             [.. VolumesOf(task).Where(one => one.Volume.Name is "store" or "roots")],
             isOpenShift ? null : UserId);
-        return BuildForTerminal(spec, task, settings, pod);
+        return BuildCliPod(spec, task, settings, pod);
     }
 
     /// <summary>Builds a pod for the CLI that replays exactly as a restore does, without Redis passwords.</summary>
-    public static V1Pod BuildCheck(
+    public static V1Pod BuildVerifyPod(
         RedisCluster cluster, string name, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
     {
         var volumes = VolumesOf(task).Where(one => one.Path != SecretDirectory);
         var pod = BuildPod(cluster, name, task, settings, volumes, isOpenShift ? null : UserId);
         pod = pod with { Containers = [pod.Containers[0] with { Args = arguments }, .. pod.Containers.Skip(1)] };
-        return BuildForTerminal(cluster.Spec, task, settings, pod with { TerminationGracePeriodSeconds = 1 });
+        return BuildCliPod(cluster.Spec, task, settings, pod with { TerminationGracePeriodSeconds = 1 });
     }
 
-    static V1Pod BuildForTerminal(RedisClusterSpec? spec, JobTask task, JobSettings settings, V1PodSpec pod)
+    static V1Pod BuildCliPod(RedisClusterSpec? spec, JobTask task, JobSettings settings, V1PodSpec pod)
     {
         var labels = LabelsOf(task, settings);
         labels[RedisClusterLabels.Relay] = "true";
-        var template = StoreAffinity.ForJob(PodAdditions.Apply(spec, settings, labels, pod), task, spec);
+        var template = StoreAffinity.ForJob(PodOverrides.Apply(spec, settings, labels, pod), task, spec);
         return new V1Pod
         {
             Metadata = template.Metadata! with { NamespaceProperty = task.Namespace },
@@ -165,7 +165,7 @@ public static class JobObjects
             RestartPolicy = "Never",
             ServiceAccountName = settings.ServiceAccountName,
             Containers =
-                task.HasLoader ? [main, LoaderObjects.BuildBeside(main, cluster.Spec, task, settings)] : [main],
+                task.HasLoader ? [main, LoaderObjects.BuildSidecar(main, cluster.Spec, task, settings)] : [main],
         };
         return task.HasLoader ? ReplayResources.AddScratch(pod, cluster.Spec, settings, name) : pod;
     }
@@ -191,16 +191,16 @@ public static class JobObjects
     {
         Name = Container,
         Image = settings.Image,
-        Args = task.InPlace is { Except: [_, ..] } ? ["job", InPlaceOption, SparingOption]
+        Args = task.InPlace is { Except: [_, ..] } ? ["job", InPlaceOption, ExceptOption]
             : task.InPlace is not null ? ["job", InPlaceOption]
-            : FindNewField(task) is { } field ? ["job", $"{NewerImageOption}={field}"]
+            : FindFieldNeedingNewImage(task) is { } field ? ["job", $"{NewerImageOption}={field}"]
             : ["job"],
-        Env = [Text(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)), .. Logins(task)],
+        Env = [EnvVar(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)), .. CredentialVariables(task)],
         Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
     };
 
     /// <summary>Returns a field that the task needs and an image of commit f3a98a99 lacks; null if none.</summary>
-    static string? FindNewField(JobTask task) => task switch
+    static string? FindFieldNeedingNewImage(JobTask task) => task switch
     {
         { Source: null, Store.S3.KmsKeyId: not null } => "s3.kmsKeyId",
         { Source: null, Store.S3.ServerSideEncryption: not null } => "s3.serverSideEncryption",
@@ -211,14 +211,14 @@ public static class JobObjects
             when (keys.AccessKeyIdKey ?? keys.SecretAccessKeyKey ?? keys.SessionTokenKey) is not null =>
             "s3.credentialsSecret",
         { Source: null, Store.Azure.CredentialsSecret.ConnectionStringKey: not null } => "azure.credentialsSecret",
-        _ => task.Source?.NewField,
+        _ => task.Source?.FieldNeedingNewImage,
     };
 
     internal static IEnumerable<(string Path, V1Volume Volume)> VolumesOf(JobTask task)
     {
         yield return (SecretDirectory, new() { Name = "job", Secret = new(JobSecret.NameOf(task.Cluster)) });
-        var ofUndo = task.InPlace?.UndoStore is { } undo ? VolumesOf(undo, StoreMount.ForUndo(task)) : [];
-        foreach (var volume in VolumesOf(task.Store, StoreMount.First).UnionBy(ofUndo, one => one.Path))
+        var undoVolumes = task.InPlace?.UndoStore is { } undo ? VolumesOf(undo, StoreMount.ForUndo(task)) : [];
+        foreach (var volume in VolumesOf(task.Store, StoreMount.Primary).UnionBy(undoVolumes, one => one.Path))
         {
             yield return volume;
         }
@@ -239,12 +239,12 @@ public static class JobObjects
 
         if (store.EncryptionSecret is { } key)
         {
-            yield return FileOf(mount.KeyFile, key.Name, key.Key);
+            yield return SecretFileVolume(mount.KeyFile, key.Name, key.Key);
         }
 
         if (store.S3?.CaSecret is { } roots)
         {
-            yield return FileOf(mount.RootsFile, roots.Name, ServerCertificate.AuthoritiesKey);
+            yield return SecretFileVolume(mount.RootsFile, roots.Name, ServerCertificate.AuthoritiesKey);
         }
     }
 
@@ -252,18 +252,18 @@ public static class JobObjects
     /// Mounts one key of a Secret as a file. The volume is optional, as a pod with a missing Secret only shows
     /// ContainerCreating, whereas the Job reports the cause.
     /// </summary>
-    internal static (string, V1Volume) FileOf(string path, string secret, string key)
+    internal static (string, V1Volume) SecretFileVolume(string path, string secret, string key)
     {
         var parts = path.Split('/');
         var items = new[] { new V1KeyToPath { Key = key, Path = Path.GetFileName(path) } };
         return (string.Join('/', parts[..^1]), new() { Name = parts[^2], Secret = new(secret, null, true, items) });
     }
 
-    static IEnumerable<V1EnvVar> Logins(JobTask task) => Logins(task.Store).Concat(
-        from login in task.InPlace?.UndoStore is { } undo ? Logins(undo) : []
+    static IEnumerable<V1EnvVar> CredentialVariables(JobTask task) => CredentialVariables(task.Store).Concat(
+        from login in task.InPlace?.UndoStore is { } undo ? CredentialVariables(undo) : []
         select login with { Name = StoreMount.ForUndo(task).Prefix + login.Name });
 
-    public static IEnumerable<V1EnvVar> Logins(BackupStore store)
+    public static IEnumerable<V1EnvVar> CredentialVariables(BackupStore store)
     {
         if (store.S3?.CredentialsSecret is { } s3)
         {
@@ -284,7 +284,7 @@ public static class JobObjects
         };
     }
 
-    internal static V1EnvVar Text(string name, string value) => new() { Name = name, Value = Escape(value) };
+    internal static V1EnvVar EnvVar(string name, string value) => new() { Name = name, Value = Escape(value) };
 
     /// <summary>Escapes $, as Kubernetes expands $(NAME) in environment variables and arguments.</summary>
     internal static string Escape(string text) => text.Replace("$", "$$", StringComparison.Ordinal);

@@ -15,7 +15,7 @@ public static class LoaderObjects
     {
         var spec = cluster.Spec;
         var shards = Math.Max(spec.Shards, cluster.Status?.ShardCount ?? 0);
-        var container = Fill(new() { Name = Container }, spec, RedisConfig.MemoryLimit(spec.Resources) * shards);
+        var container = Configure(new() { Name = Container }, spec, RedisConfig.MemoryLimit(spec.Resources) * shards);
         var volume = new V1Volume { Name = Container, EmptyDir = new() };
         var pod = JobObjects.BuildPod(
             spec, container, [(JobObjects.LoaderDirectory, volume)], isOpenShift ? null : UserId);
@@ -43,18 +43,18 @@ public static class LoaderObjects
     /// <summary>
     /// Builds a Job's loader container. One archived shard may be as large as the entire new cluster.
     /// </summary>
-    internal static V1Container BuildBeside(V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)
+    internal static V1Container BuildSidecar(V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)
     {
         var memory = task is { Source.Time: not null, InPlace: null }
             ? RedisConfig.MemoryLimit(settings.Resources) ?? RedisConfig.MemoryLimit(spec.Resources) * spec.Shards
             : RedisConfig.MemoryLimit(main.Resources);
-        return Fill(main, spec, memory) with
+        return Configure(main, spec, memory) with
         {
             VolumeMounts = [.. main.VolumeMounts!.Where(mount => mount.MountPath == JobObjects.LoaderDirectory)],
         };
     }
 
-    static V1Container Fill(V1Container container, RedisClusterSpec spec, decimal? memory)
+    static V1Container Configure(V1Container container, RedisClusterSpec spec, decimal? memory)
     {
         using var script = new StreamReader(typeof(LoaderObjects).Assembly.GetManifestResourceStream("loader.sh")!);
         return container with
@@ -64,7 +64,7 @@ public static class LoaderObjects
             ImagePullPolicy = spec.ImagePullPolicy?.ToString(),
             Command = ["sh", "-c"],
             Args = [JobObjects.Escape(script.ReadToEnd())],
-            Env = [JobObjects.Text(ModuleLines.Variable, ModuleLines.Of(spec.Modules))],
+            Env = [JobObjects.EnvVar(ModuleVariable.Name, ModuleVariable.Of(spec.Modules))],
             Resources = memory > RedisConfig.MemoryLimit(spec.Resources)
                 ? RaiseLimit(spec.Resources!, (long)memory)
                 : spec.Resources,

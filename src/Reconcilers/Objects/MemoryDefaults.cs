@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The directives that keep forks short, and buffers within a server's memory limit.</summary>
 public static class MemoryDefaults
 {
-    public const string Clients = "maxmemory-clients";
+    public const string ClientsDirective = "maxmemory-clients";
 
     /// <summary>
     /// Configures jemalloc in shard.sh, which also reaches existing pods at their next server start. By default
@@ -22,10 +22,10 @@ public static class MemoryDefaults
     const string DisklessLoad = "repl-diskless-load";
 
     public static readonly IReadOnlyList<string> Names =
-        [Clients, OutputBufferLimits.Directive, Compression, DisklessLoad];
+        [ClientsDirective, OutputBufferLimits.Directive, Compression, DisklessLoad];
 
     /// <summary>The lowest <c>maxmemory-clients</c> that the operator sets, in bytes.</summary>
-    public const long LeastForClients = 16 << 20;
+    public const long MinClientLimit = 16 << 20;
 
     /// <summary>A safety margin, as the allocator does not reuse all pages of a disconnected client.</summary>
     const long ClientMargin = 32 << 20;
@@ -42,12 +42,12 @@ public static class MemoryDefaults
     public static IEnumerable<(string Name, string Value)> Of(RedisClusterSpec spec, decimal? memory)
     {
         var maxMemory = RedisConfig.MaxMemory(spec, memory);
-        var given = RedisConfig.GivenMaxMemory(spec);
-        yield return (Clients, memory is { } limit
-            ? $"{ForClientsAtStart(new MemoryLevels((long)limit, given ?? maxMemory!.Value)) >> 20}mb"
+        var given = RedisConfig.SpecMaxMemory(spec);
+        yield return (ClientsDirective, memory is { } limit
+            ? $"{InitialClientLimit(new MemoryLevels((long)limit, given ?? maxMemory!.Value)) >> 20}mb"
             : "50%");
 
-        var limits = OutputBufferLimits.Complete($"replica {ReplicaLimits(spec, memory)}");
+        var limits = OutputBufferLimits.WithDefaults($"replica {ReplicaLimits(spec, memory)}");
         yield return (OutputBufferLimits.Directive, limits);
 
         // Compression takes two thirds of a fork's time, but a small volume may be sized for compressed files.
@@ -67,11 +67,11 @@ public static class MemoryDefaults
     /// Returns the bytes that client buffers may use on a full server. They need new pages, so they must fit the
     /// headroom. They also count towards maxmemory, and must not evict more than half of the keys.
     /// </summary>
-    public static long ForClients(MemoryLevels levels) =>
-        Math.Max(LeastForClients, Math.Min(new ContainerMemory(levels.Full, levels.Limit).Room, levels.MaxMemory / 2));
+    public static long ClientLimit(MemoryLevels levels) =>
+        Math.Max(MinClientLimit, Math.Min(new ContainerMemory(levels.FullUsage, levels.Limit).Headroom, levels.MaxMemory / 2));
 
     /// <summary>Returns the part of a container's free bytes that client buffers may use.</summary>
-    public static long LessClientMargin(long free) => free - Math.Min(ClientMargin, free * 2 / 5);
+    public static long SubtractClientMargin(long free) => free - Math.Min(ClientMargin, free * 2 / 5);
 
     /// <summary>
     /// Returns Redis' default for a directive that <see cref="Of"/> may omit. The default is not written to redis.conf:
@@ -97,9 +97,9 @@ public static class MemoryDefaults
     /// <summary>
     /// Returns <c>maxmemory-clients</c> until the guard adjusts it. It must be safe on a full server.
     /// </summary>
-    static long ForClientsAtStart(MemoryLevels levels)
+    static long InitialClientLimit(MemoryLevels levels)
     {
-        var safe = LessClientMargin(new ContainerMemory(levels.Full, levels.Limit).Room);
-        return Math.Clamp(safe, LeastForClients, ForClients(levels));
+        var safe = SubtractClientMargin(new ContainerMemory(levels.FullUsage, levels.Limit).Headroom);
+        return Math.Clamp(safe, MinClientLimit, ClientLimit(levels));
     }
 }

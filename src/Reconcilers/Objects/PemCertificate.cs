@@ -13,16 +13,16 @@ namespace Slotwise.Reconcilers.Objects;
 sealed record PemCertificate(string Text, string Subject, string Issuer)
 {
     /// <summary>The most issuers to consider: more than any real chain has, including renewed issuers.</summary>
-    const int MostIssuers = 32;
+    const int MaxIssuers = 32;
 
     static readonly Asn1Tag TagZero = new(TagClass.ContextSpecific, 0, isConstructed: true);
-    static readonly ConditionalWeakTable<string, List<PemCertificate>> Known = [];
+    static readonly ConditionalWeakTable<string, List<PemCertificate>> Cache = [];
 
     public bool IsRoot => IsIssuedBy(this);
 
     /// <summary>The certificates of a file, without those that cannot be read.</summary>
-    public static IReadOnlyList<PemCertificate> AllOf(string text) =>
-        Known.GetValue(text, file => Read(PemFile.Read(file), out _));
+    public static IReadOnlyList<PemCertificate> ParseAll(string text) =>
+        Cache.GetValue(text, file => Read(PemFile.Read(file), out _));
 
     /// <param name="damaged">The 1-based position of the first unreadable certificate; null if there is none.</param>
     public static List<PemCertificate> Read(PemFile file, out int? damaged)
@@ -59,7 +59,7 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
         for (var next = -1; next < found.Count; next++)
         {
             var issuers = candidates.Where((next < 0 ? this : found[next]).IsIssuedBy).Except(found);
-            found.AddRange([.. issuers.Take(MostIssuers - found.Count)]);
+            found.AddRange([.. issuers.Take(MaxIssuers - found.Count)]);
         }
 
         return found;
@@ -98,7 +98,7 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
             for (var uses = trust.PeekTag() == TagZero ? trust.Clone().ReadSequence(TagZero) : null;
                 uses is { HasData: true };)
             {
-                if (uses.ReadObjectIdentifier() is ChainRules.ServerUse or ChainRules.ClientUse or ChainRules.AnyUse)
+                if (uses.ReadObjectIdentifier() is ChainRules.ServerAuthOid or ChainRules.ClientAuthOid or ChainRules.AnyUsageOid)
                 {
                     return true;
                 }

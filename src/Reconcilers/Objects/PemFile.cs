@@ -7,9 +7,9 @@ namespace Slotwise.Reconcilers.Objects;
 /// A PEM file, parsed line by line as OpenSSL does. .NET's parser also accepts files with which no server starts.
 /// </summary>
 /// <param name="Blocks">The blocks before the first damaged one.</param>
-/// <param name="Damage">Why OpenSSL rejects the file, and the fix; null if it does not.</param>
-/// <param name="Overlooked">Why OpenSSL skips a malformed block, and the fix; null if it skips none.</param>
-sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Overlooked)
+/// <param name="Error">Why OpenSSL rejects the file, and the fix; null if it does not.</param>
+/// <param name="SkipReason">Why OpenSSL skips a malformed block, and the fix; null if it skips none.</param>
+sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Error, string? SkipReason)
 {
     const string Dashes = "-----";
     const string Begin = $"{Dashes}BEGIN ";
@@ -19,7 +19,7 @@ sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Ov
     {
         var (blocks, body) = (new List<PemBlock>(), new StringBuilder());
         var (number, isEncrypted) = (0, false);
-        string? label = null, overlooked = null;
+        string? label = null, skipReason = null;
         foreach (var range in text.AsSpan().Split('\n'))
         {
             var line = text.AsSpan(range).TrimEnd().TrimStart(ByteOrderMark);
@@ -27,7 +27,7 @@ sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Ov
             if (label is null && line.Contains(Begin, StringComparison.Ordinal))
             {
                 label = ReadLabel(line);
-                overlooked ??= label is null ? Explain(line, number) : null;
+                skipReason ??= label is null ? Explain(line, number) : null;
                 (body.Length, isEncrypted) = (0, false);
             }
             else if (label is not null && line.Contains(Dashes, StringComparison.Ordinal))
@@ -36,7 +36,7 @@ sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Ov
                 if (!line.SequenceEqual($"{Dashes}END {label}{Dashes}") || !Base64.IsValid(content))
                 {
                     var cause = Base64.IsValid(content) ? "has no END line of its own" : "is not base64";
-                    return new(blocks, $"the block that ends in line {number} {cause}: store it as issued", overlooked);
+                    return new(blocks, $"the block that ends in line {number} {cause}: store it as issued", skipReason);
                 }
 
                 blocks.Add(new PemBlock(label, Convert.FromBase64String(content), isEncrypted));
@@ -49,8 +49,8 @@ sealed record PemFile(IReadOnlyList<PemBlock> Blocks, string? Damage, string? Ov
             }
         }
 
-        var damage = label is null ? null : "its last block has no END line: store the whole file";
-        return new(blocks, damage, overlooked ?? (blocks.Count == 0 ? Explain(text) : null));
+        var error = label is null ? null : "its last block has no END line: store the whole file";
+        return new(blocks, error, skipReason ?? (blocks.Count == 0 ? Explain(text) : null));
     }
 
     static string? ReadLabel(ReadOnlySpan<char> line) =>

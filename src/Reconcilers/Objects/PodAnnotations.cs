@@ -4,35 +4,35 @@ namespace Slotwise.Reconcilers.Objects;
 public static class PodAnnotations
 {
     /// <summary>The template's stamp: a hash of its content, which shows whether a pod is up to date.</summary>
-    public static readonly Annotation<string> Template =
-        new("slotwise.dev/template", Carrier.PodTemplate | Carrier.Pod, Lasts.WithObject, Codecs.Text);
+    public static readonly Annotation<string> TemplateStamp =
+        new("slotwise.dev/template", StoredOn.PodTemplate | StoredOn.Pod, Lasts.WithObject, Codecs.Text);
 
     /// <summary>Marks a template without runAsUser, as the platform (OpenShift) assigns the user ID.</summary>
-    public static readonly Annotation<bool> LeavesUserOpen =
-        new("slotwise.dev/user", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Mark("assigned"));
+    public static readonly Annotation<bool> OmitsRunAsUser =
+        new("slotwise.dev/user", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Flag("assigned"));
 
     /// <summary>With modules: the value of <c>spec.image</c>, as a webhook may rewrite the container's image.</summary>
     public static readonly Annotation<string> Image =
-        new("slotwise.dev/image", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Text);
+        new("slotwise.dev/image", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Text);
 
     /// <summary>Distinguishes the operator's exporter from a same-named container in <c>spec.podTemplate</c>.</summary>
     public static readonly Annotation<bool> Exporter =
-        new("slotwise.dev/exporter", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Mark("true"));
+        new("slotwise.dev/exporter", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Flag("true"));
 
     /// <summary>
     /// Counts rotations of the exporter's password, which is read only at startup and needs new pods.
     /// </summary>
-    public static readonly Annotation<int?> ExporterPasswords =
-        new("slotwise.dev/exporter-passwords", Carrier.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
+    public static readonly Annotation<int?> ExporterRotations =
+        new("slotwise.dev/exporter-passwords", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
 
     /// <summary>Since when a canary has been running, but unready without making progress.</summary>
     public static readonly Annotation<DateTimeOffset?> UnreadySince =
-        new("slotwise.dev/unready-since", Carrier.Pod, Lasts.WhileNeeded, Codecs.RoundedTime);
+        new("slotwise.dev/unready-since", StoredOn.Pod, Lasts.WhileNeeded, Codecs.RoundedTime);
 
     /// <summary>The user's request to delete the pod and its volume. The request disappears with the pod.</summary>
     public static readonly Annotation<bool> Replace = new(
         "slotwise.dev/replace",
-        Carrier.Pod,
+        StoredOn.Pod,
         Lasts.WithObject,
         new(text => text == "true", isRequested => isRequested ? "true" : null));
 
@@ -42,7 +42,7 @@ public static class PodAnnotations
     /// </summary>
     public static readonly Annotation<NodeId?> StartEmpty = new(
         "slotwise.dev/start-empty",
-        Carrier.Pod,
+        StoredOn.Pod,
         Lasts.WhileNeeded,
         new(text => NodeId.TryParse(text, out var id) ? id : null, id => $"{id}"));
 

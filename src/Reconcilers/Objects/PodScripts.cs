@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Objects;
 public sealed class PodScripts(SortedDictionary<string, string> files)
 {
     /// <summary>The marker in a server's process title that makes start.sh kill the running fork.</summary>
-    public const string EndFork = "end-fork-";
+    public const string KillForkMarker = "end-fork-";
 
     public IReadOnlyDictionary<string, string> Files => files;
 
@@ -15,30 +15,30 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
         new JsonObject(files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)file.Value))));
 
     /// <summary>Whether the scripts can start and query a server with TLS. Those of release 1 cannot.</summary>
-    public bool KnowTls =>
+    public bool SupportsTls =>
         files.GetValueOrDefault(ConfigMaps.QueryScript)?.Contains(TlsConfig.Key, StringComparison.Ordinal) == true;
 
     /// <summary>Whether the scripts can start Redis 8.12 without TLS. Those of releases 1 and 2 cannot.</summary>
-    public bool KnowBusProtection => files.GetValueOrDefault(ConfigMaps.StartScript, "")
+    public bool SupportsBusProtection => files.GetValueOrDefault(ConfigMaps.StartScript, "")
         .Contains(BusProtection.Directive, StringComparison.Ordinal);
 
     /// <summary>Whether gate.sh derives a server's pod from its node ID (<see cref="NodeNames"/>).</summary>
-    public bool KnowNodeIds { get; } =
+    public bool SupportsNodeIds { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("node_mark", StringComparison.Ordinal);
 
     /// <summary>
     /// Whether gate.sh also protects the address of the pod's Service (<see cref="StartAddresses"/>).
     /// </summary>
-    public bool KnowServices { get; } =
+    public bool SupportsServices { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("services_of", StringComparison.Ordinal);
 
     /// <summary>Whether the probe gives new CA certificates to a server whose certificate has expired.</summary>
-    public bool KnowNewRoots =>
+    public bool SupportsNewRoots =>
         files.GetValueOrDefault(ConfigMaps.ProbeScript, "").Contains("trust_new_roots", StringComparison.Ordinal);
 
-    /// <summary>Whether start.sh obeys <see cref="EndFork"/>.</summary>
-    public bool KnowEndFork { get; } =
-        files.GetValueOrDefault(ConfigMaps.StartScript, "").Contains(EndFork, StringComparison.Ordinal);
+    /// <summary>Whether start.sh obeys <see cref="KillForkMarker"/>.</summary>
+    public bool SupportsKillFork { get; } =
+        files.GetValueOrDefault(ConfigMaps.StartScript, "").Contains(KillForkMarker, StringComparison.Ordinal);
 
     public PodScripts With(string script, string text) => new(new(files, StringComparer.Ordinal) { [script] = text });
 }

@@ -8,7 +8,7 @@ public static class PodServices
 
     /// <summary>Since when no server announces the Service, after <c>spec.announce</c> was reverted.</summary>
     public static readonly Annotation<DateTimeOffset?> UnusedSince =
-        new("slotwise.dev/unused-since", Carrier.PodService, Lasts.WhileNeeded, Codecs.RoundedTime);
+        new("slotwise.dev/unused-since", StoredOn.PodService, Lasts.WhileNeeded, Codecs.RoundedTime);
 
     public static string NameOf(string pod) => $"{pod}-address";
 

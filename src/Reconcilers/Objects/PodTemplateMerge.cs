@@ -41,40 +41,40 @@ static class PodTemplateMerge
     static void Merge(JsonArray own, JsonArray added)
     {
         // Use an index, as comparing each element with all others would take minutes for the longest lists.
-        var marked = new SortedDictionary<string, SortedSet<int>>(StringComparer.Ordinal);
+        var byKey = new SortedDictionary<string, SortedSet<int>>(StringComparer.Ordinal);
         for (var index = 0; index < own.Count; index++)
         {
-            Mark(index);
+            AddToIndex(index);
         }
 
         foreach (var element in added)
         {
-            var candidates = MarksOf(element).SelectMany(mark => marked.GetValueOrDefault(mark) ?? []).Order();
+            var candidates = IndexKeysOf(element).SelectMany(indexKey => byKey.GetValueOrDefault(indexKey) ?? []).Order();
             var same = candidates.FirstOrDefault(index => IsSame(own[index], element), -1);
             if (same < 0)
             {
                 own.Add(element?.DeepClone());
-                Mark(own.Count - 1);
+                AddToIndex(own.Count - 1);
             }
             else if (own[same] is JsonObject fields && element is JsonObject more)
             {
                 Merge(fields, more);
-                Mark(same);
+                AddToIndex(same);
             }
         }
 
-        void Mark(int index)
+        void AddToIndex(int index)
         {
-            foreach (var mark in MarksOf(own[index]))
+            foreach (var indexKey in IndexKeysOf(own[index]))
             {
-                marked.TryAdd(mark, []);
-                marked[mark].Add(index);
+                byKey.TryAdd(indexKey, []);
+                byKey[indexKey].Add(index);
             }
         }
     }
 
     /// <summary>Returns a list element's index keys. Two matching elements share at least one.</summary>
-    static IEnumerable<string> MarksOf(JsonNode? element) => ElementKeys
+    static IEnumerable<string> IndexKeysOf(JsonNode? element) => ElementKeys
         .Where(key => Has(element, key))
         .Select(key => $"{key} {element![key]}")
         .DefaultIfEmpty(element is null || ElementKeys.Any(key => Has(element, key)) ? "" : ContentHash.Of(element));

@@ -10,10 +10,10 @@ namespace Slotwise.Reconcilers.Objects;
 public static class PodTemplates
 {
     /// <summary>The variable with start-only directives, which start.sh adds to the configuration.</summary>
-    public const string FixedConfigVariable = "FIXED_CONFIG";
+    public const string StartupConfigVariable = "FIXED_CONFIG";
 
     /// <summary>The environment variable that makes start.sh disable the plaintext port.</summary>
-    public const string OnlyTlsVariable = "ONLY_TLS";
+    public const string TlsOnlyVariable = "ONLY_TLS";
 
     /// <summary>The annotation that lists local volumes which the cluster autoscaler may discard.</summary>
     public const string EvictableVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
@@ -29,8 +29,8 @@ public static class PodTemplates
         var own = RedisPod.Build(cluster, shard, extras);
         var hash = ContentHash.Of(CanonicalTemplate.Of(FirstVersion(cluster, extras)));
         var stamped = own.Metadata!.With(
-            PodAnnotations.Template.To(WithScriptSet(hash, extras.ScriptSet)),
-            PodAnnotations.Image.To(ModuleLines.Of(own.Spec).Length > 0 ? cluster.Spec.Image : null));
+            PodAnnotations.TemplateStamp.To(WithScriptSet(hash, extras.ScriptSet)),
+            PodAnnotations.Image.To(ModuleVariable.Of(own.Spec).Length > 0 ? cluster.Spec.Image : null));
         return Merge(cluster, own with { Metadata = stamped });
     }
 
@@ -46,7 +46,7 @@ public static class PodTemplates
         var pod = first.Spec! with
         {
             TopologySpreadConstraints = cluster.Spec.Scheduling.TopologySpreadConstraints,
-            Affinity = Placement.BuildAffinity(cluster, 0),
+            Affinity = PodAffinities.BuildAffinity(cluster, 0),
         };
         return ToJson(Merge(cluster, first with { Spec = pod }));
     }
@@ -64,7 +64,7 @@ public static class PodTemplates
             : 0;
 
     /// <summary>Whether <c>spec.podTemplate</c> sets the pods' <c>runAsUser</c>.</summary>
-    public static bool NamesUser(RedisClusterSpec spec) =>
+    public static bool SetsRunAsUser(RedisClusterSpec spec) =>
         spec.PodTemplate is { ValueKind: JsonValueKind.Object } given
         && JsonObject.Create(given)!["spec"] is JsonObject pod
         && pod["securityContext"] is JsonObject context
@@ -76,9 +76,9 @@ public static class PodTemplates
             : own;
 
     /// <summary>The stamp of a pod or a template; null where there is none.</summary>
-    public static string? StampOf(V1ObjectMeta? metadata) => PodAnnotations.Template.Read(metadata);
+    public static string? StampOf(V1ObjectMeta? metadata) => PodAnnotations.TemplateStamp.Read(metadata);
 
-    public static string? WantedImageOf(V1PodTemplateSpec template) =>
+    public static string? DesiredImageOf(V1PodTemplateSpec template) =>
         PodAnnotations.Image.Read(template.Metadata) ?? RedisOf(template)?.Image;
 
     /// <summary>The container of the server; null in a template that has none.</summary>
@@ -121,20 +121,20 @@ public static class PodTemplates
 
 /// <summary>The inputs to a pod template that do not come from the spec.</summary>
 /// <param name="Restart">The value of the last restart annotation; null if there was none.</param>
-/// <param name="FixedConfig">Lines of redis.conf that servers read only when they start; empty for none.</param>
-public sealed record TemplateExtras(string? Restart, string FixedConfig)
+/// <param name="StartupConfig">Lines of redis.conf that servers read only when they start; empty for none.</param>
+public sealed record TemplateExtras(string? Restart, string StartupConfig)
 {
     /// <summary>Whether the server opens no plaintext port.</summary>
-    public bool IsOnlyTls { get; init; }
+    public bool IsTlsOnly { get; init; }
 
-    /// <summary>The <see cref="ModuleLines"/>; null for those of the spec.</summary>
+    /// <summary>The <see cref="ModuleVariable"/>; null for those of the spec.</summary>
     public string? Modules { get; init; }
 
     /// <summary>Whether the pod omits runAsUser, as OpenShift assigns the user ID.</summary>
-    public bool LeavesUserOpen { get; init; }
+    public bool OmitsRunAsUser { get; init; }
 
     /// <summary>How often the exporters' password was rotated.</summary>
-    public int ExporterReplacements { get; init; }
+    public int ExporterRotations { get; init; }
 
     /// <summary>The cluster UID that the servers get as CLUSTER_UID; null for the RedisCluster's own.</summary>
     public string? ServersUid { get; init; }

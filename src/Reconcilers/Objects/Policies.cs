@@ -18,7 +18,7 @@ public static class Policies
     public static V1NetworkPolicy BuildNetworkPolicy(
         RedisCluster cluster, string? operatorNamespace = null, bool hasModules = false, bool isRestoring = false)
     {
-        var search = hasModules || ModuleLines.Of(cluster.Spec.Modules) != "" ? ClusterPorts.Search : [];
+        var search = hasModules || ModuleVariable.Of(cluster.Spec.Modules) != "" ? ClusterPorts.Search : [];
         var given = cluster.Spec.NetworkPolicy;
         var members = PodsWith(ClusterMetadata.Selector(cluster));
         var operators = Operators(cluster, operatorNamespace);
@@ -34,8 +34,8 @@ public static class Policies
         int[] servers = [ClusterPorts.Data, ClusterPorts.Gate, ClusterPorts.Tls];
         int[] exporter = cluster.Spec.Metrics is { Enabled: true } metrics ? [metrics.Port] : [];
         V1NetworkPolicyIngressRule[] others = given is null
-            ? Admit(peers: null, [.. servers, .. exporter])
-            : [.. Admit(clients, servers), .. Admit(given.Metrics, exporter)];
+            ? Allow(peers: null, [.. servers, .. exporter])
+            : [.. Allow(clients, servers), .. Allow(given.Metrics, exporter)];
         return new V1NetworkPolicy
         {
             Metadata = ClusterMetadata.Owned(cluster, ClusterNames.NetworkPolicy(cluster.Metadata.Name!)),
@@ -43,7 +43,7 @@ public static class Policies
             {
                 PodSelector = members.PodSelector!,
                 PolicyTypes = ["Ingress"],
-                Ingress = [.. others, .. Admit([members], [.. search.Prepend(ClusterPorts.Bus(cluster)).Distinct()])],
+                Ingress = [.. others, .. Allow([members], [.. search.Prepend(ClusterPorts.Bus(cluster)).Distinct()])],
             },
         };
     }
@@ -58,7 +58,7 @@ public static class Policies
         {
             PodSelector = new V1LabelSelector { MatchLabels = ArchiverObjects.Selector(cluster.Metadata.Name!) },
             PolicyTypes = ["Ingress"],
-            Ingress = Admit(
+            Ingress = Allow(
                 cluster.Spec.NetworkPolicy?.Clients is { } named
                     ? [Operators(cluster, operatorNamespace), .. named]
                     : null,
@@ -91,7 +91,7 @@ public static class Policies
     /// Returns an ingress rule; none for an empty list, which Kubernetes reads as all peers or ports.
     /// </summary>
     /// <param name="peers">Null for all peers.</param>
-    static V1NetworkPolicyIngressRule[] Admit(IReadOnlyList<V1NetworkPolicyPeer>? peers, int[] ports) =>
+    static V1NetworkPolicyIngressRule[] Allow(IReadOnlyList<V1NetworkPolicyPeer>? peers, int[] ports) =>
         peers is [] || ports is [] ? []
         : [new() { FromProperty = peers, Ports = [.. ports.Select(port => new V1NetworkPolicyPort(port, "TCP"))] }];
 

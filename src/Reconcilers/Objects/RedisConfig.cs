@@ -38,7 +38,7 @@ public static class RedisConfig
             directives[name.ToLowerInvariant()] = ConfigSyntax.Read(name.ToLowerInvariant(), value.ToString());
         }
 
-        if (Given(cluster.Spec, OutputBufferLimits.Directive) is { } limits && !NamesReplicas(cluster.Spec))
+        if (FromSpec(cluster.Spec, OutputBufferLimits.Directive) is { } limits && !SetsReplicaLimits(cluster.Spec))
         {
             var ours = MemoryDefaults.ReplicaLimits(cluster.Spec, memory);
             directives[OutputBufferLimits.Directive] = OutputBufferLimits.WithReplicas(limits, ours);
@@ -60,7 +60,7 @@ public static class RedisConfig
         }
 
         text.Append(CultureInfo.InvariantCulture, $"\n{OwnedHeading}\n");
-        foreach (var (name, value) in Owned(cluster))
+        foreach (var (name, value) in OwnedDirectives(cluster))
         {
             text.Append(CultureInfo.InvariantCulture, $"{name} {value}\n");
         }
@@ -93,7 +93,7 @@ public static class RedisConfig
         memory is { } limit ? (long)(limit * spec.EffectiveMaxMemoryPercent / 100) : null;
 
     /// <summary>The maxmemory in spec.config, in bytes; null if there is none.</summary>
-    public static long? GivenMaxMemory(RedisClusterSpec spec) => DirectiveText.Amount(Given(spec, "maxmemory") ?? "");
+    public static long? SpecMaxMemory(RedisClusterSpec spec) => DirectiveValues.ParseBytes(FromSpec(spec, "maxmemory") ?? "");
 
     /// <summary>The operator's repl-backlog-size in bytes.</summary>
     public static long Backlog(RedisClusterSpec spec, decimal? memory) =>
@@ -120,22 +120,22 @@ public static class RedisConfig
 
     /// <summary>Whether servers keep an append-only file, from which a restarted container reads its data.</summary>
     public static bool IsAppendOnly(RedisClusterSpec spec) =>
-        Given(spec, "appendonly")?.Equals("yes", StringComparison.OrdinalIgnoreCase) ?? (spec.Storage is not null);
+        FromSpec(spec, "appendonly")?.Equals("yes", StringComparison.OrdinalIgnoreCase) ?? (spec.Storage is not null);
 
     public static bool RedirectsToHostnames(IReadOnlyDictionary<string, string>? directives) =>
         "hostname".Equals(directives?.GetValueOrDefault(EndpointType), StringComparison.OrdinalIgnoreCase);
 
-    static bool NamesReplicas(RedisClusterSpec spec) => spec.Config.Any(directive =>
+    static bool SetsReplicaLimits(RedisClusterSpec spec) => spec.Config.Any(directive =>
         directive.Key.Equals(OutputBufferLimits.Directive, StringComparison.OrdinalIgnoreCase)
-        && OutputBufferLimits.NamesReplicas(directive.Value.ToString()));
+        && OutputBufferLimits.HasReplicaClass(directive.Value.ToString()));
 
-    static long Number(RedisClusterSpec spec, long byDefault, params string[] names) =>
-        long.TryParse(Given(spec, names), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    static long Number(RedisClusterSpec spec, long defaultValue, params string[] names) =>
+        long.TryParse(FromSpec(spec, names), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : byDefault;
+            : defaultValue;
 
     /// <summary>The value of a directive in the spec, under any of its names; null where the spec has none.</summary>
-    static string? Given(RedisClusterSpec spec, params string[] names)
+    static string? FromSpec(RedisClusterSpec spec, params string[] names)
     {
         var values = from directive in spec.Config
                      where names.Contains(directive.Key, StringComparer.OrdinalIgnoreCase)
@@ -185,7 +185,7 @@ public static class RedisConfig
             defaults[EndpointType] = "hostname";
         }
 
-        foreach (var name in cluster.Spec.FencesMasters ? Fence.Periods : [])
+        foreach (var name in cluster.Spec.FencesMasters ? Fence.PeriodDirectives : [])
         {
             defaults[name] = Fence.Period;
         }
@@ -193,7 +193,7 @@ public static class RedisConfig
         return defaults;
     }
 
-    static (string Name, string Value)[] Owned(RedisCluster cluster) =>
+    static (string Name, string Value)[] OwnedDirectives(RedisCluster cluster) =>
     [
         ("bind", "* -::*"),
         ("port", ClusterPorts.Data.ToString(CultureInfo.InvariantCulture)),

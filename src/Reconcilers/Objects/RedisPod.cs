@@ -26,7 +26,7 @@ static class RedisPod
             Metadata = BuildMetadata(cluster, shard, extras),
             Spec = ZoneSpread.AddTo(BuildPod(cluster, shard, extras), cluster),
         };
-        return ExporterSidecar.AddTo(server, cluster, extras.ExporterReplacements);
+        return ExporterSidecar.AddTo(server, cluster, extras.ExporterRotations);
     }
 
     static V1ObjectMeta BuildMetadata(RedisCluster cluster, int shard, TemplateExtras extras)
@@ -35,7 +35,7 @@ static class RedisPod
         {
             [PodTemplates.EvictableVolumes] = $"{RunVolume},{TemporaryVolume}",
         };
-        if (extras.LeavesUserOpen)
+        if (extras.OmitsRunAsUser)
         {
             // Under a laxer SCC, such as anyuid, OpenShift would keep the image's user, which is root.
             annotations["openshift.io/required-scc"] = "restricted-v2";
@@ -43,13 +43,13 @@ static class RedisPod
 
         var metadata = new V1ObjectMeta { Labels = ClusterMetadata.Labels(cluster, shard), Annotations = annotations };
         return metadata.WithCommon(cluster.Spec).With(
-            RedisClusterAnnotations.Restart.To(extras.Restart), PodAnnotations.LeavesUserOpen.To(extras.LeavesUserOpen));
+            RedisClusterAnnotations.Restart.To(extras.Restart), PodAnnotations.OmitsRunAsUser.To(extras.OmitsRunAsUser));
     }
 
     static V1PodSpec BuildPod(RedisCluster cluster, int shard, TemplateExtras extras)
     {
         var spec = cluster.Spec;
-        long? user = extras.LeavesUserOpen ? null : UserId;
+        long? user = extras.OmitsRunAsUser ? null : UserId;
         return new V1PodSpec
         {
             // The pods never call the API server, so they get no token for it.
@@ -72,7 +72,7 @@ static class RedisPod
             Tolerations = spec.Scheduling.Tolerations,
             TopologySpreadConstraints = spec.Scheduling.TopologySpreadConstraints,
             PriorityClassName = spec.Scheduling.PriorityClassName,
-            Affinity = Placement.BuildAffinity(cluster, shard),
+            Affinity = PodAffinities.BuildAffinity(cluster, shard),
             Containers = [BuildRedis(cluster, extras)],
             Volumes = [.. BuildVolumes(cluster), .. BuildScriptsVolume(cluster, extras.ScriptSet)],
         };
@@ -119,14 +119,14 @@ static class RedisPod
             {
                 PreStop = new V1LifecycleHandler
                 {
-                    Exec = new V1ExecAction { Command = Script(ConfigMaps.StopScript) },
+                    Exec = new V1ExecAction { Command = Script(ConfigMaps.PreStopScript) },
                 },
             },
 
             // Allow a full day to start. A server listens while it loads data, but not while gate.sh holds it back.
             StartupProbe = new V1Probe
             {
-                TcpSocket = new V1TCPSocketAction { Port = extras.IsOnlyTls ? ClusterPorts.Tls : ClusterPorts.Data },
+                TcpSocket = new V1TCPSocketAction { Port = extras.IsTlsOnly ? ClusterPorts.Tls : ClusterPorts.Data },
                 PeriodSeconds = 1,
                 TimeoutSeconds = 5,
                 FailureThreshold = 86400,
@@ -153,9 +153,9 @@ static class RedisPod
         };
     }
 
-    static V1Probe Probe(string question, int staySeconds)
+    static V1Probe Probe(string kind, int staySeconds)
     {
-        var command = Script(ConfigMaps.ProbeScript, question, staySeconds.ToString(CultureInfo.InvariantCulture));
+        var command = Script(ConfigMaps.ProbeScript, kind, staySeconds.ToString(CultureInfo.InvariantCulture));
         return new V1Probe { Exec = new V1ExecAction { Command = command } };
     }
 
@@ -169,9 +169,9 @@ static class RedisPod
     {
         var host = ClusterNames.StableHost(NamespacedName.Of(cluster), "$(POD_NAME)");
         V1EnvVar[] onlyTls =
-            extras.IsOnlyTls ? [new V1EnvVar { Name = PodTemplates.OnlyTlsVariable, Value = "yes" }] : [];
-        V1EnvVar[] modules = (extras.Modules ?? ModuleLines.Of(cluster.Spec.Modules)) is { Length: > 0 } loaded
-            ? [new V1EnvVar { Name = ModuleLines.Variable, Value = loaded }]
+            extras.IsTlsOnly ? [new V1EnvVar { Name = PodTemplates.TlsOnlyVariable, Value = "yes" }] : [];
+        V1EnvVar[] modules = (extras.Modules ?? ModuleVariable.Of(cluster.Spec.Modules)) is { Length: > 0 } loaded
+            ? [new V1EnvVar { Name = ModuleVariable.Name, Value = loaded }]
             : [];
         V1EnvVar[] environment =
         [
@@ -183,10 +183,10 @@ static class RedisPod
             .. onlyTls,
             .. modules,
         ];
-        var lines = FixedConfig.ForKubelet(extras.FixedConfig);
+        var lines = StartupConfig.EscapeForKubelet(extras.StartupConfig);
         return lines.Length == 0
             ? environment
-            : [.. environment, new V1EnvVar { Name = PodTemplates.FixedConfigVariable, Value = lines }];
+            : [.. environment, new V1EnvVar { Name = PodTemplates.StartupConfigVariable, Value = lines }];
     }
 
     static V1EnvVar FromField(string name, string path) => new()
@@ -239,6 +239,6 @@ static class RedisPod
             new() { Name = PodVolume, DownwardAPI = new V1DownwardAPIVolumeSource { Items = [startEmpty] } },
             new() { Name = TemporaryVolume, EmptyDir = new V1EmptyDirVolumeSource { SizeLimit = "64Mi" } },
         ];
-        return cluster.Spec.Storage is not null ? volumes : [.. volumes, .. VolumeClaims.Directory];
+        return cluster.Spec.Storage is not null ? volumes : [.. volumes, .. VolumeClaims.EmptyDirVolume];
     }
 }

@@ -6,24 +6,24 @@ namespace Slotwise.Reconcilers.Objects;
 static class ReplayResources
 {
     const string Disk = "ephemeral-storage";
-    const long LeastDefault = 256 << 20;
+    const long MinDefaultRequest = 256 << 20;
 
     /// <summary>
     /// The largest default disk request. A node may have only 20 GiB, so more could be unschedulable.
     /// </summary>
-    const long LargestDefault = 4L << 30;
+    const long MaxDefaultRequest = 4L << 30;
 
     public static ReplayTask Describe(RedisCluster cluster, JobTask task, JobSettings settings)
     {
         var spec = cluster.Spec;
         var config = spec.Config.Select(one => KeyValuePair.Create(one.Key, $"{one.Value}"));
-        var servers = $"{spec.Image} {ModuleLines.Of(spec.Modules)} {ReplaySettings.Write(config)}";
+        var servers = $"{spec.Image} {ModuleVariable.Of(spec.Modules)} {ReplaySettings.Write(config)}";
         var restore = ContentHash.Of($"{task.InPlace?.Run ?? cluster.Metadata.Uid} {servers}");
 
         // Do not use the loader's default limit: for a new cluster, that may be more than its node has.
-        var ofServer = RedisConfig.MemoryLimit(spec.Resources);
+        var serverLimit = RedisConfig.MemoryLimit(spec.Resources);
         var given = RedisConfig.MemoryLimit(settings.Resources);
-        var memory = given > ofServer ? given : ofServer ?? given;
+        var memory = given > serverLimit ? given : serverLimit ?? given;
         var processors = spec.Resources?.Limits?.TryGetValue("cpu", out var cpu) == true ? (int?)cpu.Amount : null;
         return new ReplayTask(restore, (long?)memory, processors, ReplaySettings.Write(config))
         {
@@ -61,7 +61,7 @@ static class ReplayResources
         { ClaimName: not null } => null,
         { Size: var size } => (long)size.Amount,
         _ when (AmountOf(settings.Resources?.Requests) ?? AmountOf(settings.Resources?.Limits)) is { } own => own,
-        _ => Math.Clamp((long?)RedisConfig.MemoryLimit(spec.Resources) ?? 1 << 30, LeastDefault, LargestDefault),
+        _ => Math.Clamp((long?)RedisConfig.MemoryLimit(spec.Resources) ?? 1 << 30, MinDefaultRequest, MaxDefaultRequest),
     };
 
     static long? AmountOf(IReadOnlyDictionary<string, Quantity>? amounts) =>

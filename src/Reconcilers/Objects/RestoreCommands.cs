@@ -4,13 +4,13 @@ namespace Slotwise.Reconcilers.Objects;
 public static class RestoreCommands
 {
     /// <summary>Returns the CLI options that select the spec's keys, each after a space; empty for all keys.</summary>
-    public static string ChoiceOf(RedisRestoreSpec spec) =>
+    public static string KeyOptionsOf(RedisRestoreSpec spec) =>
         (spec.Slots is { } slots ? $" --slots {SlotSet.Parse(slots)}" : Repeat("--keys", spec.Keys))
         + Repeat("--except", spec.Except);
 
     /// <param name="id">The ID to restore; null for the newest backup or point in time.</param>
-    public static string Exact(NamespacedName cluster, string? id, string choice) =>
-        $"{From(cluster, id)}{choice} --mode Exact";
+    public static string Exact(NamespacedName cluster, string? id, string keyOptions) =>
+        $"{From(cluster, id)}{keyOptions} --mode Exact";
 
     public static string AfterLoss(NamespacedName cluster, SlotSet? slots) =>
         From(cluster, RedisRestoreSource.BeforeLoss) + (slots is { IsEmpty: false } ? $" --slots {slots}" : "");

@@ -9,21 +9,21 @@ namespace Slotwise.Reconcilers.Objects;
 /// One run of a RedisRestore. It is part of the <see cref="WriteRecord"/>, so a cluster has one at a time. When the run
 /// finishes, the RedisRestore gets a copy as an annotation.
 /// </summary>
-/// <param name="Order">A hash of the RedisRestore's spec; see <see cref="OrderOf"/>.</param>
+/// <param name="SpecHash">A hash of the RedisRestore's spec; see <see cref="SpecHashOf"/>.</param>
 /// <param name="Id">An ID that is unique even among the runs of the same resource.</param>
 /// <param name="Since">When the current stage began.</param>
 public sealed record RestoreRun(
-    string Name, string Uid, [property: JsonPropertyName("order")] string Order, string Id, DateTimeOffset Since)
+    string Name, string Uid, [property: JsonPropertyName("order")] string SpecHash, string Id, DateTimeOffset Since)
 {
     public static readonly Annotation<RestoreRun> Annotation = new(
         "slotwise.dev/restore-result",
-        Carrier.RedisRestore,
+        StoredOn.RedisRestore,
         Lasts.WithObject,
         new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
 
     /// <summary>The spec's hash as release 4 computes it; null unless the spec has fields that it ignores.</summary>
     [JsonPropertyName("releasedOrder")]
-    public string? ReleasedOrder { get; init; }
+    public string? LegacySpecHash { get; init; }
 
     public RestoreStage Stage { get; init; }
 
@@ -50,59 +50,59 @@ public sealed record RestoreRun(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     [JsonPropertyName("isResting")]
-    public bool IsResting { get; init; }
+    public bool IsSuspended { get; init; }
 
     public string? UndoBackup { get; init; }
 
     public JobReport? Result { get; init; }
 
     [JsonIgnore]
-    public bool IsAtWork => Stage != RestoreStage.Ended && !IsResting;
+    public bool IsActive => Stage != RestoreStage.Ended && !IsSuspended;
 
     [JsonIgnore]
-    public bool NeedsJob => Stage < RestoreStage.Ending && !IsResting;
+    public bool NeedsJob => Stage < RestoreStage.Ending && !IsSuspended;
 
     [JsonIgnore]
-    public bool ClosesWrites => IsExact && NeedsJob && Stage >= RestoreStage.ClosingWrites;
+    public bool BlocksWrites => IsExact && NeedsJob && Stage >= RestoreStage.ClosingWrites;
 
     [JsonIgnore]
-    public string JobRules => InPlaceRights.During(new(Id, Stage, Preview?.Source ?? ""), IsExact);
+    public string JobRules => InPlacePermissions.ForStage(new(Id, Stage, Preview?.Source ?? ""), IsExact);
 
     /// <summary>
     /// The annotation value that approves this run. The prefix keeps YAML from parsing it as a number.
     /// </summary>
     [JsonIgnore]
-    public string Approval => $"yes-{ContentHash.Of($"{Id} {Preview?.Source}")[..10]}";
+    public string ApprovalToken => $"yes-{ContentHash.Of($"{Id} {Preview?.Source}")[..10]}";
 
     public static RestoreRun Begin(RedisRestore restore, RedisCluster cluster, DateTimeOffset now)
     {
-        var id = ContentHash.Of($"{cluster.Metadata.Uid} {restore.Metadata.Uid} {OrderOf(restore)} {now:O}");
+        var id = ContentHash.Of($"{cluster.Metadata.Uid} {restore.Metadata.Uid} {SpecHashOf(restore)} {now:O}");
         var spec = restore.Spec with { Except = null, From = restore.Spec.From with { EncryptionSecret = null } };
-        var released = OrderOf(restore with { Spec = spec });
-        return new(restore.Metadata.Name!, restore.Metadata.Uid!, OrderOf(restore), id, now)
+        var legacyHash = SpecHashOf(restore with { Spec = spec });
+        return new(restore.Metadata.Name!, restore.Metadata.Uid!, SpecHashOf(restore), id, now)
         {
-            ReleasedOrder = released == OrderOf(restore) ? null : released,
+            LegacySpecHash = legacyHash == SpecHashOf(restore) ? null : legacyHash,
             IsExact = restore.Spec.Mode == RestoreMode.Exact,
             HasLoader = restore.Spec.From.Time is not null,
         };
     }
 
     /// <summary>Returns the finished run, or null. It is an annotation, so it survives a namespace restore.</summary>
-    public static RestoreRun? EndOf(RedisRestore restore) =>
+    public static RestoreRun? FinishedRunOf(RedisRestore restore) =>
         Annotation.Read(restore) is { Stage: RestoreStage.Ended, Result: not null } run
-        && run.Name == restore.Metadata.Name && run.Order == OrderOf(restore)
+        && run.Name == restore.Metadata.Name && run.SpecHash == SpecHashOf(restore)
             ? run
             : null;
 
-    public static bool IsOpen(RedisRestore restore) =>
-        restore.Metadata.DeletionTimestamp is null && EndOf(restore) is null;
+    public static bool IsUnfinished(RedisRestore restore) =>
+        restore.Metadata.DeletionTimestamp is null && FinishedRunOf(restore) is null;
 
-    public bool IsOf(RedisRestore restore) => Uid == restore.Metadata.Uid && Order == OrderOf(restore);
+    public bool IsOf(RedisRestore restore) => Uid == restore.Metadata.Uid && SpecHash == SpecHashOf(restore);
 
-    public bool IsApprovedBy(RedisRestore? restore) => RedisRestore.Approve.Read(restore) == Approval;
+    public bool IsApprovedBy(RedisRestore? restore) => RedisRestore.Approve.Read(restore) == ApprovalToken;
 
     /// <summary>A hash of the spec, without the settings of the pod, which may be corrected at any time.</summary>
-    internal static string OrderOf(RedisRestore restore)
+    internal static string SpecHashOf(RedisRestore restore)
     {
         var spec = restore.Spec with { From = restore.Spec.From with { Job = null } };
         return ContentHash.Of(JsonSerializer.SerializeToNode(spec, RedisClusterJson.Default.RedisRestoreSpec)!);

@@ -7,17 +7,17 @@ public sealed record ScriptAnnotation(int Number, string Hash, bool IsUntried, D
     const string Gate = "gate@";
 
     public static readonly Annotation<IReadOnlyList<ScriptAnnotation>> Annotation =
-        new("slotwise.dev/scripts", Carrier.ConfigMap, Lasts.WithObject, Codecs.List(" ", Codecs.Of(Parse)));
+        new("slotwise.dev/scripts", StoredOn.ConfigMap, Lasts.WithObject, Codecs.List(" ", Codecs.Of(Parse)));
 
     public override string ToString() => $"{Number}={Hash}"
         + (IsUntried ? $",{Untried}" : "")
         + (NewGateSince is null ? "" : $",{Gate}{Codecs.RoundedTime.Write(NewGateSince)}");
 
     static ScriptAnnotation? Parse(string text) =>
-        text.Split('=', ',') is [var digits, var hash, .. var marks] && Codecs.Count.Parse(digits) is { } number
-            ? new(number, hash, marks is [Untried, ..], ParseGateTime(marks.LastOrDefault()))
+        text.Split('=', ',') is [var digits, var hash, .. var flags] && Codecs.Count.Parse(digits) is { } number
+            ? new(number, hash, flags is [Untried, ..], ParseGateTime(flags.LastOrDefault()))
             : null;
 
-    static DateTimeOffset? ParseGateTime(string? mark) =>
-        mark?.Split(Gate) is ["", var time] ? Codecs.RoundedTime.Parse(time) : null;
+    static DateTimeOffset? ParseGateTime(string? flag) =>
+        flag?.Split(Gate) is ["", var time] ? Codecs.RoundedTime.Parse(time) : null;
 }

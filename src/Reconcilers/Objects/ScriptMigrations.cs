@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Objects;
 public static class ScriptMigrations
 {
     /// <summary>The message with which start.sh refuses to run in a pod copied from another namespace.</summary>
-    const string CopyRefusal = "this pod is a copy of";
+    const string CopyGuardMessage = "this pod is a copy of";
 
     const string Announcement = $"echo \"{NodeNames.HostnameDirective} ";
 
@@ -17,10 +17,10 @@ public static class ScriptMigrations
     /// The hash of the only gate.sh that may replace a stored one, as no canary tests it first. After changing gate.sh,
     /// enter its new hash here: GateSituationTests then runs it with the released scripts.
     /// </summary>
-    const string TestedGate = "d71f888e407de53e";
+    const string TestedGateHash = "d71f888e407de53e";
 
     /// <summary>The hashes of gate.sh in formats 2 to 5. Format 1 lacks functions that the current one calls.</summary>
-    static readonly string[] ReplaceableGates =
+    static readonly string[] ReplaceableGateHashes =
         ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2", "300dfeda3c3d123c", "1e3f0f8ffa35ddc9"];
 
     /// <param name="stored">The scripts that pods run.</param>
@@ -33,13 +33,13 @@ public static class ScriptMigrations
     static PodScripts AddCopyGuard(PodScripts stored)
     {
         var start = stored.Files.GetValueOrDefault(ConfigMaps.StartScript, "");
-        if (start.Contains(CopyRefusal, StringComparison.Ordinal) || start.Split('\n', 2) is not [var first, var rest])
+        if (start.Contains(CopyGuardMessage, StringComparison.Ordinal) || start.Split('\n', 2) is not [var first, var rest])
         {
             return stored;
         }
 
         var guard = ConfigMaps.Scripts.Files[ConfigMaps.StartScript].Split("\n\n")
-            .Single(paragraph => paragraph.Contains(CopyRefusal, StringComparison.Ordinal));
+            .Single(paragraph => paragraph.Contains(CopyGuardMessage, StringComparison.Ordinal));
         return stored.With(ConfigMaps.StartScript, $"{first}\n{guard}\n\n{rest}");
     }
 
@@ -49,7 +49,7 @@ public static class ScriptMigrations
     /// </summary>
     static PodScripts ReplaceGate(PodScripts stored, PodScripts own)
     {
-        if (!ReplaceableGates.Contains(HashOfGate(stored)) || HashOfGate(own) != TestedGate)
+        if (!ReplaceableGateHashes.Contains(HashOfGate(stored)) || HashOfGate(own) != TestedGateHash)
         {
             return stored;
         }

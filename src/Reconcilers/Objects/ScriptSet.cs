@@ -46,7 +46,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
                let since = entry?.NewGateSince
                select new ScriptSet(number, scripts, IsUntried: entry?.IsUntried == true)
                {
-                   HasNewGate = since is not null || (!isEdited && scripts.KnowNodeIds && !found.KnowNodeIds),
+                   HasNewGate = since is not null || (!isEdited && scripts.SupportsNodeIds && !found.SupportsNodeIds),
                    NewGateSince = since,
                }
         ];

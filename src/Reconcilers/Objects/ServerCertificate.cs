@@ -25,7 +25,7 @@ public sealed record ServerCertificate(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{Certificate}\n{Key}\n{Authorities}")))[..IdLength];
 
     /// <summary>The validity of the leaf certificate alone, by which cert-manager renews it.</summary>
-    public (DateTimeOffset From, DateTimeOffset Until) OwnDates { get; init; }
+    public (DateTimeOffset From, DateTimeOffset Until) LeafValidity { get; init; }
 
     /// <summary>Omits the PEM texts, as one of them is a private key.</summary>
     public override string ToString() => $"certificate {Id}";
@@ -33,19 +33,19 @@ public sealed record ServerCertificate(
     /// <summary>Reads and validates a Secret of type kubernetes.io/tls; null if it is unusable.</summary>
     /// <param name="names">The hostnames that the certificate must cover.</param>
     /// <param name="problem">What is wrong with the Secret and how to fix it; null if nothing is.</param>
-    /// <param name="moreRoots">The CA certificates of <c>spec.tls.caSecret</c>; null for none.</param>
-    /// <param name="asksClients">Whether servers verify client certificates, which any of the CAs may issue.</param>
+    /// <param name="extraRoots">The CA certificates of <c>spec.tls.caSecret</c>; null for none.</param>
+    /// <param name="verifiesClients">Whether servers verify client certificates, which any of the CAs may issue.</param>
     public static ServerCertificate? Read(
         V1Secret secret,
         IReadOnlyList<string> names,
         out string? problem,
-        string? moreRoots = null,
-        bool asksClients = false)
+        string? extraRoots = null,
+        bool verifiesClients = false)
     {
         try
         {
             problem = null;
-            return new CertificateReader(secret, moreRoots).Read(names, asksClients);
+            return new CertificateReader(secret, extraRoots).Read(names, verifiesClients);
         }
         catch (FormatException e)
         {
@@ -55,8 +55,8 @@ public sealed record ServerCertificate(
     }
 
     /// <summary>Returns when a stored certificate's chain expires; null if no server can load or trust it.</summary>
-    public static DateTimeOffset? EndOf(string certificate, string roots) =>
-        PemCertificate.AllOf(certificate) is [_, ..] shown
-            ? CertificateChain.FindAll(shown, PemCertificate.AllOf(roots), out _).FirstOrDefault()?.Until
+    public static DateTimeOffset? ExpiryOf(string certificate, string roots) =>
+        PemCertificate.ParseAll(certificate) is [_, ..] presented
+            ? CertificateChain.FindAll(presented, PemCertificate.ParseAll(roots), out _).FirstOrDefault()?.Until
             : null;
 }

@@ -2,11 +2,11 @@ namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>A service mesh: how it marks the pods whose traffic it intercepts, and how a pod opts out.</summary>
 /// <param name="Name">The display name.</param>
-/// <param name="Mark">The annotation that the mesh adds to such a pod.</param>
+/// <param name="PodAnnotation">The annotation that the mesh adds to such a pod.</param>
 /// <param name="Proxy">The name of its sidecar, if that container alone implies interception.</param>
 /// <param name="Exclusions">The annotations that exclude inbound and outbound ports from interception.</param>
 public sealed record ServiceMesh(
-    string Name, string Mark, string? Proxy, MeshOptOut OptOut, IReadOnlyList<string> Exclusions)
+    string Name, string PodAnnotation, string? Proxy, MeshOptOut OptOut, IReadOnlyList<string> Exclusions)
 {
     static readonly ServiceMesh[] All =
     [
@@ -65,7 +65,7 @@ public sealed record ServiceMesh(
     }
 
     /// <summary>Whether this pod template opts out of the mesh, or excludes all of the servers' ports.</summary>
-    public bool IsKeptOutBy(RedisCluster cluster, V1ObjectMeta template) =>
+    public bool IsDisabledBy(RedisCluster cluster, V1ObjectMeta template) =>
         (OptOut.IsLabel ? template.Labels : template.Annotations)?.GetValueOrDefault(OptOut.Key) == OptOut.Value
         || ExcludesPorts(cluster, template);
 
@@ -85,7 +85,7 @@ public sealed record ServiceMesh(
 
     /// <summary>Whether the pod is in the mesh. Init containers count, as a native sidecar is one.</summary>
     bool IsIn(V1Pod pod) =>
-        pod.Metadata.Annotations?.GetValueOrDefault(Mark) is not (null or "disabled" or "false")
+        pod.Metadata.Annotations?.GetValueOrDefault(PodAnnotation) is not (null or "disabled" or "false")
         || HasProxy(pod.Status?.ContainerStatuses)
         || HasProxy(pod.Status?.InitContainerStatuses);
 

@@ -35,15 +35,15 @@ public static class Services
 
     /// <summary>Builds the Service through which clients find a first server and discover the others.</summary>
     /// <param name="onlyTls">Whether the ordinary port routes to TLS too, as servers have no plaintext port.</param>
-    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, ServedPods pods = default) => new()
+    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, ServiceTargets pods = default) => new()
     {
         Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ClientService(cluster.Metadata.Name!)),
         Spec = new V1ServiceSpec
         {
             Type = "ClusterIP",
             IpFamilyPolicy = AllFamilies,
-            PublishNotReadyAddresses = pods == ServedPods.Ready ? null : true,
-            Selector = pods == ServedPods.Labelled
+            PublishNotReadyAddresses = pods == ServiceTargets.Ready ? null : true,
+            Selector = pods == ServiceTargets.Labelled
                 ? new(ClusterMetadata.Selector(cluster), StringComparer.Ordinal)
                 {
                     [ClusterMetadata.ServingLabel] = "true",
@@ -66,7 +66,7 @@ public static class Services
 }
 
 /// <summary>The pods that the client Service routes to.</summary>
-public enum ServedPods
+public enum ServiceTargets
 {
     Ready,
 

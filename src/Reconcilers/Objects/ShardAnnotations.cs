@@ -12,56 +12,56 @@ public static class ShardAnnotations
     /// Marks that the cluster was once complete. From then on, a slot without an owner is lost, not merely unassigned.
     /// </summary>
     public static readonly Annotation<bool> Formed =
-        new("slotwise.dev/formed", Carrier.StatefulSet, Lasts.WithObject, Codecs.Mark("true"));
+        new("slotwise.dev/formed", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Flag("true"));
 
     /// <summary>Marks a shard that is being removed. It is written before any slot is moved off the shard.</summary>
     public static readonly Annotation<bool> Draining =
-        new("slotwise.dev/draining", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Mark("true"));
+        new("slotwise.dev/draining", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Flag("true"));
 
     /// <summary>Since when a shard that is to be removed has been seen empty.</summary>
-    public static readonly Annotation<DateTimeOffset?> Emptied =
-        new("slotwise.dev/emptied", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
+    public static readonly Annotation<DateTimeOffset?> EmptySince =
+        new("slotwise.dev/emptied", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
 
     /// <summary>The node IDs of an emptied shard. All other servers forget them before it is deleted.</summary>
     public static readonly Annotation<IReadOnlyList<NodeId>> RetiredNodeIds = new(
         "slotwise.dev/retired-nodes",
-        Carrier.StatefulSet,
+        StoredOn.StatefulSet,
         Lasts.WhileNeeded,
         new(ParseIds, ids => string.Join(',', ids)));
 
     /// <summary>After scaling to fewer replicas: claims from this ordinal on are to be deleted.</summary>
     public static readonly Annotation<int?> RetiredClaims =
-        new("slotwise.dev/retired-claims", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Count);
+        new("slotwise.dev/retired-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Count);
 
     /// <summary>The uids of the claims that a change of <c>spec.storage</c> replaces.</summary>
     public static readonly Annotation<IReadOnlyList<string>> OutdatedClaims =
-        new("slotwise.dev/outdated-claims", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
+        new("slotwise.dev/outdated-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 
     /// <summary>
     /// Marks a shard in which a pod was scheduled under a release that moves replicas. So an upgrade alone moves none.
     /// </summary>
     public static readonly Annotation<bool> Placed =
-        new("slotwise.dev/placed", Carrier.StatefulSet, Lasts.WithObject, Codecs.Mark("true"));
+        new("slotwise.dev/placed", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Flag("true"));
 
     /// <summary>Since when the API server has been rejecting the creation of a missing pod of the shard.</summary>
-    public static readonly Annotation<DateTimeOffset?> PodRefused =
-        new("slotwise.dev/pod-refused", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
+    public static readonly Annotation<DateTimeOffset?> PodRefusedSince =
+        new("slotwise.dev/pod-refused", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Time);
 
     /// <summary>A human-readable reason for the last change of the pod template.</summary>
-    public static readonly Annotation<string> Update =
-        new("slotwise.dev/update", Carrier.StatefulSet, Lasts.WithObject, Codecs.Text);
+    public static readonly Annotation<string> UpdateReason =
+        new("slotwise.dev/update", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Text);
 
     /// <summary>In a shard without replicas: the stamp of the pod that served when the template was changed.</summary>
     public static readonly Annotation<string> WorkingTemplate =
-        new("slotwise.dev/working-template", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Text);
+        new("slotwise.dev/working-template", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Text);
 
     /// <summary>The pod template's stamp, and a hash of the template as stored, to detect manual edits.</summary>
     public static readonly Annotation<(string Stamp, string Hash)?> SeenTemplate =
-        new("slotwise.dev/seen-template", Carrier.StatefulSet, Lasts.WithObject, Codecs.TwoWords);
+        new("slotwise.dev/seen-template", StoredOn.StatefulSet, Lasts.WithObject, Codecs.TwoWords);
 
     /// <summary>The stamp of pods that release 1 created, and the current stamp of the same template.</summary>
     public static readonly Annotation<(string Former, string Today)?> FormerStamp =
-        new("slotwise.dev/former-stamp", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.TwoWords);
+        new("slotwise.dev/former-stamp", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.TwoWords);
 
     static IReadOnlyList<NodeId> ParseIds(string text) =>
         [.. text.Split(',').Where(id => NodeId.TryParse(id, out _)).Select(NodeId.Parse)];

@@ -35,7 +35,7 @@ public static class StatefulSets
     static V1PersistentVolumeClaim BuildClaim(RedisCluster cluster, int shard, RedisClusterStorage storage) => new()
     {
         Metadata = CommonMetadata.ForClaim(
-            new() { Name = ClusterNames.DataVolume, Labels = ClusterMetadata.KeptLabels(cluster, shard) },
+            new() { Name = ClusterNames.DataVolume, Labels = ClusterMetadata.RetainedLabels(cluster, shard) },
             cluster.Spec),
         Spec = new V1PersistentVolumeClaimSpec
         {

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// </summary>
 public static class StoreAffinity
 {
-    const string Node = "kubernetes.io/hostname";
+    const string NodeTopology = "kubernetes.io/hostname";
 
     public static V1PodTemplateSpec ForArchiver(
         V1PodTemplateSpec pod, BackupStore store, V1PersistentVolumeClaim? claim) =>
@@ -34,7 +34,7 @@ public static class StoreAffinity
     }
 
     /// <summary>The values of <see cref="RedisClusterLabels.Store"/> on the archivers among these pods.</summary>
-    public static IReadOnlyList<string> HeldBy(IEnumerable<V1Pod> pods) =>
+    public static IReadOnlyList<string> MountedBy(IEnumerable<V1Pod> pods) =>
     [
         .. from pod in pods
            let labels = pod.Metadata.Labels!
@@ -43,16 +43,16 @@ public static class StoreAffinity
     ];
 
     /// <summary>Adds the preferred affinity. Call after hashing the Job, so archiver changes replace no Job.</summary>
-    public static V1Job Prefer(V1Job job, BackupStore store, IReadOnlyList<string> held)
+    public static V1Job Prefer(V1Job job, BackupStore store, IReadOnlyList<string> mounted)
     {
         var template = job.Spec!.Template!;
-        template = template with { Spec = Prefer(template.Spec!, store, held) };
+        template = template with { Spec = Prefer(template.Spec!, store, mounted) };
         return job with { Spec = job.Spec with { Template = template } };
     }
 
     /// <summary>Adds a preferred affinity to any cluster's archiver that mounts the pod's PVC, if one does.</summary>
-    public static V1PodSpec Prefer(V1PodSpec pod, BackupStore store, IReadOnlyList<string> held) =>
-        store.Volume is { } volume && held.Contains(LabelOf(volume)[RedisClusterLabels.Store])
+    public static V1PodSpec Prefer(V1PodSpec pod, BackupStore store, IReadOnlyList<string> mounted) =>
+        store.Volume is { } volume && mounted.Contains(LabelOf(volume)[RedisClusterLabels.Store])
             ? With(pod, (pod.Affinity?.PodAffinity ?? new()) with
             {
                 PreferredDuringSchedulingIgnoredDuringExecution =
@@ -77,7 +77,7 @@ public static class StoreAffinity
         pod with { Affinity = (pod.Affinity ?? new()) with { PodAffinity = affinity } };
 
     static V1PodAffinityTerm Near(SortedDictionary<string, string> labels) =>
-        new() { LabelSelector = new() { MatchLabels = labels }, TopologyKey = Node };
+        new() { LabelSelector = new() { MatchLabels = labels }, TopologyKey = NodeTopology };
 
     /// <summary>
     /// Returns the label for a backup PVC. It is a hash, as a PVC's name may be too long for a label.

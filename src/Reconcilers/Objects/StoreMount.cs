@@ -4,12 +4,12 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="Prefix">The prefix of the environment variables that come from the store's Secret.</param>
 public sealed record StoreMount(string Directory, string KeyFile, string RootsFile, string Prefix)
 {
-    public static StoreMount First { get; } =
+    public static StoreMount Primary { get; } =
         new(JobObjects.StoreDirectory, JobObjects.KeyFile, JobObjects.RootsFile, "");
 
     /// <summary>Returns the undo store's mount. A shared PVC is mounted once, or the pod may never start.</summary>
     public static StoreMount ForUndo(JobTask task) => new(
-        task.InPlace?.UndoStore?.Volume?.ClaimName == task.Store.Volume?.ClaimName ? First.Directory : "/undo-store",
+        task.InPlace?.UndoStore?.Volume?.ClaimName == task.Store.Volume?.ClaimName ? Primary.Directory : "/undo-store",
         "/etc/slotwise/undo-encryption/key",
         "/etc/slotwise/undo-roots/ca.crt",
         "UNDO_");
@@ -17,5 +17,5 @@ public sealed record StoreMount(string Directory, string KeyFile, string RootsFi
     /// <summary>Reads a variable for the undo store, never falling back to the first store's credentials.</summary>
     public static string? ReadForUndo(JobTask task, string variable, Func<string, string?> environment) =>
         environment(ForUndo(task).Prefix + variable)
-        ?? (JobObjects.Logins(task.Store).Any(login => login.Name == variable) ? null : environment(variable));
+        ?? (JobObjects.CredentialVariables(task.Store).Any(login => login.Name == variable) ? null : environment(variable));
 }

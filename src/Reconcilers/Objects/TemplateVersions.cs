@@ -4,16 +4,16 @@ namespace Slotwise.Reconcilers.Objects;
 /// The changes that releases made to the pod template. An operator upgrade restarts no pod (law 11), so a template's
 /// stamp is the hash of its first version: pods and StatefulSets of all versions have the same stamp for the same spec,
 /// and count as up to date. A pod gets the newest version when it is replaced for another reason. Every change to the
-/// template needs an entry in <see cref="Undo"/> that restores the previous version.
+/// template needs an entry in <see cref="Downgrades"/> that restores the previous version.
 /// </summary>
 public static class TemplateVersions
 {
     /// <summary>The conversions from each template version to the previous one, newest first.</summary>
-    static readonly Func<V1PodTemplateSpec, V1PodTemplateSpec>[] Undo = [ToVersion2, ToVersion1];
+    static readonly Func<V1PodTemplateSpec, V1PodTemplateSpec>[] Downgrades = [ToVersion2, ToVersion1];
 
     /// <summary>Converts the newest template to that of release 1, without fields that the models lack.</summary>
     public static V1PodTemplateSpec ToFirstVersion(V1PodTemplateSpec newest) =>
-        Undo.Aggregate(newest with { Whole = null }, (template, undo) => undo(template));
+        Downgrades.Aggregate(newest with { Whole = null }, (template, downgrade) => downgrade(template));
 
     /// <summary>Undoes version 3, which spreads the entire cluster over the zones.</summary>
     static V1PodTemplateSpec ToVersion2(V1PodTemplateSpec template) =>
@@ -46,9 +46,9 @@ public static class TemplateVersions
         return template with { Metadata = template.Metadata with { Annotations = left.Count == 0 ? null : left } };
     }
 
-    static V1Probe Probe(string question, int periodSeconds, int failureThreshold) => new()
+    static V1Probe Probe(string kind, int periodSeconds, int failureThreshold) => new()
     {
-        Exec = new V1ExecAction { Command = ["/bin/sh", "/etc/slotwise/config/probe.sh", question] },
+        Exec = new V1ExecAction { Command = ["/bin/sh", "/etc/slotwise/config/probe.sh", kind] },
         PeriodSeconds = periodSeconds,
         TimeoutSeconds = 5,
         FailureThreshold = failureThreshold,

@@ -10,8 +10,8 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
 {
     public const string Key = "tls.conf";
 
-    const string Written = "# Written by Slotwise. Since ";
-    const string WasPlain = "# In the clear until ";
+    const string SincePrefix = "# Written by Slotwise. Since ";
+    const string PlainUntilPrefix = "# In the clear until ";
 
     /// <summary>When TLS was switched on; null where it is off, or was on from the beginning.</summary>
     public DateTimeOffset? PlainUntil { get; init; }
@@ -20,7 +20,7 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
     public static TlsConfig? Of(V1ConfigMap? map)
     {
         var lines = map?.Data?.GetValueOrDefault(Key)?.Split('\n') ?? [];
-        if (ReadTime(lines, Written) is not { } since)
+        if (ReadTime(lines, SincePrefix) is not { } since)
         {
             return null;
         }
@@ -31,15 +31,15 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
             directives[words[0]] = words[1];
         }
 
-        return new TlsConfig(TlsSettings.Read(directives), since) { PlainUntil = ReadTime(lines, WasPlain) };
+        return new TlsConfig(TlsSettings.Read(directives), since) { PlainUntil = ReadTime(lines, PlainUntilPrefix) };
     }
 
     /// <summary>The text of the file.</summary>
     public override string ToString() => string.Concat(
     [
-        $"{Written}{Since.UtcDateTime:s}Z\n",
-        PlainUntil is { } until ? $"{WasPlain}{until.UtcDateTime:s}Z\n" : "",
-        .. from directive in Settings?.Directives.Concat(ServerLinks.Encrypted.Directives) ?? []
+        $"{SincePrefix}{Since.UtcDateTime:s}Z\n",
+        PlainUntil is { } until ? $"{PlainUntilPrefix}{until.UtcDateTime:s}Z\n" : "",
+        .. from directive in Settings?.Directives.Concat(LinkEncryption.Encrypted.Directives) ?? []
            select $"{directive.Key} {directive.Value}\n",
     ]);
 
@@ -67,12 +67,12 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
     static readonly string PortText = ClusterPorts.Tls.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>The TLS directives to query with CONFIG GET.</summary>
-    public static IReadOnlyList<string> Names { get; } =
-        [CertificateFile, AuthoritiesFile, AuthClients, Port, ServerLinks.Bus, ServerLinks.AnnouncedPort, "port"];
+    public static IReadOnlyList<string> DirectiveNames { get; } =
+        [CertificateFile, AuthoritiesFile, AuthClients, Port, LinkEncryption.Bus, LinkEncryption.AnnouncedPort, "port"];
 
     /// <summary>The directives that close the TLS port.</summary>
-    public static IReadOnlyList<KeyValuePair<string, string>> Closed { get; } =
-        [new(Port, "0"), new(ServerLinks.AnnouncedPort, "0")];
+    public static IReadOnlyList<KeyValuePair<string, string>> DisabledDirectives { get; } =
+        [new(Port, "0"), new(LinkEncryption.AnnouncedPort, "0")];
 
     /// <summary>The IDs of all certificates that these settings refer to.</summary>
     public IEnumerable<string> Ids => Authorities.Split('-').Union([Certificate]);
@@ -107,7 +107,7 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
             : null;
 
     /// <summary>Whether a server was built with TLS. One without it does not know the directives.</summary>
-    public static bool IsKnownTo(IReadOnlyDictionary<string, string> directives) => directives.ContainsKey(Port);
+    public static bool IsSupportedBy(IReadOnlyDictionary<string, string> directives) => directives.ContainsKey(Port);
 
     static string IdOf(string? file) => file?.StartsWith(FilePrefix, StringComparison.Ordinal) == true
         ? file[FilePrefix.Length..^Path.GetExtension(file).Length]
@@ -125,33 +125,33 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
 /// </remarks>
 /// <param name="Name">A description that completes "the links are".</param>
 /// <param name="Directives">The directives that put a server in this mode.</param>
-public sealed record ServerLinks(string Name, IReadOnlyList<KeyValuePair<string, string>> Directives)
+public sealed record LinkEncryption(string Name, IReadOnlyList<KeyValuePair<string, string>> Directives)
 {
     internal const string Bus = "tls-cluster";
     internal const string AnnouncedPort = "cluster-announce-tls-port";
 
-    public static readonly ServerLinks Plain = New("in the clear", "no", "no", 0);
+    public static readonly LinkEncryption Plain = New("in the clear", "no", "no", 0);
 
     /// <summary>Only the bus is encrypted, and clients see no difference yet.</summary>
-    public static readonly ServerLinks HalfWay = New("half encrypted", "yes", "no", ClusterPorts.Data);
+    public static readonly LinkEncryption BusOnly = New("half encrypted", "yes", "no", ClusterPorts.Data);
 
-    public static readonly ServerLinks Encrypted = New("encrypted", "yes", "yes", ClusterPorts.Tls);
+    public static readonly LinkEncryption Encrypted = New("encrypted", "yes", "yes", ClusterPorts.Tls);
 
     /// <summary>
     /// A setting that keeps a server from announcing the TLS port that it opens. Since Redis 7.2, a replica picks its
     /// master's port only when the announcement changes, so one that learned the port too early would stay unencrypted.
     /// </summary>
-    public static KeyValuePair<string, string> Unannounced => new(AnnouncedPort, Text(ClusterPorts.Data));
+    public static KeyValuePair<string, string> HideTlsPort => new(AnnouncedPort, Text(ClusterPorts.Data));
 
     /// <summary>Returns the encryption mode of a server with these directives.</summary>
-    public static ServerLinks Of(IReadOnlyDictionary<string, string> directives) =>
+    public static LinkEncryption Of(IReadOnlyDictionary<string, string> directives) =>
         directives.GetValueOrDefault(Bus) != "yes" ? Plain
         : directives.GetValueOrDefault(AnnouncedPort) == Text(ClusterPorts.Tls) ? Encrypted
-        : HalfWay;
+        : BusOnly;
 
     public override string ToString() => Name;
 
-    static ServerLinks New(string name, string bus, string replication, int port) => new(name,
+    static LinkEncryption New(string name, string bus, string replication, int port) => new(name,
     [
         new(Bus, bus),
         new("tls-replication", replication),

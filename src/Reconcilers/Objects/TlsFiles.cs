@@ -17,12 +17,12 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     public const string Prefix = "tls-";
 
     /// <summary>The maximum size of one CA file in bytes.</summary>
-    public const int LongestRoots = 640 << 10;
+    public const int MaxRootsLength = 640 << 10;
 
     /// <summary>The maximum size of all TLS files. The rest of a Secret's 1 MiB is for the largest ACL file.</summary>
-    const int Room = 704 << 10;
+    const int MaxTotalLength = 704 << 10;
 
-    const string CutMark = "# Only the roots of the servers: the others did not fit into the Secret.\n";
+    const string TrimmedHeader = "# Only the roots of the servers: the others did not fit into the Secret.\n";
 
     /// <summary>A cache, as a reconcile reads the files several times and they may total a megabyte.</summary>
     static readonly ConditionalWeakTable<V1Secret, TlsFiles> Decoded = [];
@@ -47,7 +47,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     public string AllRoots => _allRoots ??= PemCertificate.Join(Ids.SelectMany(OwnRootsOf));
 
     /// <summary>The CAs for verifying clients: those of the servers, plus those that only clients use.</summary>
-    public string RootsOfClients => Unite([.. Ids.OrderBy(id => id != Newest)]);
+    public string ClientRoots => MergeRoots([.. Ids.OrderBy(id => id != Newest)]);
 
     public static TlsFiles Of(V1Secret? secret) => secret is null ? new([]) : Decoded.GetValue(secret, stored => new(
         from file in stored.Data ?? Enumerable.Empty<KeyValuePair<string, byte[]>>()
@@ -58,23 +58,23 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     public string? RootsOf(string ids) => Read(CredentialKeys.Roots.For(ids));
 
     /// <summary>Whether a CA file was trimmed to the servers' own roots.</summary>
-    public bool IsCut(string ids) => RootsOf(ids)?.StartsWith(CutMark, StringComparison.Ordinal) == true;
+    public bool IsTrimmed(string ids) => RootsOf(ids)?.StartsWith(TrimmedHeader, StringComparison.Ordinal) == true;
 
     /// <summary>
     /// Names a CA file: the IDs joined by hyphens, repeating the first until no trimmed file has that name.
     /// </summary>
     public string NameOfRoots(IReadOnlyList<string> ids) =>
-        string.Join('-', ids) is var name && IsCut(name) ? NameOfRoots([.. ids, ids[0]]) : name;
+        string.Join('-', ids) is var name && IsTrimmed(name) ? NameOfRoots([.. ids, ids[0]]) : name;
 
     /// <summary>Whether the CAs of one certificate may reject a peer that the CAs of the other accept.</summary>
-    public bool HaveOtherRoots(string id, string other) =>
-        id != other && RootsOf(other) is { } roots && (roots != RootsOf(id) || IsCut(id));
+    public bool HaveDifferentRoots(string id, string other) =>
+        id != other && RootsOf(other) is { } roots && (roots != RootsOf(id) || IsTrimmed(id));
 
     /// <summary>
     /// Whether two certificates have different roots with the same subject. Without key identifiers, OpenSSL trusts
     /// only the first of the two in a file.
     /// </summary>
-    public bool HaveNamesakes(string id, string other) =>
+    public bool HaveAmbiguousRoots(string id, string other) =>
         OwnRootsOf(id).Find(root => root.IsRoot) is { } own
         && OwnRootsOf(other).Find(own.IsIssuedBy) is { } namesake
         && namesake != own;
@@ -86,7 +86,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     /// <summary>Whether this certificate is stored and has not expired.</summary>
     public bool IsValid(string id, DateTimeOffset now) =>
-        Find(id) is { } found && ServerCertificate.EndOf(found.Certificate, RootsOf(id) ?? "") > now;
+        Find(id) is { } found && ServerCertificate.ExpiryOf(found.Certificate, RootsOf(id) ?? "") > now;
 
     /// <summary>Returns a copy with the certificate added as the newest.</summary>
     public TlsFiles With(ServerCertificate certificate)
@@ -94,7 +94,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         var (id, files) = (certificate.Id, new TlsFiles(_byName) { _given = certificate });
         files.Write(CredentialKeys.Certificate.For(id), certificate.Certificate);
         files.Write(CredentialKeys.PrivateKey.For(id), certificate.Key);
-        files.Write(CredentialKeys.Roots.For(id), IsCut(id) ? RootsOf(id)! : certificate.Authorities);
+        files.Write(CredentialKeys.Roots.For(id), IsTrimmed(id) ? RootsOf(id)! : certificate.Authorities);
         files.Write(CredentialKeys.NewestCertificate, id);
         return files;
     }
@@ -102,11 +102,11 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>Returns a copy with only the files that are still needed.</summary>
     /// <param name="ids">The IDs of the certificates in use.</param>
     /// <param name="wanted">The servers' desired settings; null if TLS is being disabled.</param>
-    /// <param name="shown">The certificate that most servers present. The scripts try its root first.</param>
+    /// <param name="presented">The certificate that most servers present. The scripts try its root first.</param>
     /// <param name="interim">
     /// The CAs that servers trust during the transition to the desired ones; null for none.
     /// </param>
-    public TlsFiles Keep(IEnumerable<string> ids, TlsSettings? wanted, string? shown = null, string? interim = null)
+    public TlsFiles Prune(IEnumerable<string> ids, TlsSettings? wanted, string? presented = null, string? interim = null)
     {
         var needed = ids.Concat(wanted?.Ids ?? []).ToList();
         var files = new TlsFiles(_byName.Where(file => IdsIn(file.Key).All(needed.Contains)));
@@ -115,26 +115,26 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             foreach (var name in new[] { wanted.Authorities, interim }.OfType<string>())
             {
                 string[] parts = [.. name.Split('-').Distinct()];
-                var isFinal = IsCut(name) || (RootsOf(name) is not null && (parts.Length == 1 || parts.Any(IsCut)));
-                files.Write(CredentialKeys.Roots.For(name), isFinal ? RootsOf(name)! : Unite(parts));
+                var isFinal = IsTrimmed(name) || (RootsOf(name) is not null && (parts.Length == 1 || parts.Any(IsTrimmed)));
+                files.Write(CredentialKeys.Roots.For(name), isFinal ? RootsOf(name)! : MergeRoots(parts));
             }
 
             files.Write(CredentialKeys.NewestCertificate, wanted.Certificate);
         }
 
-        var kept = files.Ids.OrderBy(id => id != shown).ToList();
+        var kept = files.Ids.OrderBy(id => id != presented).ToList();
         var roots = PemCertificate.Join(kept.SelectMany(OwnRootsOf));
         if (roots.Length > 0)
         {
             files.Write(CredentialKeys.AllRoots, roots);
         }
 
-        if (kept.Exists(id => kept.Exists(other => id != other && HaveNamesakes(id, other))))
+        if (kept.Exists(id => kept.Exists(other => id != other && HaveAmbiguousRoots(id, other))))
         {
-            files.Write(CredentialKeys.Namesakes, kept);
+            files.Write(CredentialKeys.AmbiguousRoots, kept);
         }
 
-        files.MakeRoom(FileOfRoots(wanted?.Authorities ?? ""), shown);
+        files.TrimToFit(FileOfRoots(wanted?.Authorities ?? ""), presented);
         return files;
     }
 
@@ -148,7 +148,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     static string FileOfRoots(string ids) => CredentialKeys.Roots.For(ids).Name;
 
-    static bool HoldsRoots(string file) => CredentialKeys.Roots.MemberOf(file) is not null;
+    static bool IsRootsFile(string file) => CredentialKeys.Roots.MemberOf(file) is not null;
 
     T? Read<T>(CredentialKey<T> key) => key.Codec.Read(_byName.GetValueOrDefault(key.Name));
 
@@ -159,38 +159,38 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>Returns the few CAs in a certificate's bundle that can have signed it.</summary>
     List<PemCertificate> OwnRootsOf(string id)
     {
-        var shown = PemCertificate.AllOf(Find(id)?.Certificate ?? "");
-        var trusted = PemCertificate.AllOf(RootsOf(id) ?? "");
-        return shown.Count == 0 ? [] : shown[0].FindIssuers([.. trusted, .. shown.Skip(1)]).FindAll(trusted.Contains);
+        var presented = PemCertificate.ParseAll(Find(id)?.Certificate ?? "");
+        var trusted = PemCertificate.ParseAll(RootsOf(id) ?? "");
+        return presented.Count == 0 ? [] : presented[0].FindIssuers([.. trusted, .. presented.Skip(1)]).FindAll(trusted.Contains);
     }
 
     /// <summary>Returns all CAs of a certificate. If its file was trimmed, they come from combined CA files.</summary>
     IEnumerable<PemCertificate> AllRootsOf(string id) =>
-        _given?.Id == id ? PemCertificate.AllOf(_given.Authorities)
-        : !IsCut(id) ? PemCertificate.AllOf(RootsOf(id) ?? "")
+        _given?.Id == id ? PemCertificate.ParseAll(_given.Authorities)
+        : !IsTrimmed(id) ? PemCertificate.ParseAll(RootsOf(id) ?? "")
         : OwnRootsOf(id).Concat(
             from file in _byName
-            where HoldsRoots(file.Key) && IdsIn(file.Key).Contains(id)
-            from root in PemCertificate.AllOf(file.Value)
+            where IsRootsFile(file.Key) && IdsIn(file.Key).Contains(id)
+            from root in PemCertificate.ParseAll(file.Value)
             select root);
 
     /// <summary>Merges the certificates' CAs. If too large, all but the first add only their own issuers.</summary>
-    string Unite(string[] ids) =>
-        PemCertificate.Join(ids.SelectMany(AllRootsOf)) is { Length: <= LongestRoots } all
+    string MergeRoots(string[] ids) =>
+        PemCertificate.Join(ids.SelectMany(AllRootsOf)) is { Length: <= MaxRootsLength } all
             ? all
             : PemCertificate.Join(AllRootsOf(ids[0]).Concat(ids.SelectMany(OwnRootsOf)));
 
     /// <summary>Trims CA files until everything fits, ending with those that servers may still start with.</summary>
-    void MakeRoom(string wanted, string? shown)
+    void TrimToFit(string wanted, string? presented)
     {
         var others = from name in _byName.Keys
-                     where name != wanted && HoldsRoots(name)
-                     orderby IdsIn(name)[0] == shown
+                     where name != wanted && IsRootsFile(name)
+                     orderby IdsIn(name)[0] == presented
                      select name;
-        foreach (var name in others.ToList().TakeWhile(_ => Size > Room))
+        foreach (var name in others.ToList().TakeWhile(_ => Size > MaxTotalLength))
         {
-            var cut = CutMark + PemCertificate.Join(IdsIn(name).SelectMany(OwnRootsOf));
-            _byName[name] = cut.Length < _byName[name].Length ? cut : _byName[name];
+            var trimmed = TrimmedHeader + PemCertificate.Join(IdsIn(name).SelectMany(OwnRootsOf));
+            _byName[name] = trimmed.Length < _byName[name].Length ? trimmed : _byName[name];
         }
     }
 }

@@ -8,20 +8,20 @@ public static class VolumeClaims
     const string StorageResource = "storage";
 
     /// <summary>The emptyDir volume that a pod has instead of a PVC.</summary>
-    public static IReadOnlyList<V1Volume> Directory { get; } =
+    public static IReadOnlyList<V1Volume> EmptyDirVolume { get; } =
         [new() { Name = ClusterNames.DataVolume, EmptyDir = new() }];
 
     /// <summary>Whether the pod keeps its data in an emptyDir instead of a PVC.</summary>
-    public static bool IsAbsentFrom(V1PodSpec? pod) =>
+    public static bool UsesEmptyDir(V1PodSpec? pod) =>
         pod?.Volumes?.Any(volume => volume is { Name: ClusterNames.DataVolume, EmptyDir: not null }) == true;
 
     /// <summary>Whether the volume was provisioned for its first pod's node, as a new volume would be too.</summary>
-    public static bool FollowedItsPod(V1PersistentVolumeClaim? claim) =>
-        IsMarked(claim, "volume.kubernetes.io/selected-node");
+    public static bool HasSelectedNode(V1PersistentVolumeClaim? claim) =>
+        HasAnnotation(claim, "volume.kubernetes.io/selected-node");
 
     /// <summary>Whether the PVC was created with a volumeName, rather than bound by the controller.</summary>
-    public static bool NamedItsVolume(V1PersistentVolumeClaim claim) =>
-        claim.Spec?.VolumeName is { Length: > 0 } && !IsMarked(claim, "pv.kubernetes.io/bound-by-controller");
+    public static bool WasPreBound(V1PersistentVolumeClaim claim) =>
+        claim.Spec?.VolumeName is { Length: > 0 } && !HasAnnotation(claim, "pv.kubernetes.io/bound-by-controller");
 
     /// <summary>The requested size; null where the claim does not say.</summary>
     public static Quantity? RequestOf(V1PersistentVolumeClaim? claim) => Read(claim?.Spec?.Resources?.Requests);
@@ -44,11 +44,11 @@ public static class VolumeClaims
         claim.Metadata.DeletionTimestamp is not null
         || claim.Metadata.OwnerReferences?.Any(owner => IsEarlierCluster(owner, cluster)) == true;
 
-    static bool IsMarked(V1PersistentVolumeClaim? claim, string annotation) =>
+    static bool HasAnnotation(V1PersistentVolumeClaim? claim, string annotation) =>
         claim?.Metadata.Annotations?.ContainsKey(annotation) == true;
 
     static bool IsEarlierCluster(V1OwnerReference owner, RedisCluster cluster) =>
-        owner.IsNamesakeOf(ClusterMetadata.Owner(cluster)) && owner.Uid != cluster.Metadata.Uid;
+        owner.HasSameKindAndName(ClusterMetadata.Owner(cluster)) && owner.Uid != cluster.Metadata.Uid;
 
     /// <summary>Returns a resource list that requests this much storage.</summary>
     public static IReadOnlyDictionary<string, Quantity> StorageRequest(Quantity size) =>

@@ -33,14 +33,14 @@ public sealed record WriteRecord
 
     /// <summary>After the promotion: the follower's last message that the source was, or may be, writable.</summary>
     [JsonPropertyName("foundOpen")]
-    public string? FoundOpen { get; init; }
+    public string? WritableSourceWarning { get; init; }
 
     /// <summary>The switchover token with which this cluster made its source read-only.</summary>
     public int? SourceToken { get; init; }
 
     /// <summary>The former source RedisCluster, which must stay read-only if it is recreated.</summary>
     [JsonPropertyName("former")]
-    public SourceCluster? Former { get; init; }
+    public SourceCluster? FormerSource { get; init; }
 
     /// <summary>The switchover token with which a follower last made this cluster read-only.</summary>
     public int? OwnToken { get; init; }
@@ -55,37 +55,37 @@ public sealed record WriteRecord
     public RestoreRun? Restore { get; init; }
 
     [JsonPropertyName("half")]
-    public HalfRestore? Half { get; init; }
+    public PartialRestore? PartialRestore { get; init; }
 
     public CatchUp? CatchUp { get; init; }
 
     [JsonPropertyName("done")]
-    public DoneRestores? Done { get; init; }
+    public CompletedRestores? CompletedRestores { get; init; }
 
     /// <summary>
     /// Whether the record only tracks restores that never blocked writes, so ACL users are untouched.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     [JsonPropertyName("wasAlwaysOpen")]
-    public bool WasAlwaysOpen { get; init; }
+    public bool WasAlwaysWritable { get; init; }
 
     /// <summary>Whether clients may not even read.</summary>
     [JsonIgnore]
-    public bool HidesKeys => Half is not null || CatchUp is { Stage: > CatchUpStage.Preparing };
+    public bool DeniesReads => PartialRestore is not null || CatchUp is { Stage: > CatchUpStage.Preparing };
 
     /// <summary>Whether a starting server denies reads to clients until the operator allows them.</summary>
     [JsonIgnore]
-    public bool StartsHidden => Half is not null || CatchUp is not null
+    public bool StartsUnreadable => PartialRestore is not null || CatchUp is not null
         || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
 
     [JsonIgnore]
-    public bool StartsClosed => IsReadOnly || StartsHidden;
+    public bool StartsReadOnly => IsReadOnly || StartsUnreadable;
 
     [JsonIgnore]
-    public bool IsRestoring => Half is not null || Restore is { IsAtWork: true };
+    public bool IsRestoring => PartialRestore is not null || Restore is { IsActive: true };
 
     [JsonIgnore]
-    public bool IsClosedByRestore => HidesKeys || Restore is { ClosesWrites: true };
+    public bool IsBlockedByRestore => DeniesReads || Restore is { BlocksWrites: true };
 
     /// <summary>Returns null if the cluster was always writable. An unreadable record counts as read-only.</summary>
     public static WriteRecord? Read(V1Secret? secret) => CredentialKeys.Writes.Read(secret);

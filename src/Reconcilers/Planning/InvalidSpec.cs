@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Planning;
 public static class InvalidSpec
 {
     /// <summary>One refusal for each invalid field; empty for a valid spec.</summary>
-    public static IReadOnlyList<Refusal> Of(ClusterView view) => view.GetOrDerive(nameof(InvalidSpec), Check);
+    public static IReadOnlyList<Refusal> Of(ClusterView view) => view.GetOrCompute(nameof(InvalidSpec), Check);
 
     static IReadOnlyList<Refusal> Check(ClusterView view)
     {
@@ -23,7 +23,7 @@ public static class InvalidSpec
     }
 
     static IReadOnlyList<FieldError> CheckFields(ClusterView view) =>
-        view.Lasting.GetOrDerive(nameof(InvalidSpec), source: "", () =>
+        view.Cache.GetOrCompute(nameof(InvalidSpec), source: "", () =>
         {
             RedisClusterValidation.TryValidate(view.Observation.Cluster, out var errors);
             return errors;

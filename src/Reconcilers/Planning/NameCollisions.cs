@@ -53,11 +53,11 @@ static class NameCollisions
         (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
             && password.Key == Credentials.ClientPasswordKey)
         || (!IsBinding(view, password.Name)
-            && !OwnLogin.IsKey(password.Key)
+            && !SystemLogin.IsPasswordKey(password.Key)
             && HasKey(view, password.Name, password.Key));
 
     static bool IsBinding(ClusterView view, string name) => view.Observation.Objects.Secrets.Any(secret =>
-        secret.Metadata.Name == name && BindingSecret.IsOne(secret.Metadata, view.Observation.Key.Name));
+        secret.Metadata.Name == name && BindingSecret.IsBindingSecret(secret.Metadata, view.Observation.Key.Name));
 
     /// <summary>Whether one of the cluster's own Secrets has the key.</summary>
     static bool HasKey(ClusterView view, string name, string key) => view.Observation.Objects.Secrets.Any(secret =>

@@ -23,8 +23,8 @@ public sealed record Plan(IReadOnlyList<IStep> Steps, IReadOnlyList<Wait> Waits,
 /// <summary>Something that the operator waits for.</summary>
 /// <param name="Reason">The CamelCase reason for status conditions.</param>
 /// <param name="Message">A human-readable description of what the operator waits for.</param>
-/// <param name="LookAgain">The requeue delay, unless a watch triggers a reconcile earlier.</param>
-public sealed record Wait(string Reason, string Message, TimeSpan LookAgain)
+/// <param name="RequeueAfter">The requeue delay, unless a watch triggers a reconcile earlier.</param>
+public sealed record Wait(string Reason, string Message, TimeSpan RequeueAfter)
 {
     /// <summary>
     /// Whether the wait concerns only one shard, slot or pod, so that the rest of the cluster may be changed meanwhile.
@@ -33,7 +33,7 @@ public sealed record Wait(string Reason, string Message, TimeSpan LookAgain)
     public bool IsLocal { get; init; }
 
     /// <summary>Whether the wait keeps the Ready condition false: the cluster serves, but not as specified.</summary>
-    public bool HoldsReady { get; init; }
+    public bool BlocksReady { get; init; }
 
     /// <summary>The pod whose start is awaited. While it starts normally, the status shows only a phase.</summary>
     public (int Shard, int Ordinal)? Pod { get; init; }

@@ -21,7 +21,7 @@ sealed class PlanBuilder(int maxMoves)
     /// Why the rules that disrupt a working cluster must not run now; null if they may. An interrupted slot move does
     /// not block them, as moving slots is their purpose.
     /// </summary>
-    public Wait? Hold
+    public Wait? Blocker
     {
         get
         {
@@ -36,15 +36,15 @@ sealed class PlanBuilder(int maxMoves)
         }
     }
 
-    public void Add(RuleResult answer)
+    public void Add(RuleResult result)
     {
-        foreach (var step in answer.Steps)
+        foreach (var step in result.Steps)
         {
             TryAdd(step);
         }
 
-        _waits.AddRange(answer.Waits);
-        _refusals.AddRange(answer.Refusals);
+        _waits.AddRange(result.Waits);
+        _refusals.AddRange(result.Refusals);
     }
 
     /// <summary>
@@ -52,12 +52,12 @@ sealed class PlanBuilder(int maxMoves)
     /// gets to run them. Steps on Kubernetes objects are always added, so a write that is always rejected blocks no
     /// other rule.
     /// </summary>
-    public void AddChanging(RuleResult answer)
+    public void AddChanging(RuleResult result)
     {
         var stepsBefore = _steps.Count;
         Add(_isChangingServers
-            ? answer with { Steps = [.. answer.Steps.Where(step => step.Servers.Count == 0)] }
-            : answer);
+            ? result with { Steps = [.. result.Steps.Where(step => step.Servers.Count == 0)] }
+            : result);
         _isChangingServers |= _steps.Skip(stepsBefore).Any(step => step.Servers.Count > 0);
     }
 

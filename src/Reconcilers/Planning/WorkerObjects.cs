@@ -23,7 +23,7 @@ static class WorkerObjects
 
     /// <summary>Returns the steps that make kubelets update the mounted Secret in these pods.</summary>
     public static IStep[] RefreshSecret(ClusterObservation seen, IEnumerable<V1Pod> pods, V1Secret secret) =>
-        [.. pods.SelectMany(pod => WorkerFiles.Tell(pod, secret, seen.At))];
+        [.. pods.SelectMany(pod => WorkerSecretSync.RequestRefresh(pod, secret, seen.At))];
 }
 
 /// <summary>Deletes a worker's Deployment first and its Secret last.</summary>

@@ -17,7 +17,7 @@ public sealed class ProjectedCluster
 
     /// <summary>Whether the kubelets report the resources of running containers in the pod status.</summary>
     readonly bool _reportsResources;
-    int _births;
+    int _serversStarted;
     int _changes;
 
     /// <param name="view">A cluster in which every slot has one owner.</param>
@@ -27,12 +27,12 @@ public sealed class ProjectedCluster
         {
             Keys = SlotKeys.None,
             AllNodes = new([]),
-            VolumePlaces = new SortedDictionary<string, VolumePlace>(),
+            VolumeAffinities = new SortedDictionary<string, VolumeAffinity>(),
             UnknownServers = [],
             EarlierPods = [],
-            EndedPods = [],
+            TerminatedPods = [],
             UnsearchedMasters = [],
-            UnreachedServices = new SortedDictionary<NodeId, string>(),
+            UnreachableServices = new SortedDictionary<NodeId, string>(),
         };
         _reportsResources = Seen.Pods.Any(pod => pod.Container?.Resources is not null);
         Objects = new ProjectedObjects(Seen.Objects);
@@ -94,7 +94,7 @@ public sealed class ProjectedCluster
         }
     }
 
-    public void End(ProjectedServer server) => _servers.Remove((server.Shard, server.Ordinal));
+    public void Terminate(ProjectedServer server) => _servers.Remove((server.Shard, server.Ordinal));
 
     public void Wait(TimeSpan time) => Seen = Seen with
     {
@@ -106,9 +106,9 @@ public sealed class ProjectedCluster
 
     /// <summary>Deletes and creates pods as the StatefulSet controller would, and advances the clock.</summary>
     /// <returns>Whether a pod was deleted or created.</returns>
-    public bool RunStatefulSets(PodPace? pace)
+    public bool RunStatefulSets(PodTimings? pace)
     {
-        var (hasEnded, hasStarted) = (false, false);
+        var (hasDeleted, hasStarted) = (false, false);
         foreach (var set in Objects.Read().StatefulSets)
         {
             if (!set.Metadata.IsControlledBy(Seen.Cluster.Metadata.Uid)
@@ -128,7 +128,7 @@ public sealed class ProjectedCluster
             {
                 if (ordinal >= wanted)
                 {
-                    hasEnded |= _servers.Remove((shard, ordinal));
+                    hasDeleted |= _servers.Remove((shard, ordinal));
                 }
                 else if (!_servers.ContainsKey((shard, ordinal)))
                 {
@@ -138,8 +138,8 @@ public sealed class ProjectedCluster
             }
         }
 
-        Wait(pace is null ? TimeSpan.Zero : hasStarted ? pace.Start : hasEnded ? pace.End : TimeSpan.Zero);
-        return hasEnded || hasStarted;
+        Wait(pace is null ? TimeSpan.Zero : hasStarted ? pace.Start : hasDeleted ? pace.Stop : TimeSpan.Zero);
+        return hasDeleted || hasStarted;
     }
 
     public ClusterObservation Observe()
@@ -147,7 +147,7 @@ public sealed class ProjectedCluster
         var shards = Servers.ToLookup(server => server.Shard);
         var masters = shards.SelectMany(FollowLeader).ToList();
         var busPort = ClusterPorts.Bus(Seen.Cluster);
-        var lines = Servers.Zip(masters, (server, master) => server.Line(Seen.Cluster, busPort, master)).ToList();
+        var lines = Servers.Zip(masters, (server, master) => server.ToClusterNode(Seen.Cluster, busPort, master)).ToList();
         var table = new ClusterNodesTable(lines);
         var pods = Servers.Select((server, index) => server.Observe(
             Seen, masters[index], shards[server.Shard].Count() - 1, table.AsSeenBy(lines[index]), _reportsResources));
@@ -187,8 +187,8 @@ public sealed class ProjectedCluster
             Data = (info.KeyCount, info.KeyMemory, info.FunctionLibraries, info.SearchIndexes),
             Overhead = Math.Max(0, info.UsedMemory - data.KeyMemory),
             Unused = info.ResidentMemory - info.UsedMemory,
-            Process = info.RunId,
-            EvictablePart = info.EvictablePart,
+            RunId = info.RunId,
+            EvictablePart = info.EvictableFraction,
             Version = ServerVersion.Of(info),
             Config = new OrderedDictionary<string, string>(server.Config),
             Users = server.Users,
@@ -218,7 +218,7 @@ public sealed class ProjectedCluster
             {
                 Name = ClusterNames.Pod(Seen.Key.Name, shard, ordinal),
                 NamespaceProperty = Seen.Key.Namespace,
-                Uid = $"forecast-{_births}",
+                Uid = $"forecast-{_serversStarted}",
                 CreationTimestamp = Seen.At,
                 Labels = template.Metadata?.Labels,
                 Annotations = template.Metadata?.Annotations,
@@ -242,15 +242,15 @@ public sealed class ProjectedCluster
             }
         }
 
-        var isOnlyTls = container?.Env?.Any(variable => variable.Name == PodTemplates.OnlyTlsVariable) == true;
+        var isOnlyTls = container?.Env?.Any(variable => variable.Name == PodTemplates.TlsOnlyVariable) == true;
         config["port"] = isOnlyTls ? "0" : $"{ClusterPorts.Data}";
-        config[LackingPrograms.Directive] = ReportOf(pod, model);
-        var id = NodeId.Parse($"{++_births:x40}");
+        config[MissingPrograms.Directive] = ReportOf(pod, model);
+        var id = NodeId.Parse($"{++_serversStarted:x40}");
         return new ProjectedServer(shard, ordinal, pod, id, Seen.At)
         {
             Overhead = _model.Overhead,
             EvictablePart = model.EvictablePart,
-            Version = twin?.Version ?? ServerVersion.Expect(container?.Image ?? "") ?? model.Version,
+            Version = twin?.Version ?? ServerVersion.FromImage(container?.Image ?? "") ?? model.Version,
             Config = config,
             Users = model.Users,
         };
@@ -265,8 +265,8 @@ public sealed class ProjectedCluster
     static string ReportOf(V1Pod pod, ProjectedServer model)
     {
         var before = PodModules.Read(model.Config);
-        var after = before with { Loaded = ModuleLines.Files(ModuleLines.Of(pod.Spec), before.Brought) };
-        var lacking = model.Config.GetValueOrDefault(LackingPrograms.Directive, "").Split('/')[^1];
+        var after = before with { Loaded = ModuleVariable.Files(ModuleVariable.Of(pod.Spec), before.Bundled) };
+        var lacking = model.Config.GetValueOrDefault(MissingPrograms.Directive, "").Split('/')[^1];
         return $"{after.Report}/{lacking}";
     }
 }

@@ -37,7 +37,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
     public double EvictablePart { get; init; }
 
     /// <summary>The server's <c>run_id</c>.</summary>
-    public string Process { get; init; } = "";
+    public string RunId { get; init; } = "";
 
     public ServerVersion? Version { get; init; }
 
@@ -66,7 +66,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
 
     /// <summary>Returns the server's line in CLUSTER NODES.</summary>
     /// <param name="master">The master that the server replicates; the server itself if it is a master.</param>
-    public ClusterNode Line(RedisCluster cluster, int busPort, ProjectedServer master) => new()
+    public ClusterNode ToClusterNode(RedisCluster cluster, int busPort, ProjectedServer master) => new()
     {
         Id = Id,
         Ip = Service ?? Name,
@@ -120,7 +120,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
     RedisInfo Info(ClusterObservation seen, ProjectedServer master, int replicas) =>
         RedisInfo.Parse(string.Create(CultureInfo.InvariantCulture, $"""
             {(Version is { IsValkey: true } ? "valkey" : "redis")}_version:{Version?.Major}.{Version?.Minor}
-            run_id:{Process}
+            run_id:{RunId}
             uptime_in_seconds:{(long)(seen.At - StartedAt).TotalSeconds}
             role:{(IsMaster ? "master" : "slave")}
             master_link_status:up
@@ -128,18 +128,18 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
             used_memory:{Overhead + master.Data.Bytes}
             used_memory_rss:{Overhead + master.Data.Bytes + Unused}
             used_memory_dataset:{master.Data.Bytes}
-            maxmemory:{DirectiveText.Amount(Config.GetValueOrDefault("maxmemory", "0"))}
+            maxmemory:{DirectiveValues.ParseBytes(Config.GetValueOrDefault("maxmemory", "0"))}
             maxmemory_policy:{Config.GetValueOrDefault("maxmemory-policy")}
             number_of_libraries:{master.Data.Functions}
-            search_number_of_indexes:{(DoIndexesTravel(seen.Cluster.Spec) ? 0 : Data.Indexes)}
+            search_number_of_indexes:{(MigratesIndexes(seen.Cluster.Spec) ? 0 : Data.Indexes)}
             aof_enabled:{(Config.GetValueOrDefault("appendonly") == "yes" ? 1 : 0)}
             db0:keys={master.Data.Keys},expires={master.Data.Keys * master.EvictablePart:0}
             """));
 
     /// <summary>Whether a slot migration creates the search indexes on its target automatically.</summary>
-    bool DoIndexesTravel(RedisClusterSpec spec) => Version switch
+    bool MigratesIndexes(RedisClusterSpec spec) => Version switch
     {
-        { IsValkey: true } => spec.Config.Keys.Append(ModuleLines.Of(spec.Modules))
+        { IsValkey: true } => spec.Config.Keys.Append(ModuleVariable.Of(spec.Modules))
             .Any(words => words.Contains("use-coordinator", StringComparison.Ordinal)),
         var redis => redis is { Major: > 8 } or { Major: 8, Minor: >= 4 },
     };

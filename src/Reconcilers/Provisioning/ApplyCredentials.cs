@@ -20,9 +20,9 @@ public sealed record ApplyCredentials(
     RedisCluster Cluster, bool HasServers, ClientUsers Clients, bool NeedsClientPassword, TlsFiles Certificates) : IStep
 {
     /// <summary>The users whose password rotation advances to its next stage.</summary>
-    public IReadOnlyList<string> Due { get; init; } = [];
+    public IReadOnlyList<string> DueRotations { get; init; } = [];
 
-    /// <summary>The resourceVersion of the Secret for which <see cref="Due"/> was decided.</summary>
+    /// <summary>The resourceVersion of the Secret for which <see cref="DueRotations"/> was decided.</summary>
     public string? ObservedVersion { get; init; }
 
     /// <summary>The operator's own ACL users that the Secret should contain.</summary>
@@ -42,17 +42,17 @@ public sealed record ApplyCredentials(
         var live = await LiveObjects.FindAsync<V1Secret>(context.Kubernetes, metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(Cluster.Metadata.Uid) && !IsRestored(live))
         {
-            return await LiveObjects.TakeOverOrRefuseAsync(context.Kubernetes, live, metadata, cancellationToken);
+            return await LiveObjects.AdoptOrRefuseAsync(context.Kubernetes, live, metadata, cancellationToken);
         }
 
-        if (HasServers && Credentials.OwnUsers(live).Count == 0)
+        if (HasServers && Credentials.SystemUsers(live).Count == 0)
         {
             return StepOutcome.Refused(
                 $"Secret {metadata.Name} lost passwords that running servers were started with: restore its keys "
                 + $"{CredentialKeys.PasswordOf(Credentials.OperatorUser)}, "
                 + $"{CredentialKeys.PasswordOf(Credentials.ReplicationUser)} "
                 + $"and {CredentialKeys.AclFile} (and {CredentialKeys.Modules}, {CredentialKeys.Writes} and "
-                + $"{CredentialKeys.OpenUsers}, where they exist), "
+                + $"{CredentialKeys.WritableUsers}, where they exist), "
                 + $"which every pod has as files in {RedisConfig.CredentialsDirectory}");
         }
 
@@ -62,7 +62,7 @@ public sealed record ApplyCredentials(
             : Clients;
         if (live is not null && live.Metadata.ResourceVersion != ObservedVersion)
         {
-            if (clients.AwaitRestore != (ClientUsers.Read(live)?.AwaitRestore == true))
+            if (clients.AreAwaitingRestore != (ClientUsers.Read(live)?.AreAwaitingRestore == true))
             {
                 return StepOutcome.Skipped($"Secret {metadata.Name} has a newer restore state than the plan");
             }
@@ -78,7 +78,7 @@ public sealed record ApplyCredentials(
             var taken = await LiveObjects.FindAsync<V1Secret>(context.Kubernetes, auth.Metadata, cancellationToken);
             if (taken is not null && !taken.Metadata.IsControlledBy(Cluster.Metadata.Uid))
             {
-                return await LiveObjects.TakeOverOrRefuseAsync(
+                return await LiveObjects.AdoptOrRefuseAsync(
                     context.Kubernetes, taken, auth.Metadata, cancellationToken);
             }
 
@@ -122,8 +122,8 @@ public sealed record ApplyCredentials(
 
     public IEnumerable<ForecastAction> Explain(ClusterView view)
     {
-        var auth = this.Applies(view, Credentials.BuildAuthSecret(Cluster, ""));
-        var own = this.Applies(view, Build(null, Clients, () => ""), "pods read their users and certificates from it");
+        var auth = this.AsApply(view, Credentials.BuildAuthSecret(Cluster, ""));
+        var own = this.AsApply(view, Build(null, Clients, () => ""), "pods read their users and certificates from it");
         return NeedsClientPassword ? [auth with { Reason = "spec.auth needs a password" }, own] : [own];
     }
 
@@ -132,7 +132,7 @@ public sealed record ApplyCredentials(
     public V1Secret Build(V1Secret? live, ClientUsers clients, Func<string> generate)
     {
         var logins = from user in Users
-                     let login = OwnLogin.Read(live, user) ?? NewLogin(user, generate())
+                     let login = SystemLogin.Read(live, user) ?? NewLogin(user, generate())
                      select IsDue(live, user) ? login.Advance() : login;
         return WithNewStamp(Credentials.BuildSecret(Cluster, [.. logins], clients, Certificates), live);
     }
@@ -160,8 +160,8 @@ public sealed record ApplyCredentials(
     /// </summary>
     async Task<V1Secret> RemoveEditedLoginsAsync(V1Secret live, StepContext context, CancellationToken cancellation)
     {
-        var keys = from login in OwnLogin.ReadAll(live)
-                   where login.Replacements is not null && !Users.Contains(login.User)
+        var keys = from login in SystemLogin.ReadAll(live)
+                   where login.Rotations is not null && !Users.Contains(login.User)
                    select KeyValuePair.Create(login.PasswordKey, (JsonNode?)null);
         var patch = new JsonObject
         {
@@ -174,15 +174,15 @@ public sealed record ApplyCredentials(
             : await context.Kubernetes.MergePatchAsync<V1Secret>(ns, name, patch, null, cancellation);
     }
 
-    static OwnLogin NewLogin(string user, string password) => new(user, password, password);
+    static SystemLogin NewLogin(string user, string password) => new(user, password, password);
 
-    bool IsDue(V1Secret? live, string user) => Due.Contains(user) && live?.Metadata.ResourceVersion == ObservedVersion;
+    bool IsDue(V1Secret? live, string user) => DueRotations.Contains(user) && live?.Metadata.ResourceVersion == ObservedVersion;
 
     StepOutcome Report(V1Secret? before, string name)
     {
-        var logins = OwnLogin.ReadAll(before).Where(login => Users.Contains(login.User)).ToList();
-        var refused = KeysOf(logins.Where(login => login.IsRefused));
-        var replaced = KeysOf(logins.Where(login => IsDue(before, login.User) && login.Wanted == login.InUse));
+        var logins = SystemLogin.ReadAll(before).Where(login => Users.Contains(login.User)).ToList();
+        var refused = KeysOf(logins.Where(login => login.IsRejected));
+        var replaced = KeysOf(logins.Where(login => IsDue(before, login.User) && login.Desired == login.Current));
         var refusal = $"{refused} of Secret {name} was set back to the password in use: a password needs 1 to 256 "
             + "printable ASCII characters, without spaces and quotes";
         return refused.Length > 0 ? StepOutcome.Done("PasswordRefused", refusal) with { IsWarning = true }
@@ -190,7 +190,7 @@ public sealed record ApplyCredentials(
             : before is null ? StepOutcome.Done("Created", $"created Secret {name}")
             : StepOutcome.Done("Changed", $"changed Secret {name}");
 
-        static string KeysOf(IEnumerable<OwnLogin> logins) =>
+        static string KeysOf(IEnumerable<SystemLogin> logins) =>
             string.Join(", ", logins.Select(login => login.PasswordKey));
     }
 
@@ -198,5 +198,5 @@ public sealed record ApplyCredentials(
     bool IsRestored(V1Secret live) => HasServers
         && !live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)
         && live.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true
-        && Credentials.OwnUsers(live).Count > 0;
+        && Credentials.SystemUsers(live).Count > 0;
 }

@@ -26,7 +26,7 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
     /// while the kubelets stop the containers. Kubernetes checks for the pods five seconds after deleting them, and if
     /// all still exist, checks again only after half their grace period (seen on 1.36).
     /// </summary>
-    public async Task ReleaseAsync(NamespacedName cluster, CancellationToken cancellationToken)
+    public async Task SpeedUpDeletionAsync(NamespacedName cluster, CancellationToken cancellationToken)
     {
         var (ns, service) = (cluster.Namespace, ClusterNames.HeadlessService(cluster.Name));
         if (caches.Services.OwnedBy(cluster).Any(live => live.Metadata.Name == service))
@@ -37,14 +37,14 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
         // Skip pods on unready nodes: there, the pod object is the only sign that its server may still run.
         var pods = caches.Pods.OwnedBy(cluster).Concat(caches.GatewayPods(cluster) ?? []).Where(IsOnReadyNode).ToList();
         await Task.Delay(KubeletsBeginWithin, time, cancellationToken);
-        await Task.WhenAll(pods.Select(pod => TryAsync(() => RemoveAsync(ns, pod.Metadata.Name!, cancellationToken))));
+        await Task.WhenAll(pods.Select(pod => TryAsync(() => ForceDeleteAsync(ns, pod.Metadata.Name!, cancellationToken))));
     }
 
     bool IsOnReadyNode(V1Pod pod) =>
         caches.Nodes.Get(new NamespacedName("", pod.Spec?.NodeName ?? "")) is { } node
         && NodeObservation.Of(node).IsReady;
 
-    async Task RemoveAsync(string ns, string name, CancellationToken cancellationToken)
+    async Task ForceDeleteAsync(string ns, string name, CancellationToken cancellationToken)
     {
         var pod = await kubernetes.GetAsync<V1Pod>(ns, name, cancellationToken);
         if (pod.Metadata.DeletionTimestamp is not null)

@@ -22,11 +22,11 @@ namespace Slotwise.Reconcilers.Provisioning;
 public static class EnsureObjects
 {
     /// <summary>The requeue delay in case the watch event for a deletion is lost.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>The annotation changes that cancel the removal of a shard.</summary>
     static readonly AnnotationChange[] CancelRemoval =
-        [ShardAnnotations.Draining.Removal, ShardAnnotations.Emptied.Removal, ShardAnnotations.RetiredNodeIds.Removal];
+        [ShardAnnotations.Draining.Removal, ShardAnnotations.EmptySince.Removal, ShardAnnotations.RetiredNodeIds.Removal];
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -42,17 +42,17 @@ public static class EnsureObjects
         var waits = new List<Wait>();
         AddCredentials(steps, view);
         AddIfDifferent(steps, view, Services.BuildHeadless(cluster), objects.Services);
-        var served = KeepServersInService.Choose(view);
-        var client = Services.BuildClient(cluster, tls.IsOnly, served);
-        AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsOnly} {served}");
-        if (!tls.MayStart && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
+        var served = KeepServersInService.ChooseEndpoints(view);
+        var client = Services.BuildClient(cluster, tls.IsTlsOnly, served);
+        AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsTlsOnly} {served}");
+        if (!tls.MayCreateCluster && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
             // EncryptServers reports what is wrong with the certificate. No server starts unencrypted meanwhile.
-            return new(steps, [new Wait("CertificateMissing", "no server starts without a certificate", Slow)], []);
+            return new(steps, [new Wait("CertificateMissing", "no server starts without a certificate", RequeueDelay)], []);
         }
 
         AddNetworkPolicy(steps, view);
-        var scripts = ScriptState.Of(view).Wanted;
+        var scripts = ScriptState.Of(view).Desired;
         var (hostnames, addresses) = (ConfigState.Of(view).WantsHostnames, AddressState.Of(view).NextFile);
         var map = ConfigMaps.Build(
             cluster, ConfigFile.Next(view), tls.NextConfig(), scripts, hostnames, addresses, view.LacksVolumes);
@@ -87,12 +87,12 @@ public static class EnsureObjects
         var step = new ApplyCredentials(cluster, hasServers, clients, access.NeedsPassword, certificates)
         {
             Users = [Credentials.OperatorUser, Credentials.ReplicationUser, .. access.OptionalLogins],
-            Due = ReplacePasswords.Due(view),
+            DueRotations = ReplacePasswords.ReadyToAdvance(view),
             ObservedVersion = live?.Metadata.ResourceVersion,
         };
         var details = $"{clients.Fingerprint}{certificates}{string.Concat(step.Users)}";
         if (access.NeedsPassword
-            || step.Due.Count > 0
+            || step.DueRotations.Count > 0
             || !IsApplied(view, () => step.Build(live, clients, generate: () => "missing"), live, details))
         {
             steps.Add(step);
@@ -109,10 +109,10 @@ public static class EnsureObjects
             return;
         }
 
-        var operatorNamespace = seen.Place?.Namespace
+        var operatorNamespace = seen.Environment?.Namespace
             ?? Policies.OperatorNamespaceOf(Find(live, ClusterNames.NetworkPolicy(seen.Key.Name)));
         var hasModules = ModuleState.Of(view).Files.Count > 0;
-        var isRestoring = WriteState.Of(view).Now.IsRestoring;
+        var isRestoring = WriteState.Of(view).Current.IsRestoring;
         var policy = Policies.BuildNetworkPolicy(seen.Cluster, operatorNamespace, hasModules, isRestoring);
         AddIfDifferent(steps, view, policy, live, $"{operatorNamespace} {hasModules} {isRestoring}");
     }
@@ -149,7 +149,7 @@ public static class EnsureObjects
         if (live is not null)
         {
             var message = $"StatefulSet {live.Metadata.Name} is being deleted: it is created again when it is gone";
-            waits.Add(new Wait("StatefulSetDeleted", message, Slow));
+            waits.Add(new Wait("StatefulSetDeleted", message, RequeueDelay));
         }
         else if (WaitForEarlierCluster(view, shard) is { } earlier)
         {
@@ -191,18 +191,18 @@ public static class EnsureObjects
 
         // A pod would start on a volume that is about to be deleted.
         var claims = pods.Select(observation.ClaimOf).OfType<V1PersistentVolumeClaim>();
-        if (claims.FirstOrDefault(claim => VolumeClaims.WillBeDeleted(claim, observation.Cluster)) is { } going)
+        if (claims.FirstOrDefault(claim => VolumeClaims.WillBeDeleted(claim, observation.Cluster)) is { } deleted)
         {
             return new Wait(
                 "EarlierVolumes",
-                $"PVC {going.Metadata.Name} of an earlier cluster or pod of this name is still being deleted",
-                Slow);
+                $"PVC {deleted.Metadata.Name} of an earlier cluster or pod of this name is still being deleted",
+                RequeueDelay);
         }
 
         // The StatefulSet controller cannot create a pod whose name is taken, and backs off after each try.
-        if (pods.Find(observation.EarlierPods.Contains) is { } ending)
+        if (pods.Find(observation.EarlierPods.Contains) is { } terminating)
         {
-            return new Wait("EarlierPods", $"pod {ending} of an earlier cluster of this name is terminating", Slow);
+            return new Wait("EarlierPods", $"pod {terminating} of an earlier cluster of this name is terminating", RequeueDelay);
         }
 
         // That Secret is about to be deleted, and with it the only login for servers that start with its passwords.
@@ -211,7 +211,7 @@ public static class EnsureObjects
             "EarlierCluster",
             $"Secret {secret.Metadata.Name} belongs to an earlier cluster of this name, which is still being deleted, "
             + "or to another owner",
-            Slow);
+            RequeueDelay);
     }
 
     static void CreateStatefulSet(List<IStep> steps, List<Wait> waits, ClusterView view, int shard)
@@ -219,18 +219,18 @@ public static class EnsureObjects
         // The StatefulSet was deleted without its pods. Hold other changes until the new one has adopted them.
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard) is { } orphan)
         {
-            waits.Add(new Wait("Adopting", $"{orphan.Name} belongs to no StatefulSet yet", Slow));
+            waits.Add(new Wait("Adopting", $"{orphan.Name} belongs to no StatefulSet yet", RequeueDelay));
         }
 
         // Create StatefulSets in batches. Their watch events trigger the reconciles that create the rest.
-        if (steps.Count(step => step is ApplyObject<V1StatefulSet>) >= RepeatedSize.StatefulSetsAtOnce(view.Spec))
+        if (steps.Count(step => step is ApplyObject<V1StatefulSet>) >= SpecSizeLimits.MaxStatefulSetWrites(view.Spec))
         {
             return;
         }
 
         var cluster = view.Observation.Cluster;
         var wanted = StatefulSets.Build(cluster, shard);
-        var spec = wanted.Spec! with { Template = RollState.Of(view).TemplateForNew(shard) };
+        var spec = wanted.Spec! with { Template = RolloutState.Of(view).TemplateForNewShard(shard) };
         steps.Add(new ApplyObject<V1StatefulSet>(wanted with { Spec = spec }, cluster.Metadata.Uid!)
         {
             Disk = DiskRequest.OfServer(view.Spec),
@@ -277,7 +277,7 @@ public static class EnsureObjects
     /// </param>
     static bool IsApplied<T>(ClusterView view, Func<T> build, T? live, string details = "")
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
-        live is not null && view.Lasting.GetOrDerive(
+        live is not null && view.Cache.GetOrCompute(
             $"{typeof(T).Name} {live.Metadata.Name}",
             (live.Metadata.Uid, live.Metadata.ResourceVersion, details),
             () => ObjectApplier.IsApplied(build(), live));

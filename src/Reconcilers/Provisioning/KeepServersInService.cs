@@ -13,10 +13,10 @@ namespace Slotwise.Reconcilers.Provisioning;
 public static class KeepServersInService
 {
     /// <summary>How long a starting pod may stay unready after its server has begun to serve.</summary>
-    static readonly TimeSpan Starting = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan StartGracePeriod = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a restarted sidecar must run to count as stable. It is ready between crashes too.</summary>
-    static readonly TimeSpan Calm = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(2);
 
     /// <summary>The most pods to label in one reconcile, so that it stays short even with a thousand pods.</summary>
     const int MaxSteps = 50;
@@ -24,7 +24,7 @@ public static class KeepServersInService
     /// <summary>Labels the serving pods before the Service selects by label, and for as long as it does.</summary>
     public static RuleResult Plan(ClusterView view)
     {
-        var isLabelling = GoesByLabel(view) || IsNeeded(view);
+        var isLabelling = SelectsByLabel(view) || IsNeeded(view);
         var steps =
             from pod in view.Observation.Pods
             let isServing = isLabelling && IsServing(view, pod)
@@ -32,25 +32,25 @@ public static class KeepServersInService
             select new MarkServingPod(ObjectReference.Of(pod.Pod), isServing);
         var waits =
             from pod in view.Observation.Pods
-            where isLabelling && pod.IsReady && HasCrashedLately(view, pod)
+            where isLabelling && pod.IsReady && HasRecentSidecarCrash(view, pod)
             let message = $"a sidecar of {pod.Name} was restarted a moment ago, and may crash again"
-            select new Wait("WaitingForPods", message, Starting) { IsLocal = true };
+            select new Wait("WaitingForPods", message, StartGracePeriod) { IsLocal = true };
         return new RuleResult([.. steps.Take(MaxSteps)], [.. waits], []);
     }
 
     /// <summary>Chooses the Service's endpoints. If no pod is labelled or ready, all are better than none.</summary>
-    public static ServedPods Choose(ClusterView view) =>
-        !IsNeeded(view) ? ServedPods.Ready
-        : view.Observation.Pods.Any(pod => HasLabel(pod) && IsServing(view, pod)) ? ServedPods.Labelled
-        : view.Observation.Pods.Any(pod => pod.IsReady) ? ServedPods.Ready
-        : ServedPods.All;
+    public static ServiceTargets ChooseEndpoints(ClusterView view) =>
+        !IsNeeded(view) ? ServiceTargets.Ready
+        : view.Observation.Pods.Any(pod => HasLabel(pod) && IsServing(view, pod)) ? ServiceTargets.Labelled
+        : view.Observation.Pods.Any(pod => pod.IsReady) ? ServiceTargets.Ready
+        : ServiceTargets.All;
 
     static bool IsNeeded(ClusterView view)
     {
-        var (goesByLabel, isEmpty) = (GoesByLabel(view), !view.Observation.Pods.Any(pod => pod.IsReady));
+        var (selectsByLabel, isEmpty) = (SelectsByLabel(view), !view.Observation.Pods.Any(pod => pod.IsReady));
         return view.Members.Any(member => member.Pod.IsReady
-            ? goesByLabel && HasCrashedLately(view, member.Pod)
-            : IsHealthy(view, member) && (goesByLabel || IsLeftOut(view, member, isEmpty)));
+            ? selectsByLabel && HasRecentSidecarCrash(view, member.Pod)
+            : IsHealthy(view, member) && (selectsByLabel || IsLeftOut(view, member, isEmpty)));
     }
 
     /// <summary>Whether a healthy server's pod is unready for a lasting reason, and not just starting up.</summary>
@@ -60,11 +60,11 @@ public static class KeepServersInService
             ?.LastTransitionTime;
         return UnreadyPods.FaultsOf(member.Pod).Any()
             || (isServiceEmpty && member.Pod.Container is { Ready: true })
-            || (member.Server.Info.Uptime > Starting && (isServiceEmpty || view.Observation.At - since > Starting));
+            || (member.Server.Info.Uptime > StartGracePeriod && (isServiceEmpty || view.Observation.At - since > StartGracePeriod));
     }
 
-    static bool HasCrashedLately(ClusterView view, PodObservation pod) => UnreadyPods.SidecarsOf(pod).Any(sidecar =>
-        sidecar.RestartCount > 0 && view.Observation.At - sidecar.State?.Running?.StartedAt < Calm);
+    static bool HasRecentSidecarCrash(ClusterView view, PodObservation pod) => UnreadyPods.SidecarsOf(pod).Any(sidecar =>
+        sidecar.RestartCount > 0 && view.Observation.At - sidecar.State?.Running?.StartedAt < StableAfter);
 
     /// <summary>
     /// Whether the pod belongs in the Service. A ready pod does even if the operator cannot reach it.
@@ -81,7 +81,7 @@ public static class KeepServersInService
     static bool HasLabel(PodObservation pod) =>
         pod.Pod.Metadata.Labels?.ContainsKey(ClusterMetadata.ServingLabel) == true;
 
-    static bool GoesByLabel(ClusterView view) => view.Observation.Objects.Services.Any(service =>
+    static bool SelectsByLabel(ClusterView view) => view.Observation.Objects.Services.Any(service =>
         service.Metadata.Name == ClusterNames.ClientService(view.Observation.Key.Name)
         && service.Spec?.Selector?.ContainsKey(ClusterMetadata.ServingLabel) == true);
 }

@@ -18,10 +18,10 @@ public static class ReportExporters
         }
 
         var refusals =
-            from shard in RollState.Of(view).Shards
+            from shard in RolloutState.Of(view).Shards
             from pod in shard.Pods
             where shard.IsCurrent(pod) && pod is { IsTerminating: false, Exporter: not null }
-            let problem = Explain(ExporterSidecar.Of(shard.Pattern)!, pod.Name, pod.Exporter!)
+            let problem = Explain(ExporterSidecar.Of(shard.SharedTemplate)!, pod.Name, pod.Exporter!)
             where problem is not null
             select new Refusal("ExporterFailing", $"{problem}, or set spec.metrics.enabled to false{Warn(pod)}");
         return RuleResult.Of([.. refusals]);
@@ -34,29 +34,29 @@ public static class ReportExporters
     /// <summary>Describes the exporter's failure; null if it is running, starting, or has exited only once.</summary>
     static string? Explain(V1Container wanted, string pod, V1ContainerStatus exporter)
     {
-        var end = exporter switch
+        var exit = exporter switch
         {
             { State.Terminated: { } now, RestartCount: > 0 } => now,
             { State.Waiting.Reason: "CrashLoopBackOff" } => exporter.LastState?.Terminated,
             _ => null,
         };
         var waiting = exporter.State?.Waiting;
-        if (end is null && waiting?.Reason is null or "" or "ContainerCreating" or "PodInitializing")
+        if (exit is null && waiting?.Reason is null or "" or "ContainerCreating" or "PodInitializing")
         {
             return null;
         }
 
         // With a very low memory limit, the runtime cannot even start the container, and says so only in the message.
-        var words = end?.Message ?? waiting?.Message ?? "";
-        if (end?.Reason == "OOMKilled" || words.Contains("memory limit", StringComparison.Ordinal))
+        var message = exit?.Message ?? waiting?.Message ?? "";
+        if (exit?.Reason == "OOMKilled" || message.Contains("memory limit", StringComparison.Ordinal))
         {
             return $"spec.metrics.resources.limits.memory is {MemoryLimit(wanted)}, "
                 + $"and the exporter of {pod} runs out of memory: raise it";
         }
 
-        return $"spec.metrics.image is {wanted.Image}, and the exporter of {pod} " + (end is null
-            ? $"does not start ({waiting!.Reason}: {words}): correct the image or spec.imagePullSecrets"
-            : $"keeps exiting with code {end.ExitCode}: "
+        return $"spec.metrics.image is {wanted.Image}, and the exporter of {pod} " + (exit is null
+            ? $"does not start ({waiting!.Reason}: {message}): correct the image or spec.imagePullSecrets"
+            : $"keeps exiting with code {exit.ExitCode}: "
                 + $"see why with kubectl logs {pod} -c {exporter.Name} --previous and correct the image");
     }
 

@@ -9,14 +9,14 @@ namespace Slotwise.Reconcilers.Provisioning;
 public static class ReportRefusedPods
 {
     public static RuleResult Plan(ClusterView view) =>
-        RuleResult.Of([.. RollState.Of(view).Shards.Select(shard => PlanShard(view, shard)).OfType<IStep>()]);
+        RuleResult.Of([.. RolloutState.Of(view).Shards.Select(shard => PlanShard(view, shard)).OfType<IStep>()]);
 
-    static IStep? PlanShard(ClusterView view, ShardRoll shard)
+    static IStep? PlanShard(ClusterView view, ShardRollout shard)
     {
         var set = ObjectReference.Of(shard.Set);
         if (!shard.LacksPods)
         {
-            return ShardAnnotations.PodRefused.IsOn(shard.Set) ? AskAboutMissingPod.RecordRefusal(set, since: null) : null;
+            return ShardAnnotations.PodRefusedSince.IsOn(shard.Set) ? DryRunMissingPod.RecordRefusal(set, since: null) : null;
         }
 
         var ordinal = Enumerable.Range(0, view.Spec.NodesPerShard)
@@ -24,17 +24,17 @@ public static class ReportRefusedPods
         var pod = ClusterNames.Pod(view.Observation.Key.Name, shard.Shard, ordinal);
         var hasClaim = view.Observation.ClaimOf(pod) is not null;
         return shard.IsTemplateObserved
-            ? new AskAboutMissingPod(new NewPods(set, pod), hasClaim, ShardAnnotations.PodRefused.Read(shard.Set))
+            ? new DryRunMissingPod(new PodAdmissionCheck(set, pod), hasClaim, ShardAnnotations.PodRefusedSince.Read(shard.Set))
             : null;
     }
 }
 
 /// <summary>Dry-runs the creation of a missing pod, and reports the API server's rejection verbatim.</summary>
 /// <param name="RefusedSince">When the API server first rejected the pod; null if it has not.</param>
-public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffset? RefusedSince) : IQuietRepair
+public sealed record DryRunMissingPod(PodAdmissionCheck Pod, bool HasClaim, DateTimeOffset? RefusedSince) : IQuietRepair
 {
     /// <summary>How long a rejection goes unreported, as a quota still counts a deleted pod for a moment.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(5);
 
     public IReadOnlyList<ServerReference> Servers => [];
 
@@ -48,7 +48,7 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
     {
         var since = RefusedSince ?? context.Time.GetUtcNow();
         var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Pod.Set.Namespace, Pod.Set.Name, cancellationToken);
-        if (await Pod.RefuseMissingAsync(set, HasClaim, context, cancellationToken) is not { } refusal)
+        if (await Pod.ExplainMissingAsync(set, HasClaim, context, cancellationToken) is not { } refusal)
         {
             // After rejections, Kubernetes backs off for up to 17 minutes. Any write to the StatefulSet ends that.
             return RefusedSince is null
@@ -63,13 +63,13 @@ public sealed record AskAboutMissingPod(NewPods Pod, bool HasClaim, DateTimeOffs
             return refusal;
         }
 
-        var isNew = (context.Time.GetUtcNow() - since).Duration() < Patience;
+        var isNew = (context.Time.GetUtcNow() - since).Duration() < GracePeriod;
         return isNew ? StepOutcome.Skipped(refusal.Message) : refusal;
     }
 
     internal static ChangeStatefulSet RecordRefusal(ObjectReference set, DateTimeOffset? since) => new(
         set,
-        [ShardAnnotations.PodRefused.To(since)],
+        [ShardAnnotations.PodRefusedSince.To(since)],
         $"record on StatefulSet {set} that its pods are {(since is null ? "admitted" : "refused")}")
     {
         Stage = Stages.Last,

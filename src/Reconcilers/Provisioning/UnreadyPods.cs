@@ -17,7 +17,7 @@ public static class UnreadyPods
     /// </summary>
     public static RuleResult RefuseSidecars(ClusterView view) => RuleResult.Of(
     [
-        .. from shard in RollState.Of(view).Shards
+        .. from shard in RolloutState.Of(view).Shards
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod is { Server: not null, IsTerminating: false }
            from sidecar in SidecarsOf(pod)
@@ -37,7 +37,7 @@ public static class UnreadyPods
         List<string> causes =
         [
             .. SidecarsOf(pod).Where(sidecar => !sidecar.Ready)
-                .Select(sidecar => FaultOf(pod, sidecar) ?? DelayOf(pod, sidecar)),
+                .Select(sidecar => FaultOf(pod, sidecar) ?? ExplainNotReady(pod, sidecar)),
             .. pod.Container is { Ready: false } ? [ExplainProbe(view, pod)] : Array.Empty<string>(),
         ];
         return causes.Count > 0 ? string.Join(", and ", causes)
@@ -60,15 +60,15 @@ public static class UnreadyPods
     /// </summary>
     static string? FaultOf(PodObservation pod, V1ContainerStatus sidecar)
     {
-        var end = sidecar switch
+        var exit = sidecar switch
         {
             { Ready: false, State.Terminated: { } now, RestartCount: > 0 } => now,
             { State.Waiting.Reason: "CrashLoopBackOff" } => sidecar.LastState?.Terminated,
             _ => null,
         };
-        if (end is not null)
+        if (exit is not null)
         {
-            var how = end.Reason == "OOMKilled" ? "running out of memory" : $"exiting with code {end.ExitCode}";
+            var how = exit.Reason == "OOMKilled" ? "running out of memory" : $"exiting with code {exit.ExitCode}";
             return $"container {sidecar.Name} keeps {how} "
                 + $"(see kubectl logs {pod.Name} -n {pod.Pod.Metadata.NamespaceProperty} -c {sidecar.Name} --previous)";
         }
@@ -79,9 +79,9 @@ public static class UnreadyPods
             : $"container {sidecar.Name} does not start ({waiting.Reason}: {waiting.Message})";
     }
 
-    static string DelayOf(PodObservation pod, V1ContainerStatus sidecar) => sidecar switch
+    static string ExplainNotReady(PodObservation pod, V1ContainerStatus sidecar) => sidecar switch
     {
-        { State.Terminated: { } end } => $"container {sidecar.Name} has exited with code {end.ExitCode}",
+        { State.Terminated: { } exit } => $"container {sidecar.Name} has exited with code {exit.ExitCode}",
         { State.Running: null } => $"container {sidecar.Name} has not started yet",
         { Started: false } => $"container {sidecar.Name} has not passed its startup probe ({SeeEvents(pod)})",
         _ => $"container {sidecar.Name} does not pass its readiness probe ({SeeEvents(pod)})",
@@ -96,7 +96,7 @@ public static class UnreadyPods
         {
             { Info.IsLoading: true } => ", as the server loads its data",
             { IsMaster: false, IsInSync: false } => ", as the replica is not in sync with its master",
-            { IsMaster: false } when lag > HandoverLimits.PlannedLag => ", and the replica is behind its master",
+            { IsMaster: false } when lag > HandoverLimits.MaxPlannedLag => ", and the replica is behind its master",
             _ => $", though the server answers ({SeeEvents(pod)})",
         };
     }

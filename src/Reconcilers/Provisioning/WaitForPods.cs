@@ -13,7 +13,7 @@ public static class WaitForPods
     const string WaitingForPods = "WaitingForPods";
 
     /// <summary>The requeue delay in case a watch event for a pod is lost.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(5);
 
     public static RuleResult Plan(ClusterView view) => new([], [.. Find(view).Select(absent => absent.Wait)], []);
 
@@ -39,19 +39,19 @@ public static class WaitForPods
                 WaitingForPods,
                 $"{name} does not exist yet "
                 + $"(see kubectl describe statefulset {ClusterNames.Shard(cluster, shard)} -n {ns})",
-                Slow),
+                RequeueDelay),
             { IsTerminating: true } pod => new Wait(
                 WaitingForPods,
                 $"{name} is being deleted{HintOnLostNode(view, pod)}",
-                Slow),
-            { Server: null } pod => new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", LookAgain(view, pod)),
+                RequeueDelay),
+            { Server: null } pod => new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", RequeueDelayFor(view, pod)),
 
             // The readiness probe is waiting for the cluster to form, and other rules report what is missing.
             { Server: { } server, IsReady: false } when IsJoining(server) => null,
 
             // The server responds, and its replies are more informative than the probe, so the wait is only local.
             { IsReady: false } pod =>
-                new Wait(WaitingForPods, $"{name} is not ready: {UnreadyPods.Explain(view, pod)}", Slow)
+                new Wait(WaitingForPods, $"{name} is not ready: {UnreadyPods.Explain(view, pod)}", RequeueDelay)
                 {
                     IsLocal = true,
                 },
@@ -71,7 +71,7 @@ public static class WaitForPods
             && pod is { Server: null, IsTerminating: false, StartProblem: not null }
         let problem = Unschedulable(pod) ?? pod.WhyNoAnswer
         let message = $"{pod.Name}: {problem}{HintOnVolume(view, pod)}"
-        select (pod.Name, new Wait(ReasonOf(pod), message, Slow) { IsLocal = true });
+        select (pod.Name, new Wait(ReasonOf(pod), message, RequeueDelay) { IsLocal = true });
 
     /// <summary>Returns the wait's reason, such as <c>ErrImagePull</c>, so that the status shows the cause.</summary>
     static string ReasonOf(PodObservation pod) => pod.Container?.State?.Waiting?.Reason switch
@@ -86,7 +86,7 @@ public static class WaitForPods
         .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })?.Message;
 
     static string Explain(ClusterView view, PodObservation pod) => string.Concat(
-        pod is { RanOutOfMemory: true, HasEnded: false } ? $"{MemoryKill.Words}, and starts again: " : "",
+        pod is { RanOutOfMemory: true, HasExited: false } ? $"{OomKill.Message}, and starts again: " : "",
         Unschedulable(pod) ?? pod.WhyNoAnswer,
         string.Concat(UnreadyPods.FaultsOf(pod).Select(fault => $", and {fault}")),
         HintOnClaim(view, pod),
@@ -95,10 +95,10 @@ public static class WaitForPods
         HintOnPassword(view, pod),
         HintOnMesh(view, pod));
 
-    static TimeSpan LookAgain(ClusterView view, PodObservation pod) =>
+    static TimeSpan RequeueDelayFor(ClusterView view, PodObservation pod) =>
         pod.Container?.State?.Running?.StartedAt is { } started
             ? ClusterView.Backoff(view.Observation.At - started)
-            : Slow;
+            : RequeueDelay;
 
     /// <summary>
     /// Returns advice for a pod on a lost node. Kubernetes does not replace a pod until its node confirms that it has
@@ -108,13 +108,13 @@ public static class WaitForPods
         view.Observation.FindNode(pod.NodeName) is { IsReady: false, IsOutOfService: false } node
             ? $", but its node {node.Name} does not report: if it is off for good, delete its Node or taint it with "
             + "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute, so that the pod is replaced"
-            + (OtherCopy.Find(view, pod) is null ? "" : $". {HowToReplace(view, pod)}")
+            + (SurvivingCopy.Find(view, pod) is null ? "" : $". {HowToReplace(view, pod)}")
             : "";
 
     /// <summary>Returns advice for an unbound PVC, as the scheduler names neither the PVC nor its class.</summary>
     static string HintOnClaim(ClusterView view, PodObservation pod)
     {
-        if (!UsualStart.AwaitsVolume(pod)
+        if (!NormalStartup.AwaitsVolume(pod)
             || view.Observation.ClaimOf(pod.Name) is not { Status.Phase: not "Bound" } claim)
         {
             return "";
@@ -135,9 +135,9 @@ public static class WaitForPods
     static string HintOnVolume(ClusterView view, PodObservation pod)
     {
         // The scheduler's wording changed in Kubernetes 1.34.
-        var isKept = IsUnschedulableFor(pod, "volume node affinity conflict")
+        var isPinned = IsUnschedulableFor(pod, "volume node affinity conflict")
             || IsUnschedulableFor(pod, "didn't match PersistentVolume's node affinity");
-        return isKept && view.Observation.ClaimOf(pod.Name)?.Metadata.Name is { } claim
+        return isPinned && view.Observation.ClaimOf(pod.Name)?.Metadata.Name is { } claim
             ? " Its volume can only be used in the zone or on the node where it was made. "
             + (view.MasterOf(pod.Shard) is { } master
                 ? $"{master} has the keys of the shard. {HowToReplace(view, pod)}"

@@ -11,9 +11,9 @@ namespace Slotwise.Reconcilers.Restores;
 /// <summary>Creates the Job that a running RedisRestore needs now, and deletes any other.</summary>
 static class InPlaceJob
 {
-    static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 
-    public static IStep[] Keep(ClusterView view, RestoreRun? run)
+    public static IStep[] Ensure(ClusterView view, RestoreRun? run)
     {
         var seen = view.Observation;
         var facts = run is { NeedsJob: true } ? new ObservedRun(view, run) : null;
@@ -24,15 +24,15 @@ static class InPlaceJob
         }
 
         // A running Job is kept, even after an operator upgrade. A successful one is kept until its result is recorded.
-        var isCorrected = wanted is not null && JobAnnotations.MadeFrom.Read(wanted) != JobAnnotations.MadeFrom.Read(live.Job);
+        var isCorrected = wanted is not null && JobAnnotations.InputHash.Read(wanted) != JobAnnotations.InputHash.Read(live.Job);
         var isIdleWithoutSuccess = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } };
         var isOver = isIdleWithoutSuccess
-            && (isCorrected || live.IsStranded(seen.At) || seen.At - live.EndedAt > TriesAgainAfter);
-        return facts?.Job is null || isOver ? [new RemoveJob(ObjectReference.Of(live.Job))] : [];
+            && (isCorrected || live.IsStuckTerminating(seen.At) || seen.At - live.FinishedAt > RetryDelay);
+        return facts?.Job is null || isOver ? [new DeleteJob(ObjectReference.Of(live.Job))] : [];
     }
 
     static bool CanLogIn(ClusterObservation seen) =>
-        Credentials.InUse(seen.CredentialsSecret, RestoreGrant.User) is { } password
+        Credentials.CurrentPassword(seen.CredentialsSecret, RestoreGrant.User) is { } password
         && Credentials.Read(JobSecret.Find(seen.Key.Name, seen.Objects.Secrets), RestoreGrant.User) == password;
 
     /// <summary>
@@ -45,7 +45,7 @@ static class InPlaceJob
         var own = view.Spec.Backup;
         var source = spec.ToRestoreFrom(own?.Store);
         if ((source.Store ?? spec.WithKey(run.Backup?.Store)) is not { } store
-            || seen.Jobs!.Complete(source.Job ?? own?.Job) is not { } settings)
+            || seen.Jobs!.WithDefaultImage(source.Job ?? own?.Job) is not { } settings)
         {
             return null;
         }
@@ -67,10 +67,10 @@ static class InPlaceJob
                 UsesBackupJob = source.Job is null && own is not null,
             },
         };
-        var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Place?.IsOpenShift == true);
+        var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Environment?.IsOpenShift == true);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
-        var madeFrom = JobAnnotations.MadeFrom.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
-        job = StoreAffinity.Prefer(job, task.Store, seen.Jobs!.HeldStores);
+        var madeFrom = JobAnnotations.InputHash.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
+        job = StoreAffinity.Prefer(job, task.Store, seen.Jobs!.MountedStores);
         return job with { Metadata = job.Metadata.With(madeFrom) };
     }
 }

@@ -11,8 +11,8 @@ public static class RestoreCluster
 {
     const string Field = "spec.restoreFrom";
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(1);
-    static readonly TimeSpan TriesAgainAfter = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(5);
 
     /// <param name="isSettled">Whether the cluster has the shape that its spec asks for.</param>
     public static RuleResult Plan(ClusterView view, bool isSettled)
@@ -23,16 +23,16 @@ public static class RestoreCluster
             return RuleResult.Of(Remove(state.Orphans));
         }
 
-        if (!state.IsClosed)
+        if (!state.IsLocked)
         {
             // Keep the Job until its report is recorded in the Secret.
-            var opening = state.WasClosed || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
-            return opening with { Steps = Remove(state.WasClosed ? [] : state.Runs) };
+            var opening = state.WasLocked || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
+            return opening with { Steps = Remove(state.WasLocked ? [] : state.Runs) };
         }
 
         if (view.Spec.RestoreFrom is not { } source)
         {
-            var end = view.Observation.RestoreMarks is [var mark, ..]
+            var end = view.Observation.RestoreMarkers is [var mark, ..]
                 ? Refuse("HalfRestored", $"is missing, and servers hold a part of {mark.Source}: put the field back, "
                     + "or delete the cluster and its PVCs")
                 : Wait("the restore is being cancelled");
@@ -41,7 +41,7 @@ public static class RestoreCluster
 
         if (view.Observation.Jobs is not { } jobs)
         {
-            return Wait(view.Observation.Place is null
+            return Wait(view.Observation.Environment is null
                 ? DescribeProgress(view) ?? "the restore has written no key yet"
                 : "Jobs and RedisBackups are being read; if this lasts, install this release's CRDs and roles");
         }
@@ -63,30 +63,30 @@ public static class RestoreCluster
             HasLoader = source.Time is not null,
             AllowsEviction = view.AllowsEviction,
         };
-        return jobs.Complete(source.Job) is { } settings
-            ? KeepJob(view, task, settings, isSettled)
+        return jobs.WithDefaultImage(source.Job) is { } settings
+            ? EnsureJob(view, task, settings, isSettled)
             : Refuse(
                 "JobImageUnknown", $"the operator does not run in a pod: set {Field}.job.image to a Slotwise image");
     }
 
     /// <summary>Marks the PVCs during a restore, because they outlive the Secret that locks clients out.</summary>
     public static RuleResult AnnotateClaims(ClusterView view) => RestoreState.Of(view) is var state
-        && (state.IsClosed || (state.Result is not null && !state.WasClosed))
+        && (state.IsLocked || (state.Result is not null && !state.WasLocked))
             ? RuleResult.Of(
             [
                 .. from claim in view.Observation.Objects.Claims
-                   where RestoreState.MayHoldHalf.Read(claim) != state.IsClosed
+                   where RestoreState.MayBePartlyRestored.Read(claim) != state.IsLocked
                    select new AnnotateObject<V1PersistentVolumeClaim>(
                        ObjectReference.Of(claim),
-                       RestoreState.MayHoldHalf.To(state.IsClosed),
-                       $"record the {(state.IsClosed ? "start" : "end")} of the restore on PVC {claim.Metadata.Name}"),
+                       RestoreState.MayBePartlyRestored.To(state.IsLocked),
+                       $"record the {(state.IsLocked ? "start" : "end")} of the restore on PVC {claim.Metadata.Name}"),
             ])
             : RuleResult.Nothing;
 
     /// <summary>Describes the restored keys and bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>
-        view.Observation.RestoreMarks?.MaxBy(mark => mark.Bytes) is { } mark
-            ? $"{mark.Keys:N0} of {Plural.Grouped(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
+        view.Observation.RestoreMarkers?.MaxBy(mark => mark.Bytes) is { } mark
+            ? $"{mark.Keys:N0} of {Plural.WithSeparators(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
                 + $"{ByteText.Of(mark.TotalBytes)} are restored"
                 + (mark.SecondsLeft > 0 ? $", {mark.SecondsLeft} s left" : "")
             : null;
@@ -107,7 +107,7 @@ public static class RestoreCluster
                 + $"id that slotwise backup list shows, or remove {Field} to start empty");
     }
 
-    static RuleResult KeepJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
+    static RuleResult EnsureJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
     {
         var (seen, runs) = (view.Observation, RestoreState.Of(view).Runs);
         var madeFrom = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}";
@@ -115,29 +115,29 @@ public static class RestoreCluster
         {
             var secret = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);
             return isSettled && Credentials.Read(secret, Credentials.RestoreUser) is not null
-                && seen.RestoreMarks is not null && !seen.Jobs!.HasLivePod(seen.At)
+                && seen.RestoreMarkers is not null && !seen.Jobs!.HasLivePod(seen.At)
                 ? Start(task)
                 : Wait("the restore waits for the cluster");
         }
 
-        var isOutdated = JobAnnotations.MadeFrom.Read(run.Job) != madeFrom;
+        var isOutdated = JobAnnotations.InputHash.Read(run.Job) != madeFrom;
         var answer = run switch
         {
             { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
             { IsRunning: true } => Wait(DescribeProgress(view) ?? "the files are being checked"),
             { Report: { } report } when !isOutdated => Refuse(report.Reason, report.Message),
-            _ when run.IdleFor(seen.At) > StartsWithin && !isOutdated => Refuse("JobFailed", run.Trouble),
+            _ when run.IdleFor(seen.At) > StartTimeout && !isOutdated => Refuse("JobFailed", run.Problem),
             _ => Wait(run.DescribeWait("restore", seen.At)),
         };
-        var rest = (seen.At - run.EndedAt) ?? (run.IsRunning ? null : run.IdleFor(seen.At));
-        var isOver = isOutdated || run.IsStranded(seen.At) || rest > TriesAgainAfter;
+        var idleTime = (seen.At - run.FinishedAt) ?? (run.IsRunning ? null : run.IdleFor(seen.At));
+        var isOver = isOutdated || run.IsStuckTerminating(seen.At) || idleTime > RetryDelay;
         return answer with { Steps = [.. answer.Steps, .. Remove(runs.Skip(isOver ? 0 : 1))] };
 
         RuleResult Start(JobTask started)
         {
-            var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Place?.IsOpenShift == true);
-            job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.HeldStores);
-            job = job with { Metadata = job.Metadata.With(JobAnnotations.MadeFrom.To(madeFrom)) };
+            var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Environment?.IsOpenShift == true);
+            job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.MountedStores);
+            job = job with { Metadata = job.Metadata.With(JobAnnotations.InputHash.To(madeFrom)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }
     }
@@ -146,13 +146,13 @@ public static class RestoreCluster
     /// Whether the Secret still has the restore's ACL user. It is removed only after all servers have deleted it.
     /// </summary>
     static bool IsOpening(ClusterView view) =>
-        Credentials.InUse(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;
+        Credentials.CurrentPassword(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;
 
     static IStep[] Remove(IEnumerable<JobRun> runs) =>
-        [.. runs.Select(run => new RemoveJob(ObjectReference.Of(run.Job)))];
+        [.. runs.Select(run => new DeleteJob(ObjectReference.Of(run.Job)))];
 
     static RuleResult Wait(string message) =>
-        RuleResult.Of(new Wait("Restoring", message, TimeSpan.FromSeconds(2)) { HoldsReady = true });
+        RuleResult.Of(new Wait("Restoring", message, TimeSpan.FromSeconds(2)) { BlocksReady = true });
 
     static RuleResult Refuse(string reason, string message) => RuleResult.Refuse(reason, $"{Field}: {message}");
 }

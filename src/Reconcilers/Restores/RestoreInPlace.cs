@@ -7,32 +7,32 @@ namespace Slotwise.Reconcilers.Restores;
 /// <summary>Runs a RedisRestore's Job and reports progress. <see cref="RestoreMachine"/> decides the stages.</summary>
 public static class RestoreInPlace
 {
-    const string Closed = "the cluster holds half a restore, so clients can neither read nor write";
+    const string BlockedMessage = "the cluster holds half a restore, so clients can neither read nor write";
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     public static RuleResult Plan(ClusterView view)
     {
-        var record = WriteState.Of(view).Now;
-        var steps = InPlaceJob.Keep(view, record.Restore);
+        var record = WriteState.Of(view).Current;
+        var steps = InPlaceJob.Ensure(view, record.Restore);
         Refusal[] refusals =
             DescribeStall(view) is { } stall ? [new Refusal("HalfRestored", stall) { HidesKeys = true }] : [];
-        if (record.Restore is not { IsAtWork: true } run)
+        if (record.Restore is not { IsActive: true } run)
         {
             return new(steps, [], refusals);
         }
 
-        var isClosed = record.IsClosedByRestore || WriteState.Of(view).IsOpening;
+        var isClosed = record.IsBlockedByRestore || WriteState.Of(view).IsOpening;
         var again = TimeSpan.FromSeconds(isClosed && refusals is [] ? 0.3 : 1);
         var wait = new Wait("Restoring", $"RedisRestore {run.Name}: {Describe(view, run)}", again);
-        return new(steps, [wait with { HoldsReady = isClosed }], refusals);
+        return new(steps, [wait with { BlocksReady = isClosed }], refusals);
     }
 
     /// <summary>Whether a restore blocks changes. Between failed attempts, memory or shards can be added.</summary>
-    public static bool HoldsChanges(ClusterView view) => WriteState.Of(view).Now.Restore switch
+    public static bool BlocksChanges(ClusterView view) => WriteState.Of(view).Current.Restore switch
     {
         null or { Stage: RestoreStage.Ended } => false,
-        { IsResting: true } =>
+        { IsSuspended: true } =>
             view.Observation.Jobs?.Find(JobObjects.InPlaceName(view.Observation.Key.Name)) is { IsRunning: true },
         { Stage: RestoreStage.Writing } run => new ObservedRun(view, run).Job is not { IsRunning: false },
         _ => true,
@@ -59,12 +59,12 @@ public static class RestoreInPlace
     public static string? DescribePause(ClusterView view)
     {
         var state = WriteState.Of(view);
-        if (!view.Spec.Paused || state.Now is { IsRestoring: false, HidesKeys: false })
+        if (!view.Spec.Paused || state.Current is { IsRestoring: false, DeniesReads: false })
         {
             return null;
         }
 
-        var clients = state.Now.IsClosedByRestore || state.IsOpening ? ", and clients stay refused" : "";
+        var clients = state.Current.IsBlockedByRestore || state.IsOpening ? ", and clients stay refused" : "";
         return $"the restore neither ends nor times out while the cluster is paused{clients}: set spec.paused to false";
     }
 
@@ -72,25 +72,25 @@ public static class RestoreInPlace
     public static string? DescribeStall(ClusterView view)
     {
         var seen = view.Observation;
-        var record = WriteState.Of(view).Now;
-        if (record.Half is not { } half)
+        var record = WriteState.Of(view).Current;
+        if (record.PartialRestore is not { } half)
         {
             return null;
         }
 
-        if (record.Restore is not { IsAtWork: true } run)
+        if (record.Restore is not { IsActive: true } run)
         {
-            return $"{Closed}. {half.DescribeWaysOut(seen.Key)}";
+            return $"{BlockedMessage}. {half.DescribeRemedies(seen.Key)}";
         }
 
         var facts = new ObservedRun(view, run);
-        var hasFailed = facts.Job is { Report.IsTransient: false } or { EndedAt: not null } || facts.Idle > StartsWithin;
+        var hasFailed = facts.Job is { Report.IsTransient: false } or { FinishedAt: not null } || facts.Idle > StartTimeout;
 
         // Stay stalled while a later Job runs, so that each retry does not reset the alert.
-        var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartsWithin;
+        var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartTimeout;
         return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
             && facts.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)
-            ? $"{Closed}; {DescribeJob(view, facts.Job)}. {half.DescribeWaysOut(seen.Key, run.Name)}"
+            ? $"{BlockedMessage}; {DescribeJob(view, facts.Job)}. {half.DescribeRemedies(seen.Key, run.Name)}"
             : null;
     }
 

@@ -6,48 +6,48 @@ namespace Slotwise.Reconcilers.Rollout;
 static class CanaryPodFailure
 {
     /// <summary>The default timeout. A registry may be down briefly, or a Secret may be applied late.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>The timeout if the canary is its shard's only pod, so that the shard is down meanwhile.</summary>
-    static readonly TimeSpan PatienceWithoutReplica = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan TimeoutWithoutReplica = TimeSpan.FromSeconds(30);
 
     /// <summary>The timeout for a pod that reports no error. Pulls and volume attachments can take minutes.</summary>
-    static readonly TimeSpan PatienceWithCreation = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan CreationTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>The timeout for a pod that reports no error, if its shard is losing another pod.</summary>
-    static readonly TimeSpan UrgentPatienceWithCreation = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan UrgentCreationTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The timeout for an unscheduled pod while a terminating master waits for a replica.</summary>
-    static readonly TimeSpan UrgentPatienceWithNode = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan UrgentSchedulingTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The timeout for a running pod that stays unready. It equals a Deployment's progress deadline.</summary>
-    static readonly TimeSpan PatienceWithReadiness = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan ReadinessTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>The restarts after which a canary has failed. Fewer crashes may have a transient cause.</summary>
-    const int ManyRestarts = 3;
+    const int RestartThreshold = 3;
 
     /// <summary>Whether the canary has failed. Timeouts are shorter if another pod is missing or terminating.</summary>
-    public static bool HasFailed(ClusterView view, ShardRoll shard, PodObservation canary) => HasFailed(
+    public static bool HasFailed(ClusterView view, ShardRollout shard, PodObservation canary) => HasFailed(
         view, shard, canary, isUrgent: shard.LacksPods || shard.Pods.Any(pod => pod != canary && pod.IsTerminating));
 
-    public static bool HasFailed(ClusterView view, ShardRoll shard, PodObservation pod, bool isUrgent)
+    public static bool HasFailed(ClusterView view, ShardRollout shard, PodObservation pod, bool isUrgent)
     {
-        var patience = shard.Pods.Count == 1 ? PatienceWithoutReplica : Patience;
+        var timeout = shard.Pods.Count == 1 ? TimeoutWithoutReplica : DefaultTimeout;
 
         // Time spent waiting for a node does not count against the image pull that follows.
-        var age = view.Observation.At - (NodeWait.EndOf(pod.Pod) ?? pod.Pod.Metadata.CreationTimestamp);
+        var age = view.Observation.At - (SchedulingWait.ScheduledAt(pod.Pod) ?? pod.Pod.Metadata.CreationTimestamp);
         var isInitializing = pod.Pod.Status?.InitContainerStatuses?.Any(one => one.State?.Running is not null) == true;
         return pod switch
         {
             { IsTerminating: true } => false,
-            { StartProblem: null, NeverStarted: false } => TimeUnreadyCanaries.DurationOf(view, shard, pod) is { } stuck
-                && (stuck > PatienceWithReadiness || (isUrgent && !MayTakeOver(pod))),
+            { StartProblem: null, NeverStarted: false } => TrackUnreadyCanaries.DurationOf(view, shard, pod) is { } stuck
+                && (stuck > ReadinessTimeout || (isUrgent && !MayTakeOver(pod))),
             { StartProblem: null } => !isInitializing
-                && age > (isUrgent ? UrgentPatienceWithCreation : PatienceWithCreation),
-            { NodeName.Length: 0 } when isUrgent => age > UrgentPatienceWithNode,
-            { NodeName.Length: 0 } => age > patience && !NodeWait.Covers(pod.Pod, view.Observation.At),
+                && age > (isUrgent ? UrgentCreationTimeout : CreationTimeout),
+            { NodeName.Length: 0 } when isUrgent => age > UrgentSchedulingTimeout,
+            { NodeName.Length: 0 } => age > timeout && !SchedulingWait.IsWaitingForNode(pod.Pod, view.Observation.At),
             _ => isUrgent
-                || (age > patience && (pod.NeverStarted || pod.Restarts >= ManyRestarts || HasDeadSidecar(pod))),
+                || (age > timeout && (pod.NeverStarted || pod.Restarts >= RestartThreshold || HasDeadSidecar(pod))),
         };
     }
 
@@ -55,16 +55,16 @@ static class CanaryPodFailure
     static bool MayTakeOver(PodObservation pod) => pod is { Server.IsInSync: true } or { Container.Ready: true };
 
     static bool HasDeadSidecar(PodObservation pod) => (pod.Pod.Status?.ContainerStatuses ?? []).Any(container =>
-        container is { State.Waiting: not null, RestartCount: >= ManyRestarts }
+        container is { State.Waiting: not null, RestartCount: >= RestartThreshold }
             or { State.Waiting: not null, LastState: null or { Terminated: null } });
 
     public static string ReasonOf(PodObservation canary) =>
         canary.StartProblem?.Reason ?? (canary.NeverStarted ? "ContainerCreating" : "ContainersNotReady");
 
-    public static string Describe(ShardRoll shard, PodObservation canary) =>
+    public static string Describe(ShardRollout shard, PodObservation canary) =>
         $"{canary.Name} was replaced ({shard.Reason}) and " + canary switch
         {
-            { RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
+            { RanOutOfMemory: true } => $"{OomKill.Message}: {OomKill.Remedy}",
             { StartProblem: { } problem } => $"did not start: {problem.Message}",
             { NeverStarted: true } => "did not start: its containers were never created",
             _ => $"stayed unready: {ExplainUnready(canary)}",

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Updates the pod template of a StatefulSet. No pod is replaced until it is deleted (OnDelete).</summary>
 /// <param name="Desired">The StatefulSet with the new template. The operator's other fields are unchanged.</param>
 /// <param name="Set">The StatefulSet to update. A recreated one of the same name is left alone.</param>
-/// <param name="Observed">
+/// <param name="ObservedGenerations">
 /// The generations of all the cluster's StatefulSets, by UID. The step is skipped if any has changed: with a stale
 /// cache, it could update a second shard before the pods of the previous one were replaced.
 /// </param>
@@ -20,8 +20,8 @@ namespace Slotwise.Reconcilers.Rollout;
 public sealed record ChangeTemplate(
     V1StatefulSet Desired,
     ObjectReference Set,
-    IReadOnlyDictionary<string, long?> Observed,
-    NewPods Successors,
+    IReadOnlyDictionary<string, long?> ObservedGenerations,
+    PodAdmissionCheck Successors,
     string Reason) : IStep
 {
     /// <summary>The annotation that <c>kubectl rollout restart</c> sets on a pod template.</summary>
@@ -58,8 +58,8 @@ public sealed record ChangeTemplate(
             // Dry-run first: webhooks may mutate the template, and pods are created from the result.
             var dryRun = new ApplyOptions { FieldManager = RedisClusterLabels.FieldManager, DryRun = true };
             var unversioned = Desired with { Metadata = metadata with { ResourceVersion = null } };
-            var outlook = await context.Kubernetes.ApplyAsync(unversioned, dryRun, cancellationToken);
-            if (await Successors.RefuseAsync(outlook, context, cancellationToken) is { } refusal)
+            var admitted = await context.Kubernetes.ApplyAsync(unversioned, dryRun, cancellationToken);
+            if (await Successors.FindRefusalAsync(admitted, context, cancellationToken) is { } refusal)
             {
                 return refusal;
             }
@@ -68,13 +68,13 @@ public sealed record ChangeTemplate(
                 Disk is null ? Desired : await Disk.AddToAsync(Desired, context.Kubernetes, cancellationToken);
             var applied = await new ObjectApplier(context.Kubernetes).ApplyIfChangedAsync(
                 desired with { Metadata = metadata }, live: null, cancellationToken);
-            return SeenTemplate.IsNew(applied.Object)
+            return TemplateDrift.IsUnrecorded(applied.Object)
                 ? StepOutcome.Done("TemplateChanged", $"the pod template of StatefulSet {Set} is changed: {Reason}")
                 : await RecordRestoredAsync(applied.Object, context, cancellationToken);
         }
         catch (KubernetesApiException e)
         {
-            var outcome = LiveObjects.Explain(e, Description);
+            var outcome = LiveObjects.ToOutcome(e, Description);
             return outcome.Result != StepResult.Refused ? outcome : StepOutcome.Refused(
                 $"{outcome.Message}; no pod is replaced: correct what the spec says of pods, such as spec.podTemplate, "
                 + "or revert the change",
@@ -85,9 +85,9 @@ public sealed record ChangeTemplate(
     public void Project(ProjectedCluster cluster) => cluster.Objects.Apply(Desired);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Changes<V1StatefulSet>(Set.Name, "the pod template", Reason)];
+        [this.AsChange<V1StatefulSet>(Set.Name, "the pod template", Reason)];
 
-    bool IsChanged(V1StatefulSet set) => !Observed.Contains(new(set.Metadata.Uid!, set.Metadata.Generation));
+    bool IsChanged(V1StatefulSet set) => !ObservedGenerations.Contains(new(set.Metadata.Uid!, set.Metadata.Generation));
 
     /// <summary>
     /// Reports that a manual edit of the template was reverted, and records the template's hash again, because a
@@ -99,7 +99,7 @@ public sealed record ChangeTemplate(
         var (reason, message) = set.Spec?.Template.Metadata?.Annotations?.ContainsKey(RolloutRestart) == true
             ? ("RestartNotDone", ExplainRestart())
             : ("TemplateRestored", $"the pod template of StatefulSet {Set} was changed by hand, and is restored");
-        var step = new ChangeStatefulSet(Set, [SeenTemplate.AnnotationFor(set)], message) { Event = reason };
+        var step = new ChangeStatefulSet(Set, [TemplateDrift.AnnotationFor(set)], message) { Event = reason };
         return await step.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
 

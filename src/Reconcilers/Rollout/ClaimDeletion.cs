@@ -11,7 +11,7 @@ public static class ClaimDeletion
     /// </summary>
     public static readonly Annotation<bool> Consent = new(
         "slotwise.dev/allow-deletion",
-        Carrier.Claim,
+        StoredOn.Claim,
         Lasts.WithObject,
         new(text => text == "true", isGiven => isGiven ? "true" : null));
 
@@ -26,9 +26,9 @@ public static class ClaimDeletion
         {
             DeletionCause.Scaling => ByPolicy(view.Spec.Storage?.WhenScaled),
             DeletionCause.ClusterDeletion => ByPolicy(view.Spec.Storage?.WhenDeleted),
-            not DeletionCause.Request when needsConsent && IsSupplied(view, claim!) => DeletionVerdict.Supplied,
+            not DeletionCause.Request when needsConsent && IsUserSupplied(view, claim!) => DeletionVerdict.UserSupplied,
             _ when pod is null => DeletionVerdict.Allowed,
-            _ when OtherCopy.Find(view, pod) is null && !IsEmpty(view, claim, pod) => DeletionVerdict.AwaitsCopy,
+            _ when SurvivingCopy.Find(view, pod) is null && !IsEmpty(view, claim, pod) => DeletionVerdict.AwaitsOtherCopy,
             _ when needsConsent && MayHoldLostKeys(view, claim!, pod) => DeletionVerdict.MayHoldLostKeys,
             _ => DeletionVerdict.Allowed,
         };
@@ -38,11 +38,11 @@ public static class ClaimDeletion
     }
 
     /// <summary>Returns the refusal that asks the user to allow the deletion; null if consent would not help.</summary>
-    public static Refusal? AskConsent(DeletionVerdict verdict, VolumeReplacement replacement)
+    public static Refusal? RequestConsent(DeletionVerdict verdict, VolumeReplacement replacement)
     {
         var why = verdict switch
         {
-            DeletionVerdict.Supplied => "the operator did not create it",
+            DeletionVerdict.UserSupplied => "the operator did not create it",
             DeletionVerdict.MayHoldLostKeys => "it may hold keys that its shard has lost",
             _ => null,
         };
@@ -58,19 +58,19 @@ public static class ClaimDeletion
     {
         var isFirstPodUnstarted = pod is { NeverStarted: true }
             && pod.Pod.Metadata.CreationTimestamp <= claim.Metadata.CreationTimestamp?.AddSeconds(1);
-        return !IsSupplied(view, claim) && (IsUnbound(claim) || isFirstPodUnstarted);
+        return !IsUserSupplied(view, claim) && (IsUnbound(claim) || isFirstPodUnstarted);
     }
 
     /// <summary>
     /// Whether the user supplied the PVC. A StatefulSet's own PVCs name no data source, selector or volume, and are not
     /// older than the cluster.
     /// </summary>
-    static bool IsSupplied(ClusterView view, V1PersistentVolumeClaim claim)
+    static bool IsUserSupplied(ClusterView view, V1PersistentVolumeClaim claim)
     {
         var hasSourceOrSelector =
             claim.Spec is { DataSource: not null } or { DataSourceRef: not null } or { Selector: not null };
         var predatesCluster = claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp;
-        return hasSourceOrSelector || VolumeClaims.NamedItsVolume(claim) || (IsUnbound(claim) && predatesCluster);
+        return hasSourceOrSelector || VolumeClaims.WasPreBound(claim) || (IsUnbound(claim) && predatesCluster);
     }
 
     static bool IsUnbound(V1PersistentVolumeClaim claim) =>
@@ -133,10 +133,10 @@ public enum DeletionVerdict
     Retained,
 
     /// <summary>The PVC is kept until another pod is known to have its keys.</summary>
-    AwaitsCopy,
+    AwaitsOtherCopy,
 
     /// <summary>The deletion needs the user's consent, because the user supplied the PVC.</summary>
-    Supplied,
+    UserSupplied,
 
     /// <summary>The deletion needs the user's consent, because the PVC may hold keys that its shard has lost.</summary>
     MayHoldLostKeys,

@@ -20,7 +20,7 @@ public static class CompactServers
         if (due is []
             || view is not { IsFormed: true, Spec.Update.Paused: false, Unreachable.Count: 0 }
             || view.Members.Count < view.Spec.Shards * view.Spec.NodesPerShard
-            || !view.Members.All(member => ServerHealth.IsWhole(view, member)))
+            || !view.Members.All(member => ServerHealth.IsFullyReady(view, member)))
         {
             return RuleResult.Nothing;
         }
@@ -32,8 +32,8 @@ public static class CompactServers
     static IReadOnlyList<IStep> FindSteps(ClusterView view, PressuredShard shard)
     {
         if (view.MasterOf(shard.Shard) is not { } master
-            || RollState.Of(view).Find(shard.Shard) is not { IsDue: false } roll
-            || view.MembersOf(shard.Shard).Any(member => !HasItsFile(view, member)))
+            || RolloutState.Of(view).Find(shard.Shard) is not { NeedsUpdate: false } rollout
+            || view.MembersOf(shard.Shard).Any(member => !HasUsableAof(view, member)))
         {
             return [];
         }
@@ -42,19 +42,19 @@ public static class CompactServers
         var compact = replicas.FindAll(one => 2 * one.Server.Memory.Fragmentation < master.Server.Memory.Fragmentation);
         if (compact is not [] && IsDue(master))
         {
-            return Handovers.Plan(view, roll.Set, master, compact, $"the memory of {master} is fragmented").Steps;
+            return Handovers.Plan(view, rollout.Set, master, compact, $"the memory of {master} is fragmented").Steps;
         }
 
         // The new pod's full sync makes the master fork. Keep the replica if the master lacks the memory for that.
-        return replicas.Find(IsDue) is { } fragmented && ForkRoom.FindLack(master) is null
-            ? [RollSteps.Replace(view, roll, fragmented.Pod) with { Reason = Reason }]
+        return replicas.Find(IsDue) is { } fragmented && ForkHeadroom.DescribeShortage(master) is null
+            ? [RolloutSteps.Replace(view, rollout, fragmented.Pod) with { Reason = Reason }]
             : [];
 
         bool IsDue(Member member) => shard.ToCompact.Contains(member.Pod.Name);
     }
 
     /// <summary>Whether the server's AOF, if it has one, is usable, so that it would restart with its keys.</summary>
-    static bool HasItsFile(ClusterView view, Member member) => !AofRepair.IsDue(view, member)
+    static bool HasUsableAof(ClusterView view, Member member) => !AofRepair.IsDue(view, member)
         && member.Server.Volume != VolumeLevel.Full
         && (member.Server.IsMaster || member.Server.Info is not { IsAofEnabled: true, IsAofBehind: true });
 }

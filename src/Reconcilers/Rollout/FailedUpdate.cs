@@ -12,39 +12,39 @@ namespace Slotwise.Reconcilers.Rollout;
 public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, DateTimeOffset? At, Refusal Cause)
 {
     public static readonly Annotation<FailedUpdate> Annotation =
-        new("slotwise.dev/failed-update", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
+        new("slotwise.dev/failed-update", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
     const string Permanent = "permanent";
 
-    const int Backoff = 4;
+    const int BackoffFactor = 4;
 
-    static readonly TimeSpan FirstRetry = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan LongestRetry = TimeSpan.FromDays(1);
+    static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan MaxRetryDelay = TimeSpan.FromDays(1);
 
     /// <summary>Returns the retry backoff. It grows, as each retry costs the shard a replica and a full sync.</summary>
     public static TimeSpan DelayAfter(int attempts) => TimeSpan.FromSeconds(
-        Math.Min(FirstRetry.TotalSeconds * Math.Pow(Backoff, attempts - 1), LongestRetry.TotalSeconds));
+        Math.Min(FirstRetryDelay.TotalSeconds * Math.Pow(BackoffFactor, attempts - 1), MaxRetryDelay.TotalSeconds));
 
     /// <summary>Whether failed updates are retried automatically. Without replicas, each retry is an outage.</summary>
-    public static bool IsRetriedInTime(ClusterView view) => view.Spec.ReplicasPerShard > 0;
+    public static bool IsRetriedAutomatically(ClusterView view) => view.Spec.ReplicasPerShard > 0;
 
     /// <summary>Returns the failures of the desired template that are recorded on any shard.</summary>
     public static IEnumerable<FailedUpdate> AllOf(ClusterView view) =>
-        from shard in RollState.Of(view).Shards
+        from shard in RolloutState.Of(view).Shards
         let failure = Annotation.Read(shard.Set)
         where failure is not null && failure.Stamp == shard.Stamp
         select failure;
 
     /// <summary>Returns the failure that currently keeps the desired template from all pods, or null.</summary>
-    public static FailedUpdate? Of(ClusterView view) => view.GetOrDerive(nameof(FailedUpdate), view =>
-        InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.Holds(view)));
+    public static FailedUpdate? Of(ClusterView view) => view.GetOrCompute(nameof(FailedUpdate), view =>
+        InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.IsInEffect(view)));
 
     public override string ToString() =>
         $"{Stamp} {Generation} {Attempts} {(At is null ? Permanent : Codecs.RoundedTime.Format(At))} "
         + $"{Cause.Reason} {Cause.Message}";
 
-    bool Holds(ClusterView view) =>
-        At is null || !IsRetriedInTime(view) || view.Observation.At - At < DelayAfter(Attempts);
+    bool IsInEffect(ClusterView view) =>
+        At is null || !IsRetriedAutomatically(view) || view.Observation.At - At < DelayAfter(Attempts);
 
     static FailedUpdate? Parse(string text) =>
         text.Split(' ', 6) is [var stamp, var number, var count, var time, var reason, var message]

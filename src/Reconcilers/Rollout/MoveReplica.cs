@@ -4,9 +4,9 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Replaces a replica to move it. The attempt is recorded first, so backoff survives a crash.</summary>
-/// <param name="Class">The StorageClass of the volume that is deleted; null if none is.</param>
+/// <param name="StorageClass">The StorageClass of the volume that is deleted; null if none is.</param>
 /// <param name="IsClassNamed">False if the new volume will use the default StorageClass.</param>
-public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Replacement, string? Class, bool IsClassNamed)
+public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Replacement, string? StorageClass, bool IsClassNamed)
     : IStep
 {
     public IReadOnlyList<ServerReference> Servers => Replacement.Servers;
@@ -22,10 +22,10 @@ public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Rep
             return failure;
         }
 
-        return Class is null || await IsClassOfferedAsync(context.Kubernetes, cancellationToken)
+        return StorageClass is null || await IsClassAvailableAsync(context.Kubernetes, cancellationToken)
             ? await Replacement.ExecuteAsync(context, cancellationToken)
             : StepOutcome.Failed(
-                $"{Replacement.Name} is not moved, as StorageClass {Class} is gone or is no longer the default: "
+                $"{Replacement.Name} is not moved, as StorageClass {StorageClass} is gone or is no longer the default: "
                 + "set spec.storage.storageClassName");
     }
 
@@ -33,7 +33,7 @@ public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Rep
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Replacement.Explain(view);
 
-    async Task<bool> IsClassOfferedAsync(IKubernetesApi api, CancellationToken token) =>
-        await LiveObjects.FindAsync<V1StorageClass>(api, new() { Name = Class }, token) is { } found
+    async Task<bool> IsClassAvailableAsync(IKubernetesApi api, CancellationToken token) =>
+        await LiveObjects.FindAsync<V1StorageClass>(api, new() { Name = StorageClass }, token) is { } found
         && (IsClassNamed || found.IsDefault());
 }

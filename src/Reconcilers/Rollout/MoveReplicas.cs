@@ -20,7 +20,7 @@ public static class MoveReplicas
 
     public static RuleResult Plan(ClusterView view)
     {
-        if (view.StatefulSet(0) is not { } set || !IsWhole(view))
+        if (view.StatefulSet(0) is not { } set || !IsClusterHealthy(view))
         {
             return RuleResult.Nothing;
         }
@@ -34,7 +34,7 @@ public static class MoveReplicas
 
         if (annotation is null || risk < annotation.Risk)
         {
-            return RuleResult.Of([Annotate(set, new(risk, Tries: 0, view.Observation.At))]);
+            return RuleResult.Of([Annotate(set, new(risk, Attempts: 0, view.Observation.At))]);
         }
 
         var step = annotation.IsDue(view.Observation.At)
@@ -45,29 +45,29 @@ public static class MoveReplicas
             return RuleResult.Nothing;
         }
 
-        var next = annotation with { Tries = annotation.Tries + 1, Since = view.Observation.At };
+        var next = annotation with { Attempts = annotation.Attempts + 1, Since = view.Observation.At };
         var named = view.Spec.Storage?.StorageClassName;
-        var kind = step.Claim is null ? null : named ?? view.Observation.ClaimOf(step.Name)!.Spec?.StorageClassName;
-        return RuleResult.Of([new MoveReplica(Annotate(set, next), step, kind, IsClassNamed: named is not null)]);
+        var storageClass = step.Claim is null ? null : named ?? view.Observation.ClaimOf(step.Name)!.Spec?.StorageClassName;
+        return RuleResult.Of([new MoveReplica(Annotate(set, next), step, storageClass, IsClassNamed: named is not null)]);
     }
 
     /// <summary>Whether the operator may move replicas without a request from the user.</summary>
     public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false }
-        && VolumeReplacement.MayActUnasked(view);
+        && VolumeReplacement.MayReplaceUnprompted(view);
 
     /// <summary>Returns the replica moves that would lower the placement risk, the best first.</summary>
     public static List<ReplicaMove> Find(ClusterView view)
     {
-        if (!IsWhole(view))
+        if (!IsClusterHealthy(view))
         {
             return [];
         }
 
         var seen = view.Observation;
         var masters = Enumerable.Range(0, view.Spec.Shards).Select(shard => view.MasterOf(shard)!).ToList();
-        var shards = masters.ConvertAll(master => new ShardPlaces(
+        var shards = masters.ConvertAll(master => new ShardLocations(
             PlaceOf(master), [.. view.ReplicasOf(master.Id).Select(PlaceOf)]));
-        var placement = new PlacementRisk(shards, CountExpendable(view.Spec));
+        var placement = new PlacementRisk(shards, CountTolerableFailures(view.Spec));
         if (placement.Risk == 0)
         {
             return [];
@@ -85,23 +85,23 @@ public static class MoveReplicas
                select new ReplicaMove(replica, target, placement.Risk),
         ];
 
-        MasterPlace PlaceOf(Member member) =>
+        PodLocation PlaceOf(Member member) =>
             Place(view, seen.FindNode(member.Pod.NodeName) ?? new(member.Pod.NodeName, null, false, null));
     }
 
-    static MasterPlace Place(ClusterView view, NodeObservation node) => new(
+    static PodLocation Place(ClusterView view, NodeObservation node) => new(
         view.Spec.Scheduling.Hosts == Spread.None ? null : node.Name,
         view.Spec.Scheduling.Zones == Spread.None || !view.Observation.HasZones ? null : node.Zone);
 
-    static bool IsWhole(ClusterView view) => view is { IsFormed: true, Spec.ReplicasPerShard: > 0 }
+    static bool IsClusterHealthy(ClusterView view) => view is { IsFormed: true, Spec.ReplicasPerShard: > 0 }
         && Enumerable.Range(0, view.Spec.Shards).All(shard => view.MasterOf(shard) is not null)
-        && view.Members.All(member => ServerHealth.IsWhole(view, member));
+        && view.Members.All(member => ServerHealth.IsFullyReady(view, member));
 
     /// <summary>
     /// Returns how many masters may fail at once. With under three shards, no placement keeps quorum.
     /// </summary>
-    static int CountExpendable(RedisClusterSpec spec) => spec.Shards < 3 ? spec.Shards
-        : LostHalf.Covers(spec, spec.Shards / 2, spec.Shards) ? spec.Shards / 2
+    static int CountTolerableFailures(RedisClusterSpec spec) => spec.Shards < 3 ? spec.Shards
+        : EvenSplitProof.Covers(spec, spec.Shards / 2, spec.Shards) ? spec.Shards / 2
         : (spec.Shards - 1) / 2;
 
     /// <summary>Returns each zone's two eligible nodes with the fewest pods, as one may run the master.</summary>
@@ -111,7 +111,7 @@ public static class MoveReplicas
         return
         [
             .. from node in view.Observation.AllNodes.Value
-               where Takes(view, node)
+               where IsEligible(view, node)
                orderby pods[node.Metadata.Name!].Count()
                group node by NodeObservation.ZoneOf(node) into zone
                from node in zone.Take(2)
@@ -119,36 +119,36 @@ public static class MoveReplicas
         ];
     }
 
-    static bool Takes(ClusterView view, V1Node node) =>
-        view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && NodeFit.Takes(node, pod);
+    static bool IsEligible(ClusterView view, V1Node node) =>
+        view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && NodeFit.CanSchedule(node, pod);
 
     /// <summary>Returns the step for a move; null if the replica could end up with no node, volume or sync.</summary>
     static ReplacePod? Replace(ClusterView view, ReplicaMove move)
     {
         var (seen, pod) = (view.Observation, move.Replica.Pod);
-        if (RollState.Of(view).Find(pod.Shard) is not { IsDue: false } shard
-            || !seen.AllNodes.Value.Any(node => node.Metadata.Name == pod.NodeName && Takes(view, node))
-            || ForkRoom.FindLack(view.MasterOf(pod.Shard)!) is not null
+        if (RolloutState.Of(view).Find(pod.Shard) is not { NeedsUpdate: false } shard
+            || !seen.AllNodes.Value.Any(node => node.Metadata.Name == pod.NodeName && IsEligible(view, node))
+            || ForkHeadroom.DescribeShortage(view.MasterOf(pod.Shard)!) is not null
             || view.MembersOf(pod.Shard).Any(member => AofRepair.IsDue(view, member)))
         {
             return null;
         }
 
-        var (claim, place) = (seen.ClaimOf(pod.Name), seen.VolumePlaces.GetValueOrDefault(pod.Name));
+        var (claim, place) = (seen.ClaimOf(pod.Name), seen.VolumeAffinities.GetValueOrDefault(pod.Name));
         if (!view.HasVolume(pod) || (place is not null && NodeFit.Matches(move.Target, place.Required)))
         {
-            return RollSteps.Replace(view, shard, pod) with { Reason = Reason };
+            return RolloutSteps.Replace(view, shard, pod) with { Reason = Reason };
         }
 
-        return place is not null && IsMadeAgain(shard, claim!)
-            && RollSteps.ReplaceWithVolume(view, shard, new(pod, claim, DeletionCause.Move), Reason).Steps is [ReplacePod step]
+        return place is not null && CanBeReprovisioned(shard, claim!)
+            && RolloutSteps.ReplaceWithVolume(view, shard, new(pod, claim, DeletionCause.Move), Reason).Steps is [ReplacePod step]
                 ? step
                 : null;
     }
 
     /// <summary>Whether the new pod will get an equivalent volume provisioned on whichever node it runs.</summary>
-    static bool IsMadeAgain(ShardRoll shard, V1PersistentVolumeClaim claim) =>
-        VolumeClaims.FollowedItsPod(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
+    static bool CanBeReprovisioned(ShardRollout shard, V1PersistentVolumeClaim claim) =>
+        VolumeClaims.HasSelectedNode(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
 
     static ChangeStatefulSet Annotate(V1StatefulSet set, RescheduleAnnotation? annotation) =>
         new(ObjectReference.Of(set), [RescheduleAnnotation.Annotation.To(annotation)], "record whether a replica is to move")

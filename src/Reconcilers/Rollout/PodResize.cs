@@ -3,39 +3,39 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>The in-place resize of a running pod whose template differs only in the server's resources.</summary>
-/// <param name="Next">The annotation to write if the resize begins now.</param>
-/// <param name="Former">The template that the pod was created from, or else that of its StatefulSet.</param>
-sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplateSpec Former, V1PodTemplateSpec Template)
+/// <param name="NewAnnotation">The annotation to write if the resize begins now.</param>
+/// <param name="OldTemplate">The template that the pod was created from, or else that of its StatefulSet.</param>
+sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1PodTemplateSpec OldTemplate, V1PodTemplateSpec Template)
 {
     /// <summary>
     /// The lowest CPU limit that is set in place. Probes may time out below it, so a lower one goes through a rolling
     /// update, which tests it on one replica.
     /// </summary>
-    const decimal LeastCores = 0.1m;
+    const decimal MinCores = 0.1m;
 
     /// <summary>The headroom that a lowered memory limit must leave for probes and the server's growth.</summary>
-    const long LeastFreeBytes = 32 << 20;
+    const long MinFreeBytes = 32 << 20;
 
     static readonly string[] Resizable = ["cpu", "memory"];
 
     /// <summary>The pod's annotation for this particular resize; null before the resize has begun.</summary>
-    public ResizeAnnotation? Annotation => ResizeAnnotation.Of(Pod) is { } annotation && annotation.Wanted == Next.Wanted ? annotation : null;
+    public ResizeAnnotation? Annotation => ResizeAnnotation.Of(Pod) is { } annotation && annotation.TargetStamp == NewAnnotation.TargetStamp ? annotation : null;
 
-    public V1ResourceRequirements Wanted { get; } = Complete(PodTemplates.RedisOf(Template));
+    public V1ResourceRequirements Wanted { get; } = WithDefaultRequests(PodTemplates.RedisOf(Template));
 
-    public bool HasArrived => Fits(Pod, Template) && Trouble is null;
+    public bool IsApplied => HasResourcesOf(Pod, Template) && KubeletProblem is null;
 
-    public bool IsRequested => Has(ContainerOf(Pod)?.Resources, Wanted, slack: 0);
+    public bool IsRequested => Matches(ContainerOf(Pod)?.Resources, Wanted, tolerance: 0);
 
     public bool HasRestarted => Annotation is { } annotation && (Pod.Restarts > annotation.Restarts || !Pod.IsRunning);
 
     /// <summary>The kubelet's message for a deferred, infeasible or failed resize; null if there is none.</summary>
-    public string? Trouble => (
+    public string? KubeletProblem => (
         from one in Pod.Pod.Status?.Conditions ?? []
         where one is { Type: "PodResizePending" } or { Type: "PodResizeInProgress", Reason: "Error" }
         select $"{one.Reason}: {one.Message}").FirstOrDefault();
 
-    public bool Shrinks => Resizable.Any(name => Lowered(name) is not null);
+    public bool Shrinks => Resizable.Any(name => LoweredLimit(name) is not null);
 
     public bool Grows => Resizable.Any(name =>
         Amount(Wanted.Limits, name) > Amount(ContainerOf(Pod)?.Resources?.Limits, name)
@@ -45,10 +45,10 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplate
     /// Whether a canary is resized first: the CPU limit is lowered, or the memory limit is lowered to less than twice
     /// the server's resident memory, which a fork may need.
     /// </summary>
-    public bool NeedsCanary => Lowered("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > Lowered("memory");
+    public bool NeedsCanary => LoweredLimit("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > LoweredLimit("memory");
 
     /// <summary>Returns the new limit if it is lower than the current one or none is set yet; otherwise null.</summary>
-    public decimal? Lowered(string name) =>
+    public decimal? LoweredLimit(string name) =>
         Amount(Wanted.Limits, name) is { } next && !(Amount(Pod.Container?.Resources?.Limits, name) <= next)
             ? next
             : null;
@@ -56,14 +56,14 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplate
     /// <summary>Returns why the pod must be replaced instead; null if it can be resized in place.</summary>
     public string? FindObstacle()
     {
-        var former = Complete(PodTemplates.RedisOf(Former));
+        var former = WithDefaultRequests(PodTemplates.RedisOf(OldTemplate));
         return this switch
         {
             { HasRestarted: true } => "its server has exited meanwhile",
-            { Annotation: not null, HasArrived: true } => null,
+            { Annotation: not null, IsApplied: true } => null,
             { Annotation.Failure: { } failure } => failure,
             { Pod.Container.Resources: null } => "the kubelet does not resize pods, as before Kubernetes 1.33",
-            _ when ClassOf(Former) != ClassOf(Template) => $"the QoS class changes to {ClassOf(Template)}",
+            _ when QosClassOf(OldTemplate) != QosClassOf(Template) => $"the QoS class changes to {QosClassOf(Template)}",
             _ when Drops(former.Limits, Wanted.Limits) || Drops(Wanted.Limits, former.Limits) =>
                 "a limit is added or removed",
             _ when Drops(former.Requests, Wanted.Requests) => "a request is removed",
@@ -71,10 +71,10 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplate
                 "a resource other than CPU and memory changes",
             _ when WouldRestart(Pod) => "its resizePolicy would restart the server",
             { IsRequested: true } => null,
-            _ when Lowered("cpu") < LeastCores => "a CPU limit below 100m must be tested on a new pod first",
+            _ when LoweredLimit("cpu") < MinCores => "a CPU limit below 100m must be tested on a new pod first",
             { Shrinks: true, Pod.Server: null } => "its server does not answer",
-            _ when Lowered("memory") is { } limit
-                && Pod.Server!.Info.ResidentMemory > Math.Min(limit * 0.9m, limit - LeastFreeBytes) =>
+            _ when LoweredLimit("memory") is { } limit
+                && Pod.Server!.Info.ResidentMemory > Math.Min(limit * 0.9m, limit - MinFreeBytes) =>
                 "its process takes too much of the new memory limit",
             _ => null,
         };
@@ -84,10 +84,10 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplate
     }
 
     /// <summary>Whether the pod has the template's resources. Kernels round, so the status may be 0.1% off.</summary>
-    public static bool Fits(PodObservation pod, V1PodTemplateSpec template)
+    public static bool HasResourcesOf(PodObservation pod, V1PodTemplateSpec template)
     {
-        var wanted = Complete(PodTemplates.RedisOf(template));
-        return Has(ContainerOf(pod)?.Resources, wanted, slack: 0) && Has(pod.Container?.Resources, wanted, 0.001m);
+        var wanted = WithDefaultRequests(PodTemplates.RedisOf(template));
+        return Matches(ContainerOf(pod)?.Resources, wanted, tolerance: 0) && Matches(pod.Container?.Resources, wanted, 0.001m);
     }
 
     public static bool WouldRestart(PodObservation pod) =>
@@ -98,23 +98,23 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation Next, V1PodTemplate
     static decimal? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name) =>
         amounts?.GetValueOrDefault(name).Amount is > 0 and var amount ? amount : null;
 
-    static bool Has(V1ResourceRequirements? present, V1ResourceRequirements wanted, decimal slack) =>
+    static bool Matches(V1ResourceRequirements? present, V1ResourceRequirements wanted, decimal tolerance) =>
         new[] { (present?.Limits, wanted.Limits), (present?.Requests, wanted.Requests) }.All(pair =>
             pair.Item2!.All(one =>
-                Math.Abs((Amount(pair.Item1, one.Key) ?? 0) - one.Value.Amount) <= slack * (1 + one.Value.Amount)));
+                Math.Abs((Amount(pair.Item1, one.Key) ?? 0) - one.Value.Amount) <= tolerance * (1 + one.Value.Amount)));
 
     /// <summary>Returns the container's resources with missing requests defaulted to the limits, as in a pod.</summary>
-    static V1ResourceRequirements Complete(V1Container? container)
+    static V1ResourceRequirements WithDefaultRequests(V1Container? container)
     {
         var limits = container?.Resources?.Limits?.ToDictionary() ?? [];
         var requests = (container?.Resources?.Requests?.AsEnumerable() ?? []).UnionBy(limits, entry => entry.Key);
         return new() { Limits = limits, Requests = requests.ToDictionary() };
     }
 
-    static string ClassOf(V1PodTemplateSpec template)
+    static string QosClassOf(V1PodTemplateSpec template)
     {
         var amounts = (
-            from resources in template.Spec!.Containers.Concat(template.Spec.InitContainers ?? []).Select(Complete)
+            from resources in template.Spec!.Containers.Concat(template.Spec.InitContainers ?? []).Select(WithDefaultRequests)
             from name in Resizable
             select (Limit: Amount(resources.Limits, name), Request: Amount(resources.Requests, name))).ToList();
         return amounts.TrueForAll(one => one is (null, null)) ? "BestEffort"

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class RefuseImage
 {
     /// <summary>Returns the refusal that blocks all pod replacements; null if the image is acceptable.</summary>
-    public static Refusal? Refuse(ClusterView view) => view.GetOrDerive(nameof(RefuseImage), Check);
+    public static Refusal? Refuse(ClusterView view) => view.GetOrCompute(nameof(RefuseImage), Check);
 
     static Refusal? Check(ClusterView view)
     {
@@ -32,7 +32,7 @@ public static class RefuseImage
 
         foreach (var master in view.Masters.Where(master => !master.Server.Slots.IsEmpty))
         {
-            if (master.Version is { } version && !wanted.CanFollow(version))
+            if (master.Version is { } version && !wanted.CanReplicate(version))
             {
                 return new Refusal(
                     "DowngradeRefused",
@@ -51,7 +51,7 @@ public static class RefuseImage
     /// </summary>
     static ServerVersion? WantedVersion(ClusterView view)
     {
-        if (!RollState.Of(view).Shards.Any(shard => shard.IsDue))
+        if (!RolloutState.Of(view).Shards.Any(shard => shard.NeedsUpdate))
         {
             return null;
         }
@@ -62,9 +62,9 @@ public static class RefuseImage
             .Where(member => IsCurrent(view, member))
             .Select(member => member.Version)
             .FirstOrDefault(version => version is not null)
-            ?? (isImageNew ? ServerVersion.Expect(view.Spec.Image) : null);
+            ?? (isImageNew ? ServerVersion.FromImage(view.Spec.Image) : null);
     }
 
     static bool IsCurrent(ClusterView view, Member member) =>
-        RollState.Of(view).Find(member.Shard)?.IsCurrent(member.Pod) == true;
+        RolloutState.Of(view).Find(member.Shard)?.IsCurrent(member.Pod) == true;
 }

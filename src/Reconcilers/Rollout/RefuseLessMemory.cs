@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class RefuseLessMemory
 {
     public static RuleResult Plan(ClusterView view) =>
-        (KeptVolumes.RefuseOutOfMemory(view) ?? RefusePods(view) ?? RefuseMaxMemory(view)) is { } refusal
+        (ExistingVolumes.RefuseOutOfMemory(view) ?? RefusePods(view) ?? RefuseMaxMemory(view)) is { } refusal
             ? RuleResult.Of([refusal])
             : RuleResult.Nothing;
 
@@ -41,9 +41,9 @@ public static class RefuseLessMemory
         var refusal = MemoryLimit.RefuseMaxMemory(view);
         var isBeingResolved = refusal?.Reason == "InsufficientMemory"
             && IsUpdateDue(view)
-            && view.Masters.Any(master => KeptVolumes.IsUnlimited(view, master));
+            && view.Masters.Any(master => ExistingVolumes.IsUnlimited(view, master));
         return isBeingResolved ? null : refusal;
     }
 
-    static bool IsUpdateDue(ClusterView view) => RollState.Of(view).Shards.Any(shard => shard.IsDue);
+    static bool IsUpdateDue(ClusterView view) => RolloutState.Of(view).Shards.Any(shard => shard.NeedsUpdate);
 }

@@ -21,7 +21,7 @@ public static class RepairRoles
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
         from member in view.Members
         where !member.Pod.IsTerminating && (member.Server.HasRoleMismatch || IsDetached(view, member))
-        let shards = RollState.Of(view).Shards.Concat(RollState.Of(view).Leaving)
+        let shards = RolloutState.Of(view).Shards.Concat(RolloutState.Of(view).SurplusShards)
         from shard in shards.Where(shard => shard.Shard == member.Shard)
         select Plan(view, shard, member));
 
@@ -30,7 +30,7 @@ public static class RepairRoles
         && view.LeaderOf(member.Shard) is { } master
         && member.Server.IsDetachedCopyOf(master.Server);
 
-    static RuleResult Plan(ClusterView view, ShardRoll shard, Member member)
+    static RuleResult Plan(ClusterView view, ShardRollout shard, Member member)
     {
         var fault = member.Server.HasRoleMismatch
             ? $"{member} is a master in CLUSTER NODES, but a replica in INFO"
@@ -51,7 +51,7 @@ public static class RepairRoles
         }
 
         var claim = view.HasVolume(member.Pod) ? view.Observation.ClaimOf(member.Pod.Name) : null;
-        var plan = RollSteps.ReplaceWithVolume(view, shard, new(member.Pod, claim, DeletionCause.RoleMismatch), fault);
+        var plan = RolloutSteps.ReplaceWithVolume(view, shard, new(member.Pod, claim, DeletionCause.RoleMismatch), fault);
         var detachedAt = member.Server.HasRoleMismatch ? null : member.Server.Info.MasterOffset as long?;
         return plan.Steps is [ReplacePod step] ? plan with { Steps = [new RepairRole(step, detachedAt)] } : plan;
     }
@@ -59,15 +59,15 @@ public static class RepairRoles
     /// <summary>
     /// Restarts a mismatched slot owner, which rejects all writes, to reload its role from nodes.conf.
     /// </summary>
-    static RuleResult RestartOwner(ClusterView view, ShardRoll shard, Member owner, string fault)
+    static RuleResult RestartOwner(ClusterView view, ShardRollout shard, Member owner, string fault)
     {
         if (view.ReplicasOf(owner.Id).ToList() is [_, ..] replicas)
         {
-            return RollSteps.HandOver(view, shard, owner, replicas);
+            return RolloutSteps.HandOver(view, shard, owner, replicas);
         }
 
         return view.HasVolume(owner.Pod) && owner.Server.Info is { IsAofEnabled: true, IsAofBehind: false }
-            ? RuleResult.Of([new RepairRole(RollSteps.Replace(view, shard, owner.Pod) with { Reason = fault })])
+            ? RuleResult.Of([new RepairRole(RolloutSteps.Replace(view, shard, owner.Pod) with { Reason = fault })])
             : RuleResult.Refuse("RoleMismatch", $"{fault}. It is not restarted, as its keys are only in its memory");
     }
 }

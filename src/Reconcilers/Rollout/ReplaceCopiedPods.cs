@@ -19,16 +19,16 @@ public static class ReplaceCopiedPods
 
         var copies = view.Observation.Pods.Where(pod => !pod.IsTerminating && IsCopy(view, pod.Pod.Spec)).ToList();
         var kept = copies.FindAll(pod => MayHaveKeysInMemory(view, pod));
-        var shards = RollState.Of(view).Shards;
+        var shards = RolloutState.Of(view).Shards;
 
         // Change one template per reconcile, because the step is skipped if another StatefulSet has changed.
         var templates = shards.Where(shard => IsCopy(view, shard.Set.Spec!.Template.Spec)).ToList();
         var pods = from pod in copies.Except(kept)
                    where !pod.IsBeingRestored
                    where shards.Except(templates).Any(shard => shard.Shard == pod.Shard && shard.IsTemplateObserved)
-                   select new EndCopiedPod(ObjectReference.Of(pod.Pod));
+                   select new DeleteCopiedPod(ObjectReference.Of(pod.Pod));
         return new RuleResult(
-            [.. templates.Take(1).SelectMany(shard => RollSteps.ChangeTemplate(view, shard).Steps), .. pods],
+            [.. templates.Take(1).SelectMany(shard => RolloutSteps.ChangeTemplate(view, shard).Steps), .. pods],
             [],
             [.. kept.Select(Refuse)]);
     }
@@ -50,7 +50,7 @@ public static class ReplaceCopiedPods
 }
 
 /// <summary>Deletes a copied pod before its preStop hook can ask the original cluster to fail over.</summary>
-public sealed record EndCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
+public sealed record DeleteCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
     /// <summary>Runs after the ConfigMap is updated, as the restored one has the original cluster's bus port.</summary>
     public int Stage => Stages.Last;

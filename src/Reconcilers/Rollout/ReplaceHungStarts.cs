@@ -10,15 +10,15 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class ReplaceHungStarts
 {
     /// <summary>The time after which a liveness probe would have killed the server. A loading server replies.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan HangTimeout = TimeSpan.FromMinutes(2);
 
     public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
     [
-        .. from shard in RollState.Of(view).Shards
+        .. from shard in RolloutState.Of(view).Shards
            from pod in shard.Pods
            where Hangs(view, pod) && PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp
            where view.HasVolume(pod) || !ReplaceStuckPods.MayHaveFiles(view, shard, pod)
-           select RollSteps.Replace(view, shard, pod) with { Reason = "its server has hung since it restarted" },
+           select RolloutSteps.Replace(view, shard, pod) with { Reason = "its server has hung since it restarted" },
     ]);
 
     /// <summary>
@@ -26,7 +26,7 @@ public static class ReplaceHungStarts
     /// </summary>
     static bool Hangs(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, IsRunning: true, Restarts: > 0, Container.Started: false }
-        && pod.IsMute
-        && view.Observation.At - pod.StartedAt > Patience
+        && pod.IsUnresponsive
+        && view.Observation.At - pod.StartedAt > HangTimeout
         && view.Observation.FindNode(pod.NodeName) is { IsReady: true };
 }

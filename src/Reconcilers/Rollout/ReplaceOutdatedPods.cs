@@ -15,7 +15,7 @@ public static class ReplaceOutdatedPods
     const string Updating = "Updating";
 
     /// <summary>The requeue delay in case a watch event is lost. StatefulSets normally react in milliseconds.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// How long the first pod of a template must run before another pod gets it, because a pod that crashes soon after
@@ -29,42 +29,42 @@ public static class ReplaceOutdatedPods
     public static RuleResult Plan(ClusterView view)
     {
         if (view.Spec.Update.Paused
-            || !RollState.Of(view).Shards.Any(shard => shard.IsDue)
+            || !RolloutState.Of(view).Shards.Any(shard => shard.NeedsUpdate)
             || ResizePods.AreUnderWay(view)
             || RefuseTemplate.Refuse(view) is not null
             || RefuseUpdate.Refuse(view) is not null
             || RefuseLessMemory.RefusePods(view) is not null
-            || RefuseVolumes.Refuse(view) is not null)
+            || RefuseVolumeChange.Refuse(view) is not null)
         {
             return RuleResult.Nothing;
         }
 
-        var turns = RollState.Of(view).Shards
-            .Select(shard => (Roll: shard, WhyUnready: WhyUnready(view, shard), Full: FindFull(view, shard)))
-            .Where(turn => turn.Roll.IsDue || turn.WhyUnready is not null)
+        var turns = RolloutState.Of(view).Shards
+            .Select(shard => (Rollout: shard, WhyUnready: WhyUnready(view, shard), Full: FindFullVolume(view, shard)))
+            .Where(turn => turn.Rollout.NeedsUpdate || turn.WhyUnready is not null)
             .ToList();
 
         // A server writes to disk before it responds, so it may not restart on a full volume. Such a shard blocks the
         // others only once its update has begun.
         var postponed = turns
-            .Where(turn => turn is { WhyUnready: null, Full: not null, Roll.IsRolling: false })
+            .Where(turn => turn is { WhyUnready: null, Full: not null, Rollout.IsRolling: false })
             .ToList();
 
         // Unready shards come first, starting with those that only have to settle after their last pod was replaced. A
         // shard whose update has begun is finished before the next one begins.
         return RuleResult.Join(turns.Except(postponed)
             .OrderByDescending(turn => turn.WhyUnready is not null)
-            .ThenBy(turn => turn.Roll.IsDue)
-            .ThenByDescending(turn => (turn.Roll.IsRolling, HasBegun(view, turn.Roll)))
-            .ThenBy(turn => turn.Roll.Shard)
+            .ThenBy(turn => turn.Rollout.NeedsUpdate)
+            .ThenByDescending(turn => (turn.Rollout.IsRolling, HasBegun(view, turn.Rollout)))
+            .ThenBy(turn => turn.Rollout.Shard)
             .Take(MaxShards(view))
             .Select(turn => turn switch
             {
-                { Roll.IsDue: false } => Wait(turn.WhyUnready!, view.GossipInterval),
-                { Full: { } full } => WaitForRoom(view, full),
-                _ => PlanShard(view, turn.Roll),
+                { Rollout.NeedsUpdate: false } => Wait(turn.WhyUnready!, view.GossipInterval),
+                { Full: { } full } => WaitForDiskSpace(view, full),
+                _ => PlanShard(view, turn.Rollout),
             })
-            .Concat(postponed.Select(turn => WaitForRoom(view, turn.Full!))));
+            .Concat(postponed.Select(turn => WaitForDiskSpace(view, turn.Full!))));
     }
 
     /// <summary>
@@ -73,61 +73,61 @@ public static class ReplaceOutdatedPods
     /// anyway. Volumes are always replaced one at a time, as the new volume may fail to be provisioned.
     /// </summary>
     static int MaxShards(ClusterView view) =>
-        RollState.Of(view).Shards is var shards
-        && shards.Any(shard => HasLasted(view, shard.Stamp))
-        && shards.All(shard => shard is { VolumeReplacements: [], SetChange: null })
+        RolloutState.Of(view).Shards is var shards
+        && shards.Any(shard => HasPassedCanary(view, shard.Stamp))
+        && shards.All(shard => shard is { VolumeReplacements: [], RecreateReason: null })
             ? Math.Max(1, Math.Min(view.Spec.Update.MaxParallelShards, (view.Spec.Shards - 1) / 2))
             : 1;
 
-    static bool HasBegun(ClusterView view, ShardRoll shard) =>
+    static bool HasBegun(ClusterView view, ShardRollout shard) =>
         shard.HasBegun || VolumeChange.HasBegun(view, shard.Shard);
 
     /// <summary>Whether a pod of the template with this stamp is healthy and has run for the canary period.</summary>
-    static bool HasLasted(ClusterView view, string? stamp) => RollState.Of(view).MadeFrom(stamp).Any(member =>
+    static bool HasPassedCanary(ClusterView view, string? stamp) => RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
         view.Observation.At - member.Pod.StartedAt >= CanaryPeriod
-        && ServerHealth.IsWhole(view, member));
+        && ServerHealth.IsFullyReady(view, member));
 
     /// <summary>
     /// Returns why the shard is not ready; null if it is. With a bad template, a server may be in sync and still never
     /// become ready, and no other shard may get that template then.
     /// </summary>
-    static string? WhyUnready(ClusterView view, ShardRoll shard) => view.MembersOf(shard.Shard)
+    static string? WhyUnready(ClusterView view, ShardRollout shard) => view.MembersOf(shard.Shard)
         .Where(member => member.Ordinal < view.Spec.NodesPerShard)
         .Select(member => WhyUnready(view, shard, member))
         .FirstOrDefault(reason => reason is not null);
 
-    static string? WhyUnready(ClusterView view, ShardRoll shard, Member member) =>
-        !ServerHealth.IsWhole(view, member) ? $"{member} is not ready"
+    static string? WhyUnready(ClusterView view, ShardRollout shard, Member member) =>
+        !ServerHealth.IsFullyReady(view, member) ? $"{member} is not ready"
         : IsInCanaryPeriod(view, shard, member.Pod) ? $"{member} has only just started from the new template"
         : null;
 
-    static bool IsInCanaryPeriod(ClusterView view, ShardRoll shard, PodObservation pod)
+    static bool IsInCanaryPeriod(ClusterView view, ShardRollout shard, PodObservation pod)
     {
         var age = view.Observation.At - pod.StartedAt;
 
         // A start time far in the future means that the node's clock is ahead. That must not block the update.
         return shard.IsCurrent(pod)
             && age > -CanaryPeriod
-            && (pod.HasRestarted ? age < CanaryPeriodAfterCrash : age < CanaryPeriod && !HasLasted(view, shard.Stamp));
+            && (pod.HasRestarted ? age < CanaryPeriodAfterCrash : age < CanaryPeriod && !HasPassedCanary(view, shard.Stamp));
     }
 
-    static RuleResult PlanShard(ClusterView view, ShardRoll shard)
+    static RuleResult PlanShard(ClusterView view, ShardRollout shard)
     {
         // Change the template only in the shard's turn, so that until then lost pods return with a known-good one.
-        if (shard.SetChange is not null)
+        if (shard.RecreateReason is not null)
         {
             return ReplaceStatefulSet.Plan(view, shard);
         }
 
         if (!shard.IsTemplateCurrent)
         {
-            var others = RollState.Of(view).Shards.Where(other => other.Shard != shard.Shard);
-            return RollSteps.ChangeTemplate(view, shard, others);
+            var others = RolloutState.Of(view).Shards.Where(other => other.Shard != shard.Shard);
+            return RolloutSteps.ChangeTemplate(view, shard, others);
         }
 
         if (!shard.IsTemplateObserved)
         {
-            return Wait($"the StatefulSet controller has not seen the pod template of shard {shard.Shard} yet", Slow);
+            return Wait($"the StatefulSet controller has not seen the pod template of shard {shard.Shard} yet", RequeueDelay);
         }
 
         // Replicas do not know which slots are migrating, so none may be promoted meanwhile.
@@ -146,13 +146,13 @@ public static class ReplaceOutdatedPods
         var outdated = members.Where(member => shard.Outdated.Contains(member.Pod)).ToList();
         if (outdated.Count == 0)
         {
-            return Wait($"{shard.Outdated[0].Name} does not answer", Slow);
+            return Wait($"{shard.Outdated[0].Name} does not answer", RequeueDelay);
         }
 
         // Replace replicas first, as that disrupts no client, and among them an unhealthy one first.
         var replica = outdated
             .Where(member => member.Id != master.Id && !AddVolumes.MustWait(view, shard, member.Ordinal))
-            .OrderBy(member => ServerHealth.IsWhole(view, member))
+            .OrderBy(member => ServerHealth.IsFullyReady(view, member))
             .ThenByDescending(member => shard.VolumeReplacements is [] ? default : member.Server.Volume)
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
@@ -163,12 +163,12 @@ public static class ReplaceOutdatedPods
         {
             return HasNothingToHandOver(master)
                 ? Replace(view, shard, master.Pod)
-                : RollSteps.HandOver(view, shard, master, members.Where(member => member.Pod.IsReady));
+                : RolloutSteps.HandOver(view, shard, master, members.Where(member => member.Pod.IsReady));
         }
 
         var next = replica ?? master;
         var reason = members.Where(member => member.Id != next.Id)
-            .Select(member => WhyNotYet(view, shard, master, next, member))
+            .Select(member => WhyBlocked(view, shard, master, next, member))
             .FirstOrDefault(reason => reason is not null);
         return reason is not null ? Wait(reason, view.GossipInterval)
             : replica is not null ? PlanReplica(view, shard, master, replica)
@@ -176,10 +176,10 @@ public static class ReplaceOutdatedPods
     }
 
     /// <summary>Replaces a replica, unless it is in sync and the master lacks memory to fork for a full sync.</summary>
-    static RuleResult PlanReplica(ClusterView view, ShardRoll shard, Member master, Member replica) =>
-        !replica.Server.IsInSync || ForkRoom.FindLack(master) is not { } lack
+    static RuleResult PlanReplica(ClusterView view, ShardRollout shard, Member master, Member replica) =>
+        !replica.Server.IsInSync || ForkHeadroom.DescribeShortage(master) is not { } lack
             ? Replace(view, shard, replica.Pod)
-            : GrowMaster.Find(master, shard.Pattern) is { } growth ? RuleResult.Of([growth])
+            : RaiseMasterMemory.Find(master, shard.SharedTemplate) is { } growth ? RuleResult.Of([growth])
             : RuleResult.Refuse("NoMemoryForFork", $"{replica} is not replaced ({shard.Reason}), as {lack}");
 
     /// <summary>
@@ -187,7 +187,7 @@ public static class ReplaceOutdatedPods
     /// member must be ready and, if a replica, have all data. If both are unready and have the old template, it only
     /// has to serve: the template may be the cause, and they would wait for each other forever.
     /// </summary>
-    static string? WhyNotYet(ClusterView view, ShardRoll shard, Member master, Member next, Member other)
+    static string? WhyBlocked(ClusterView view, ShardRollout shard, Member master, Member next, Member other)
     {
         var hasToBeReady = next.Pod.IsReady || shard.IsCurrent(other.Pod);
         if (hasToBeReady && WhyUnready(view, shard, other) is { } reason)
@@ -213,7 +213,7 @@ public static class ReplaceOutdatedPods
         }
 
         var lag = master.Server.Info.MasterOffset - other.Server.Info.ReplicaOffset;
-        return lag <= HandoverLimits.PlannedLag
+        return lag <= HandoverLimits.MaxPlannedLag
             ? null
             : $"{other} is {lag} bytes behind {master}";
     }
@@ -222,7 +222,7 @@ public static class ReplaceOutdatedPods
     static bool HasNothingToHandOver(Member master) => master.Server is { Slots.IsEmpty: true, HoldsKeys: false };
 
     /// <summary>Updates the master. Normally it only hands over here, and is later replaced as a replica.</summary>
-    static RuleResult PlanMaster(ClusterView view, ShardRoll shard, Member master, List<Member> members)
+    static RuleResult PlanMaster(ClusterView view, ShardRollout shard, Member master, List<Member> members)
     {
         if (HasNothingToHandOver(master))
         {
@@ -234,7 +234,7 @@ public static class ReplaceOutdatedPods
             // If pod 0 is the master and must get its volume first, no replica has the new template yet.
             var current = members.FindAll(member => shard.IsCurrent(member.Pod));
             var isFirst = current is [] && AddVolumes.MustWait(view, shard, ordinal: 1);
-            return RollSteps.HandOver(view, shard, master, isFirst ? members : current);
+            return RolloutSteps.HandOver(view, shard, master, isFirst ? members : current);
         }
 
         // The spec wants no replicas, but one is left. RemoveReplicas must remove it first.
@@ -258,10 +258,10 @@ public static class ReplaceOutdatedPods
     }
 
     /// <summary>Returns a member whose volume is full, or was full and may have a damaged AOF; else null.</summary>
-    static Member? FindFull(ClusterView view, ShardRoll shard) => (
+    static Member? FindFullVolume(ClusterView view, ShardRollout shard) => (
         from member in view.MembersOf(shard.Shard)
         let isFull = view.HasVolume(member.Pod) && member.Server.Volume == VolumeLevel.Full
-        where (isFull || AofRepair.IsDue(view, member)) && !LeavesItsVolume(shard, member)
+        where (isFull || AofRepair.IsDue(view, member)) && !GetsNewVolume(shard, member)
         orderby isFull descending
         select member).FirstOrDefault();
 
@@ -269,16 +269,16 @@ public static class ReplaceOutdatedPods
     /// Whether the full volume is due for replacement, and so need not block the update. False for a master if a
     /// replica with free space would be replaced first, as that replica may have the shard's only intact AOF.
     /// </summary>
-    static bool LeavesItsVolume(ShardRoll shard, Member full) => shard.VolumeReplacementOf(full.Pod) is not null
+    static bool GetsNewVolume(ShardRollout shard, Member full) => shard.VolumeReplacementOf(full.Pod) is not null
         && !(full.Server.IsMaster
-            && shard.VolumeReplacements.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Roomy }));
+            && shard.VolumeReplacements.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Normal }));
 
-    static RuleResult Replace(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    static RuleResult Replace(ClusterView view, ShardRollout shard, PodObservation pod) =>
         shard.VolumeReplacementOf(pod) is { } replacement
-            ? RollSteps.ReplaceWithVolume(view, shard, replacement, shard.Reason)
-            : RuleResult.Of([RollSteps.Replace(view, shard, pod)]);
+            ? RolloutSteps.ReplaceWithVolume(view, shard, replacement, shard.Reason)
+            : RuleResult.Of([RolloutSteps.Replace(view, shard, pod)]);
 
-    static RuleResult WaitForRoom(ClusterView view, Member full)
+    static RuleResult WaitForDiskSpace(ClusterView view, Member full)
     {
         var why = $"no pod of shard {full.Shard} is replaced: " + (full.Server.Volume == VolumeLevel.Full
             ? $"the volume of {full} is at least 95 % full or cannot be written to; raise spec.storage.size"
@@ -286,5 +286,5 @@ public static class ReplaceOutdatedPods
         return RuleResult.Of(new Wait("VolumeFull", why, view.GossipInterval) { IsLocal = true });
     }
 
-    static RuleResult Wait(string message, TimeSpan lookAgain) => RuleResult.Of(new Wait(Updating, message, lookAgain));
+    static RuleResult Wait(string message, TimeSpan requeueAfter) => RuleResult.Of(new Wait(Updating, message, requeueAfter));
 }

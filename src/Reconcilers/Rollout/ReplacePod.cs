@@ -25,23 +25,23 @@ public sealed record ReplacePod(
     string Reason) : IStep
 {
     /// <summary>How long a recorded eviction is trusted. A PodDisruptionBudget forgets it after two minutes.</summary>
-    static readonly TimeSpan ChargeLasts = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan EvictionRecordLifetime = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// The PodDisruptionBudget that must allow the eviction; null to delete the pod directly. A working pod needs one:
     /// if a drain evicted the master at the same moment, a shard without volumes would lose all keys. A broken pod is
     /// no loss, and must not wait until others work.
     /// </summary>
-    public string? Budget { get; init; }
+    public string? DisruptionBudget { get; init; }
 
     /// <summary>The replacement pod, for a dry run. The old pod stays if the API server would reject it.</summary>
-    public NewPods? Successor { get; init; }
+    public PodAdmissionCheck? Successor { get; init; }
 
     /// <summary>The PVC that is deleted with the pod; null if the new pod reuses the volume.</summary>
     public V1ObjectMeta? Claim { get; init; }
 
     /// <summary>The master that also has the keys of <see cref="Claim"/>; null only if that PVC holds none.</summary>
-    public OtherCopy? Copy { get; init; }
+    public SurvivingCopy? SurvivingCopy { get; init; }
 
     /// <summary>
     /// Whether to force-delete the pod, because its node is lost and would never confirm termination.
@@ -60,14 +60,14 @@ public sealed record ReplacePod(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (Successor is not null && await Successor.RefuseAsync(context, cancellationToken) is { } refusal)
+        if (Successor is not null && await Successor.FindRefusalAsync(context, cancellationToken) is { } refusal)
         {
             return refusal;
         }
 
         if (!await context.TryLiftFencesAsync(Servers))
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
         if (Server is not null
@@ -83,7 +83,7 @@ public sealed record ReplacePod(
                 return StepOutcome.Skipped(change);
             }
 
-            await EndAsync(context, cancellationToken);
+            await EvictOrDeleteAsync(context, cancellationToken);
             return StepOutcome.Done("PodReplaced", $"{Name} is replaced{WithClaim}: {Reason}");
         }
         catch (KubernetesApiException e) when (e.Code == HttpStatusCode.TooManyRequests)
@@ -99,7 +99,7 @@ public sealed record ReplacePod(
 
     public void Project(ProjectedCluster cluster) => cluster.Change(Name, server =>
     {
-        cluster.End(server);
+        cluster.Terminate(server);
         if (Claim is not null)
         {
             cluster.Objects.Delete<V1PersistentVolumeClaim>(Claim.Name!);
@@ -126,13 +126,13 @@ public sealed record ReplacePod(
     async Task<string?> RecheckVolumeAsync(StepContext context, CancellationToken token) =>
         Claim is not null && (await context.Kubernetes.GetAsync<V1Pod>(Namespace, Name, token)).Metadata.Uid != Uid
             ? $"{Name} is replaced already"
-            : await (Copy?.RecheckAsync(context, token) ?? Task.FromResult<string?>(null));
+            : await (SurvivingCopy?.RecheckAsync(context, token) ?? Task.FromResult<string?>(null));
 
     /// <summary>
     /// Evicts or deletes the pod, and deletes its PVC. An eviction comes first, as the budget may refuse and a PVC
     /// cannot be undeleted. Otherwise the PVC goes first, as the pod may be recreated at once and must not reuse it.
     /// </summary>
-    async Task EndAsync(StepContext context, CancellationToken token)
+    async Task EvictOrDeleteAsync(StepContext context, CancellationToken token)
     {
         var options = new DeleteOptions
         {
@@ -140,13 +140,13 @@ public sealed record ReplacePod(
             PreconditionResourceVersion = Claim is null ? ResourceVersion : null,
             GracePeriodSeconds = IsForced ? 0 : null,
         };
-        var isEvicted = Budget is not null && await TryEvictAsync(context, options, token);
+        var isEvicted = DisruptionBudget is not null && await TryEvictAsync(context, options, token);
         if (Claim is not null)
         {
             var observed = new DeleteOptions
             {
                 PreconditionUid = Claim.Uid,
-                PreconditionResourceVersion = Copy is null ? Claim.ResourceVersion : null,
+                PreconditionResourceVersion = SurvivingCopy is null ? Claim.ResourceVersion : null,
             };
             await context.Kubernetes.DeleteAsync<V1PersistentVolumeClaim>(Namespace, Claim.Name!, observed, token);
         }
@@ -202,7 +202,7 @@ public sealed record ReplacePod(
         }
         catch (KubernetesApiException e) when (e.Code == HttpStatusCode.TooManyRequests)
         {
-            if (await IsChargedAsync(context, cancellationToken))
+            if (await IsEvictionRecordedAsync(context, cancellationToken))
             {
                 return false;
             }
@@ -215,13 +215,13 @@ public sealed record ReplacePod(
     /// Whether the budget already lists this pod in <c>disruptedPods</c>. An eviction records that before it deletes
     /// the pod. If the operator dies in between, the budget refuses the next eviction of the same pod.
     /// </summary>
-    async Task<bool> IsChargedAsync(StepContext context, CancellationToken cancellationToken)
+    async Task<bool> IsEvictionRecordedAsync(StepContext context, CancellationToken cancellationToken)
     {
         var budget = await LiveObjects.FindAsync<V1PodDisruptionBudget>(
-            context.Kubernetes, new() { NamespaceProperty = Namespace, Name = Budget }, cancellationToken);
-        return budget?.Status is { DisruptedPods: { } charged } status
+            context.Kubernetes, new() { NamespaceProperty = Namespace, Name = DisruptionBudget }, cancellationToken);
+        return budget?.Status is { DisruptedPods: { } disrupted } status
             && status.CurrentHealthy >= status.DesiredHealthy
-            && charged.TryGetValue(Name, out var since)
-            && context.Time.GetUtcNow() - since < ChargeLasts;
+            && disrupted.TryGetValue(Name, out var since)
+            && context.Time.GetUtcNow() - since < EvictionRecordLifetime;
     }
 }

@@ -18,19 +18,19 @@ public static class ReplacePodsWithoutModules
             from member in modules.Files.Count == 0 ? [] : view.Members
             where member is { Pod.IsTerminating: false, Server: { Slots.IsEmpty: true, HoldsKeys: false } }
             where view.LeaderOf(member.Shard) is { } master
-                && PodModules.FindLacking(view, master, member) is { } file
+                && PodModules.FindMissing(view, master, member) is { } file
                 && modules.IsWanted(file)
-            let roll = RollState.Of(view).Find(member.Shard)
-            where roll?.Outdated.Contains(member.Pod) == true
-            select (Shard: roll, member.Pod);
+            let rollout = RolloutState.Of(view).Find(member.Shard)
+            where rollout?.Outdated.Contains(member.Pod) == true
+            select (Shard: rollout, member.Pod);
         if (due.FirstOrDefault() is not ({ } shard, var pod) || view.Spec.Update.Paused
             || RefuseTemplate.Refuse(view) is not null || RefuseLessMemory.RefusePods(view) is not null)
         {
             return RuleResult.Nothing;
         }
 
-        return !shard.IsTemplateCurrent ? RollSteps.ChangeTemplate(view, shard)
-            : shard.IsTemplateObserved ? RuleResult.Of([RollSteps.Replace(view, shard, pod)])
+        return !shard.IsTemplateCurrent ? RolloutSteps.ChangeTemplate(view, shard)
+            : shard.IsTemplateObserved ? RuleResult.Of([RolloutSteps.Replace(view, shard, pod)])
             : RuleResult.Nothing;
     }
 }

@@ -14,25 +14,25 @@ namespace Slotwise.Reconcilers.Rollout;
 /// is left alone, as the successor was built from its annotations.
 /// </summary>
 /// <param name="Live">The current StatefulSet, with the annotations that its successor is to have.</param>
-/// <param name="Map">The ConfigMap. Its resourceVersion lets only one of several such steps succeed.</param>
-/// <param name="Pods">
+/// <param name="ConfigMap">The ConfigMap. Its resourceVersion lets only one of several such steps succeed.</param>
+/// <param name="OwnerChanges">
 /// The steps that make the RedisCluster an owner of the pods. Otherwise nothing would delete them if the cluster is
 /// deleted while they have no StatefulSet and no operator runs.
 /// </param>
 public sealed record ReplaceStatefulSet(
     V1StatefulSet Live,
-    V1ObjectMeta Map,
+    V1ObjectMeta ConfigMap,
     V1StatefulSet Successor,
-    IReadOnlyList<ChangeOwners<V1Pod>> Pods,
+    IReadOnlyList<ChangeOwners<V1Pod>> OwnerChanges,
     string Purpose) : IStep
 {
     public const string Reason = "ReplacingStatefulSet";
 
     /// <summary>How often to recheck for a missing StorageClass, as the operator does not watch them.</summary>
-    static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The next pod to be replaced, which must pass an admission dry run; null if all pods stay.</summary>
-    public NewPods? NextPod { get; init; }
+    public PodAdmissionCheck? NextPod { get; init; }
 
     /// <summary>A StorageClass that must exist because no volume of the cluster uses it yet; else null.</summary>
     public string? NewClass { get; init; }
@@ -48,19 +48,19 @@ public sealed record ReplaceStatefulSet(
     ObjectReference Set => ObjectReference.Of(Live);
 
     /// <summary>Plans to recreate a shard's StatefulSet with the claim template and pod template of the spec.</summary>
-    public static RuleResult Plan(ClusterView view, ShardRoll shard) =>
-        Plan(view, shard, view.Observation.Cluster, shard.Own);
+    public static RuleResult Plan(ClusterView view, ShardRollout shard) =>
+        Plan(view, shard, view.Observation.Cluster, shard.LazyTemplate);
 
     /// <summary>Plans to recreate a shard's StatefulSet as if <c>spec.storage</c> were not set.</summary>
-    public static RuleResult PlanWithoutVolumes(ClusterView view, ShardRoll shard)
+    public static RuleResult PlanWithoutVolumes(ClusterView view, ShardRollout shard)
     {
         var cluster = view.Observation.Cluster with { Spec = view.Spec with { Storage = null } };
         return InvalidSpec.Of(view).Count > 0
             ? RuleResult.Nothing
-            : Plan(view, shard, cluster, new(() => RollState.Of(view).TemplateOf(cluster, shard.Shard)));
+            : Plan(view, shard, cluster, new(() => RolloutState.Of(view).TemplateOf(cluster, shard.Shard)));
     }
 
-    static RuleResult Plan(ClusterView view, ShardRoll shard, RedisCluster cluster, Lazy<V1PodTemplateSpec> template)
+    static RuleResult Plan(ClusterView view, ShardRollout shard, RedisCluster cluster, Lazy<V1PodTemplateSpec> template)
     {
         var built = StatefulSets.Build(cluster, shard.Shard);
         if (view.ConfigMap is not { } map || SavedStatefulSet.Annotation.IsOn(map))
@@ -68,18 +68,18 @@ public sealed record ReplaceStatefulSet(
             return RuleResult.Of(new Wait(Reason, Describe(built), view.GossipInterval));
         }
 
-        if (UntilForgotten(view, shard.Set) is { } rest)
+        if (UntilFailoverForgotten(view, shard.Set) is { } remaining)
         {
             var why = $"{Describe(built)}, when the servers have forgotten its last failover";
-            return RuleResult.Of(new Wait(Reason, why, rest));
+            return RuleResult.Of(new Wait(Reason, why, remaining));
         }
 
         var spec = built.Spec! with { Template = template.Value, Replicas = shard.Set.Spec!.Replicas };
         var outdated = VolumeChange.FindOutdated(view, shard.Shard).Select(claim => claim.Metadata.Uid!).ToList();
         var annotated = shard.Set.Metadata.With(
             ShardAnnotations.OutdatedClaims.To(outdated is [] ? null : outdated),
-            StorageChoice.Former.To(FindFormerStorage(view, shard)),
-            ShardAnnotations.Update.To(shard.IsDue ? shard.Reason : ShardAnnotations.Update.Read(shard.Set)));
+            VolumeSettings.Former.To(FindFormerStorage(view, shard)),
+            ShardAnnotations.UpdateReason.To(shard.NeedsUpdate ? shard.Reason : ShardAnnotations.UpdateReason.Read(shard.Set)));
         var step = new ReplaceStatefulSet(
             shard.Set with { Metadata = annotated },
             map.Metadata,
@@ -96,9 +96,9 @@ public sealed record ReplaceStatefulSet(
     }
 
     /// <summary>Returns the storage to roll back to. A change that is corrected midway keeps the original.</summary>
-    static StorageChoice? FindFormerStorage(ClusterView view, ShardRoll shard) =>
-        VolumeChange.HasBegun(view, shard.Shard) ? StorageChoice.Former.Read(shard.Set)
-        : shard.Outdated.Count > 0 ? StorageChoice.Of(shard.Set)
+    static VolumeSettings? FindFormerStorage(ClusterView view, ShardRollout shard) =>
+        VolumeChange.HasBegun(view, shard.Shard) ? VolumeSettings.Former.Read(shard.Set)
+        : shard.Outdated.Count > 0 ? VolumeSettings.Of(shard.Set)
         : null;
 
     /// <summary>
@@ -129,13 +129,13 @@ public sealed record ReplaceStatefulSet(
         };
         try
         {
-            foreach (var step in Pods)
+            foreach (var step in OwnerChanges)
             {
                 await step.ExecuteAsync(api, cancellationToken);
             }
 
-            var saved = AnnotationChanges.Patch([SavedStatefulSet.AnnotationFor(Successor, Live)], Map.ResourceVersion);
-            await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, saved, spec: null, cancellationToken);
+            var saved = AnnotationChanges.Patch([SavedStatefulSet.AnnotationFor(Successor, Live)], ConfigMap.ResourceVersion);
+            await ObjectReference.Of(ConfigMap).PatchAsync<V1ConfigMap>(api, saved, spec: null, cancellationToken);
             await api.DeleteAsync<V1StatefulSet>(Set.Namespace, Set.Name, options, cancellationToken);
             return StepOutcome.Done(
                 "StatefulSetReplaced", $"StatefulSet {Set} is recreated while its pods keep running: {Purpose}");
@@ -153,21 +153,21 @@ public sealed record ReplaceStatefulSet(
             Set.Name,
             ShardAnnotations.SeenTemplate.Removal,
             ShardAnnotations.OutdatedClaims.To(ShardAnnotations.OutdatedClaims.Read(Live)),
-            ShardAnnotations.Update.To(ShardAnnotations.Update.Read(Live)));
+            ShardAnnotations.UpdateReason.To(ShardAnnotations.UpdateReason.Read(Live)));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Changes<V1StatefulSet>(Set.Name, "the PVC template", Purpose)];
+        [this.AsChange<V1StatefulSet>(Set.Name, "the PVC template", Purpose)];
 
     /// <summary>
     /// Returns how much longer the servers remember the shard's last failover; null if they no longer do. The operator
     /// must not forget it earlier (law 13), and the new StatefulSet briefly has no annotations.
     /// </summary>
-    static TimeSpan? UntilForgotten(ClusterView view, V1StatefulSet set)
+    static TimeSpan? UntilFailoverForgotten(ClusterView view, V1StatefulSet set)
     {
-        var memory = HandoverLimits.CandidateMemory * RedisConfig.NodeTimeout(view.Spec);
-        var rest = FailoverHistory.Of(set).Last?.At + memory - view.Observation.At;
-        return rest > TimeSpan.Zero ? rest : null;
+        var memory = HandoverLimits.CandidateCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
+        var remaining = FailoverHistory.Of(set).Last?.At + memory - view.Observation.At;
+        return remaining > TimeSpan.Zero ? remaining : null;
     }
 
     static IEnumerable<ChangeOwners<V1Pod>> OwnPods(ClusterView view, int shard) =>
@@ -186,17 +186,17 @@ public sealed record ReplaceStatefulSet(
         {
             var message = $"spec.storage.storageClassName is {NewClass}, but no StorageClass has that name. No volume "
                 + "is replaced: choose a name from kubectl get storageclass, or create that class";
-            return StepOutcome.Refused(message, "StorageClassMissing") with { StandsFor = AskAgainAfter };
+            return StepOutcome.Refused(message, "StorageClassMissing") with { RetryAfter = RecheckInterval };
         }
 
         // If admission mutated the claim template, the StatefulSet would be recreated endlessly.
-        var outlook = await TrySuccessorAsync(context.Kubernetes, cancellationToken);
-        var (wanted, admitted) = (VolumeClaims.TemplateOf(Successor), VolumeClaims.TemplateOf(outlook));
+        var admittedSet = await DryRunSuccessorAsync(context.Kubernetes, cancellationToken);
+        var (wanted, admitted) = (VolumeClaims.TemplateOf(Successor), VolumeClaims.TemplateOf(admittedSet));
         if (wanted?.Spec?.StorageClassName != admitted?.Spec?.StorageClassName
             || (wanted is not null && !DesiredState.IsSatisfiedBy(ToJson(wanted), ToJson(admitted!))))
         {
             return StepOutcome.Refused(
-                $"a webhook would change the PVC template of StatefulSet {Set} to {VolumeClaims.SizeOf(outlook)} of "
+                $"a webhook would change the PVC template of StatefulSet {Set} to {VolumeClaims.SizeOf(admittedSet)} of "
                 + $"class {admitted?.Spec?.StorageClassName ?? "default"}: ask for that in spec.storage, "
                 + "or exempt the cluster from the webhook",
                 "TemplateRefused");
@@ -204,7 +204,7 @@ public sealed record ReplaceStatefulSet(
 
         return NextPod is null
             ? null
-            : await NextPod.RefuseAsync(outlook with { Metadata = Live.Metadata }, context, cancellationToken);
+            : await NextPod.FindRefusalAsync(admittedSet with { Metadata = Live.Metadata }, context, cancellationToken);
 
         static JsonNode? ToJson(V1PersistentVolumeClaim claim) =>
             JsonSerializer.SerializeToNode(claim, V1PersistentVolumeClaim.JsonTypeInfo);
@@ -229,7 +229,7 @@ public sealed record ReplaceStatefulSet(
     /// could reject it, and orphan the pods forever. The dry run has an unused name, as some policies apply only on
     /// creation.
     /// </summary>
-    async Task<V1StatefulSet> TrySuccessorAsync(IKubernetesApi kubernetes, CancellationToken cancellationToken)
+    async Task<V1StatefulSet> DryRunSuccessorAsync(IKubernetesApi kubernetes, CancellationToken cancellationToken)
     {
         var dryRunSet = Successor with { Metadata = Successor.Metadata with { Name = $"{Set.Name}-trial" } };
         try

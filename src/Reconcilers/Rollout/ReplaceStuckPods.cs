@@ -16,19 +16,19 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class ReplaceStuckPods
 {
     /// <summary>How long a pod may wait for a new volume before that is reported to the user.</summary>
-    static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan ProvisioningTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>How long until a scheduled pod counts as stuck on a missing mount or an unattachable volume.</summary>
-    static readonly TimeSpan Creation = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view)
     {
-        var roll = RollState.Of(view);
-        var stuck = roll.Shards
-            .Where(shard => IsHeldBack(view, shard) || shard.Pods.Any(pod => IsStuck(view, shard, pod)))
+        var rollout = RolloutState.Of(view);
+        var stuck = rollout.Shards
+            .Where(shard => IsBlockedByOldTemplate(view, shard) || shard.Pods.Any(pod => IsStuck(view, shard, pod)))
             .ToList();
-        var hasCanary = view.Observation.WasFormed && roll.Shards.Any(shard => IsRunningCanary(view, shard));
-        var refusals = hasCanary || roll.Shards.Any(shard => shard.IsDue) ? Explain(view) : [];
+        var hasCanary = view.Observation.WasFormed && rollout.Shards.Any(shard => IsRunningCanary(view, shard));
+        var refusals = hasCanary || rollout.Shards.Any(shard => shard.NeedsUpdate) ? Explain(view) : [];
         if (view.Spec.Update.Paused && view.Observation.WasFormed)
         {
             return RuleResult.Of([.. refusals, .. stuck.Take(1).Select(RefuseWhilePaused)]);
@@ -46,25 +46,25 @@ public static class ReplaceStuckPods
             stuck.RemoveAll(shard => !NeverHadSlots(shard) || !shard.Pods.All(pod => pod.NeverStarted));
         }
 
-        var stranded = lacksMemory ? [] : roll.Shards.SelectMany(shard => ReplaceStranded(view, shard));
-        var steps = InTurn(view, stuck, hasCanary).SelectMany(shard => PlanShard(view, shard));
-        steps = stuck.Count == 0 ? steps : steps.Take(RepeatedSize.StatefulSetsAtOnce(view.Spec));
-        return new RuleResult([.. steps, .. stranded], [], refusals);
+        var incompatible = lacksMemory ? [] : rollout.Shards.SelectMany(shard => ReplaceIncompatibleReplicas(view, shard));
+        var steps = SelectEligible(view, stuck, hasCanary).SelectMany(shard => PlanShard(view, shard));
+        steps = stuck.Count == 0 ? steps : steps.Take(SpecSizeLimits.MaxStatefulSetWrites(view.Spec));
+        return new RuleResult([.. steps, .. incompatible], [], refusals);
     }
 
     /// <summary>
     /// Whether pods are missing that Kubernetes may never create from the StatefulSet's outdated template, such as when
     /// they would exceed a quota.
     /// </summary>
-    static bool IsHeldBack(ClusterView view, ShardRoll shard) =>
+    static bool IsBlockedByOldTemplate(ClusterView view, ShardRollout shard) =>
         shard is { LacksPods: true, IsTemplateCurrent: false, IsTemplateObserved: true }
         && !AddVolumes.IsBlocked(view, shard)
         && (!view.Observation.WasFormed
-            || RollState.Of(view).HasStarted(shard.Stamp)
-            || !RollState.Of(view).HasStarted(shard.LiveStamp));
+            || RolloutState.Of(view).HasStarted(shard.Stamp)
+            || !RolloutState.Of(view).HasStarted(shard.LiveStamp));
 
     /// <summary>Whether a pod of an outdated template is not running and can be deleted without losing data.</summary>
-    static bool IsStuck(ClusterView view, ShardRoll shard, PodObservation pod)
+    static bool IsStuck(ClusterView view, ShardRollout shard, PodObservation pod)
     {
         if (pod is not { Server: null, IsTerminating: false, IsBeingRestored: false }
             || shard.IsCurrent(pod)
@@ -77,7 +77,7 @@ public static class ReplaceStuckPods
         // If another container is the one that fails, the server may be running unreachably with keys only in memory.
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
         var failsToStart = pod.StartProblem is not null && isHarmless;
-        var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > Creation;
+        var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > CreationTimeout;
         return failsToStart || isStuckCreating || IsFailedCanary(view, shard, pod) || IsLeavingMesh(view, shard, pod);
     }
 
@@ -85,52 +85,52 @@ public static class ReplaceStuckPods
     /// Whether a service mesh may be making the pod's server unreachable, and the desired template opts out of that
     /// mesh. The cluster would never get healthy enough for a rolling update. The server must own no slots.
     /// </summary>
-    static bool IsLeavingMesh(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    static bool IsLeavingMesh(ClusterView view, ShardRollout shard, PodObservation pod) =>
         pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
         && (NeverHadSlots(shard) || view.IsFormed)
         && ServiceMesh.Of(view.Observation.Cluster, pod.Pod) is { } mesh
-        && mesh.IsKeptOutBy(view.Observation.Cluster, shard.Pattern.Metadata!);
+        && mesh.IsDisabledBy(view.Observation.Cluster, shard.SharedTemplate.Metadata!);
 
     /// <summary>Whether the shard never had slots: its <c>members</c> annotation would list any slot owner.</summary>
-    static bool NeverHadSlots(ShardRoll shard) => MemberAnnotation.ReadAll(shard.Set).Count == 0;
+    static bool NeverHadSlots(ShardRollout shard) => MemberAnnotation.ReadAll(shard.Set).Count == 0;
 
     /// <summary>
     /// Whether a pod whose server is not running can be deleted without losing data. A cluster that was never formed
     /// has no data yet.
     /// </summary>
-    internal static bool HasNothingToLose(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    internal static bool HasNothingToLose(ClusterView view, ShardRollout shard, PodObservation pod) =>
         !view.Observation.WasFormed
         || pod.NeverStarted
         || view.HasVolume(pod)
         || view.MasterOf(shard.Shard) is not null
         || (HasNoKeysInMemory(shard) && !MayHaveFiles(view, shard, pod));
 
-    static bool HasNoKeysInMemory(ShardRoll shard) =>
-        shard.Pods.All(pod => pod.HasEnded || pod.NeverStarted || pod.Server is { HoldsKeys: false });
+    static bool HasNoKeysInMemory(ShardRollout shard) =>
+        shard.Pods.All(pod => pod.HasExited || pod.NeverStarted || pod.Server is { HoldsKeys: false });
 
     /// <summary>Whether a pod without a volume may have an AOF or RDB file, which its deletion would destroy.</summary>
-    internal static bool MayHaveFiles(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    internal static bool MayHaveFiles(ClusterView view, ShardRollout shard, PodObservation pod) =>
         MemberAnnotation.ReadAll(shard.Set).Any(annotation => annotation.PodUid == pod.Uid)
         && ConfigState.Of(view) is var config
-        && (config.FormerValue("appendonly") != "no" || config.FormerValue("save") != "");
+        && (config.StartupValue("appendonly") != "no" || config.StartupValue("save") != "");
 
     /// <summary>
     /// Whether the pod's template has started nowhere, while its master works with another one. The template is then
     /// the likely cause even if no error says so: a mount may be missing, or the server may be unreachable.
     /// </summary>
-    static bool IsFailedCanary(ClusterView view, ShardRoll shard, PodObservation pod)
+    static bool IsFailedCanary(ClusterView view, ShardRollout shard, PodObservation pod)
     {
-        var roll = RollState.Of(view);
-        return roll.Stamps.Of(pod.Pod.Metadata) is { } stamp
-            && !roll.HasStarted(stamp)
+        var rollout = RolloutState.Of(view);
+        return rollout.Stamps.Of(pod.Pod.Metadata) is { } stamp
+            && !rollout.HasStarted(stamp)
             && view.MasterOf(shard.Shard) is { } master
-            && roll.Stamps.Of(master.Pod.Pod.Metadata) != stamp;
+            && rollout.Stamps.Of(master.Pod.Pod.Metadata) != stamp;
     }
 
     /// <summary>Whether the desired template has started nowhere, and this shard has or awaits its canary.</summary>
-    static bool IsRunningCanary(ClusterView view, ShardRoll shard)
+    static bool IsRunningCanary(ClusterView view, ShardRollout shard)
     {
-        if (RollState.Of(view).HasStarted(shard.Stamp))
+        if (RolloutState.Of(view).HasStarted(shard.Stamp))
         {
             return false;
         }
@@ -148,20 +148,20 @@ public static class ReplaceStuckPods
     /// </summary>
     static List<Refusal> Explain(ClusterView view) => !view.Observation.WasFormed ? [] :
     [
-        .. from shard in RollState.Of(view).Shards
+        .. from shard in RolloutState.Of(view).Shards
            from pod in shard.Pods
            where shard.IsCurrent(pod) && pod.StartProblem is not null && !(pod.Server is not null && pod.IsReady)
            where shard.VolumeReplacementOf(pod) is null or { Cause: DeletionCause.Storage }
-           where pod.NodeName.Length > 0 || HasWaitedForPlace(view, shard, pod)
+           where pod.NodeName.Length > 0 || IsSchedulingOverdue(view, shard, pod)
            let isRecorded = MemberAnnotation.ReadAll(shard.Set).Any(annotation => annotation.PodUid == pod.Uid)
-           where !isRecorded || LastWords.FindDamagedFile(pod.LastEnd) is null
-           let past = isRecorded && (pod.Restarts > 0 || pod.HasEnded) ? "has served before and "
-               : !ShardAnnotations.Update.IsOn(shard.Set) ? ""
+           where !isRecorded || TerminationLog.FindDamagedFile(pod.LastExit) is null
+           let past = isRecorded && (pod.Restarts > 0 || pod.HasExited) ? "has served before and "
+               : !ShardAnnotations.UpdateReason.IsOn(shard.Set) ? ""
                : $"was replaced ({shard.Reason}) and "
            select new Refusal(
                pod.StartProblem!.Reason,
-               pod is { RanOutOfMemory: true, HasEnded: true }
-                   ? $"{pod.Name} {MemoryKill.Words}: {MemoryKill.Remedy}. No other pod is replaced until it runs"
+               pod is { RanOutOfMemory: true, HasExited: true }
+                   ? $"{pod.Name} {OomKill.Message}: {OomKill.Remedy}. No other pod is replaced until it runs"
                    : $"{pod.Name} {past}does not start: {pod.StartProblem.Message}. "
                        + "No other pod is replaced until it does. "
                        + $"{AdviseOnAffinity(view, shard, pod)}{AdviseOnClaim(view, pod)}"
@@ -172,9 +172,9 @@ public static class ReplaceStuckPods
     /// Whether a pod has been unschedulable for too long. If only the anti-affinity of old pods is in its way, the node
     /// autoscaler gets no extra time.
     /// </summary>
-    static bool HasWaitedForPlace(ClusterView view, ShardRoll shard, PodObservation pod) =>
-        AgeOf(view, pod) > Provisioning
-        && (!NodeWait.Covers(pod.Pod, view.Observation.At) || AdviseOnAffinity(view, shard, pod).Length > 0);
+    static bool IsSchedulingOverdue(ClusterView view, ShardRollout shard, PodObservation pod) =>
+        AgeOf(view, pod) > ProvisioningTimeout
+        && (!SchedulingWait.IsWaitingForNode(pod.Pod, view.Observation.At) || AdviseOnAffinity(view, shard, pod).Length > 0);
 
     internal static string AdviseOnClaim(ClusterView view, PodObservation pod) =>
         view.Observation.ClaimOf(pod.Name) is { Status.Phase: not "Bound" } claim
@@ -186,14 +186,14 @@ public static class ReplaceStuckPods
     /// Returns advice for when anti-affinity was relaxed, but old pods still carry the strict rule and keep the new pod
     /// off their nodes; otherwise an empty string.
     /// </summary>
-    static string AdviseOnAffinity(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    static string AdviseOnAffinity(ClusterView view, ShardRollout shard, PodObservation pod) =>
         pod.StartProblem!.Message.Contains("existing pods anti-affinity", StringComparison.Ordinal)
         && shard.Outdated.FirstOrDefault(old => old.Server is { IsMaster: false }) is { } replica
             ? $"If only the old anti-affinity of {replica.Name} keeps it off a node, "
                 + $"run kubectl delete pod {replica.Name} -n {view.Observation.Key.Namespace}. Otherwise: "
             : "";
 
-    static Refusal RefuseWhilePaused(ShardRoll shard) => new(
+    static Refusal RefuseWhilePaused(ShardRollout shard) => new(
         "UpdatePaused",
         $"pods of shard {shard.Shard} do not run. They are replaced ({shard.Reason}) when spec.update.paused is false");
 
@@ -201,21 +201,21 @@ public static class ReplaceStuckPods
     /// Returns the stuck shards that may get the desired template now: all if it has started somewhere, else one at a
     /// time. A cluster that was never formed has nothing to lose, so all its shards may try.
     /// </summary>
-    static IEnumerable<ShardRoll> InTurn(ClusterView view, List<ShardRoll> stuck, bool hasCanary)
+    static IEnumerable<ShardRollout> SelectEligible(ClusterView view, List<ShardRollout> stuck, bool hasCanary)
     {
-        var roll = RollState.Of(view);
-        var started = stuck.Where(shard => roll.HasStarted(shard.Stamp));
+        var rollout = RolloutState.Of(view);
+        var started = stuck.Where(shard => rollout.HasStarted(shard.Stamp));
         var untried = stuck
-            .Where(shard => !hasCanary && !roll.HasStarted(shard.Stamp))
-            .OrderBy(shard => roll.HasStarted(shard.LiveStamp));
+            .Where(shard => !hasCanary && !rollout.HasStarted(shard.Stamp))
+            .OrderBy(shard => rollout.HasStarted(shard.LiveStamp));
         return started.Concat(view.Observation.WasFormed ? untried.Take(1) : untried);
     }
 
-    static IEnumerable<IStep> PlanShard(ClusterView view, ShardRoll shard)
+    static IEnumerable<IStep> PlanShard(ClusterView view, ShardRollout shard)
     {
         if (!shard.IsTemplateCurrent)
         {
-            return RollSteps.ChangeTemplate(view, shard).Steps;
+            return RolloutSteps.ChangeTemplate(view, shard).Steps;
         }
 
         if (!shard.IsTemplateObserved)
@@ -226,17 +226,17 @@ public static class ReplaceStuckPods
         // Until the template has started, only one pod tries it. Another pod may just be in a crash backoff, and would
         // never come back with a bad image.
         var mayTakeAll = !view.Observation.WasFormed
-            || RollState.Of(view).HasStarted(shard.Stamp)
+            || RolloutState.Of(view).HasStarted(shard.Stamp)
             || shard.Pods.Any(pod => shard.IsCurrent(pod) && !pod.NeverStarted);
         var stuck = shard.Pods.Where(pod => IsStuck(view, shard, pod)).OrderByDescending(pod => pod.NeverStarted);
-        return (mayTakeAll ? stuck : stuck.Take(1)).Select(pod => RollSteps.Replace(view, shard, pod));
+        return (mayTakeAll ? stuck : stuck.Take(1)).Select(pod => RolloutSteps.Replace(view, shard, pod));
     }
 
     /// <summary>
     /// Replaces outdated replicas whose master already runs a newer server version. They cannot read its data and will
     /// never be in sync, so the cluster would wait for them forever.
     /// </summary>
-    static IEnumerable<IStep> ReplaceStranded(ClusterView view, ShardRoll shard)
+    static IEnumerable<IStep> ReplaceIncompatibleReplicas(ClusterView view, ShardRollout shard)
     {
         if (shard.Outdated.Count == 0
             || !view.MastersAgree
@@ -247,14 +247,14 @@ public static class ReplaceStuckPods
             return [];
         }
 
-        var stranded = view.MembersOf(shard.Shard).Where(member => shard.Outdated.Contains(member.Pod)
+        var incompatible = view.MembersOf(shard.Shard).Where(member => shard.Outdated.Contains(member.Pod)
             && !member.Pod.IsTerminating
             && member.Server.Myself.MasterId == master.Id
             && !member.Server.IsInSync
-            && member.Version?.CanFollow(version) == false).ToList();
-        return stranded.Count == 0 ? []
-            : !shard.IsTemplateCurrent ? RollSteps.ChangeTemplate(view, shard).Steps
-            : shard.IsTemplateObserved ? stranded.Select(member => RollSteps.Replace(view, shard, member.Pod))
+            && member.Version?.CanReplicate(version) == false).ToList();
+        return incompatible.Count == 0 ? []
+            : !shard.IsTemplateCurrent ? RolloutSteps.ChangeTemplate(view, shard).Steps
+            : shard.IsTemplateObserved ? incompatible.Select(member => RolloutSteps.Replace(view, shard, member.Pod))
             : [];
     }
 

@@ -11,31 +11,31 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class ReplaceVolumesOfBrokenPods
 {
     public static RuleResult Plan(ClusterView view) =>
-        RuleResult.Join(RollState.Of(view).Shards.Concat(RollState.Of(view).Leaving)
-            .Where(shard => shard.IsDue)
+        RuleResult.Join(RolloutState.Of(view).Shards.Concat(RolloutState.Of(view).SurplusShards)
+            .Where(shard => shard.NeedsUpdate)
             .Select(shard => Plan(view, shard)));
 
-    static RuleResult Plan(ClusterView view, ShardRoll shard)
+    static RuleResult Plan(ClusterView view, ShardRollout shard)
     {
         var broken = shard.VolumeReplacements.Where(replacement => IsBroken(view, replacement)).ToList();
         if (broken.Find(replacement => replacement.Cause != DeletionCause.Storage) is { } urgent)
         {
-            return RollSteps.ReplaceWithVolume(view, shard, urgent, urgent.Reason);
+            return RolloutSteps.ReplaceWithVolume(view, shard, urgent, urgent.Reason);
         }
 
         var failed = broken.Find(replacement => MayBeFailedCanary(view, shard, replacement));
-        var isClaimRefused = shard is { LacksPods: true, SetChange: not null } && ShardAnnotations.PodRefused.IsOn(shard.Set);
+        var isClaimRefused = shard is { LacksPods: true, RecreateReason: not null } && ShardAnnotations.PodRefusedSince.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
             || (view.Spec.Update.Paused && view.Observation.WasFormed)
             || RefuseTemplate.Refuse(view) is not null
             || RefuseLessMemory.RefusePods(view) is not null
-            || RefuseVolumes.Refuse(view) is not null)
+            || RefuseVolumeChange.Refuse(view) is not null)
         {
             return RuleResult.Nothing;
         }
 
-        return shard.SetChange is not null ? ReplaceStatefulSet.Plan(view, shard)
-            : shard.IsTemplateObserved ? RollSteps.ReplaceWithVolume(view, shard, failed!, failed!.Reason)
+        return shard.RecreateReason is not null ? ReplaceStatefulSet.Plan(view, shard)
+            : shard.IsTemplateObserved ? RolloutSteps.ReplaceWithVolume(view, shard, failed!, failed!.Reason)
             : RuleResult.Nothing;
     }
 
@@ -53,28 +53,28 @@ public static class ReplaceVolumesOfBrokenPods
         {
             var isClaimLeftBehind = replacement.Claim is { Metadata.DeletionTimestamp: null };
             var isDeletedGracefully = pod.Pod.Metadata.DeletionGracePeriodSeconds > 0;
-            return isClaimLeftBehind || (isDeletedGracefully && RollSteps.IsOnLostNode(view, pod));
+            return isClaimLeftBehind || (isDeletedGracefully && RolloutSteps.IsOnLostNode(view, pod));
         }
 
-        return !pod.IsReady && (pod.Server is not { IsInSync: true } || RollSteps.IsOnLostNode(view, pod));
+        return !pod.IsReady && (pod.Server is not { IsInSync: true } || RolloutSteps.IsOnLostNode(view, pod));
     }
 
     /// <summary>
     /// Whether the pod may be the failed canary of a storage change. A pod that is only briefly down keeps its volume
     /// until its turn, so that a bad StorageClass does not take down a second replica.
     /// </summary>
-    static bool MayBeFailedCanary(ClusterView view, ShardRoll shard, VolumeReplacement replacement) =>
+    static bool MayBeFailedCanary(ClusterView view, ShardRollout shard, VolumeReplacement replacement) =>
         ClaimDeletion.IsBlank(view, replacement.Claim!, replacement.Pod)
         || (VolumeChange.HasBegun(view, shard.Shard) && IsOtherwiseHealthy(view, shard));
 
     /// <summary>Whether the master's AOF is intact, and every pod is either ready or due for a new volume.</summary>
-    static bool IsOtherwiseHealthy(ClusterView view, ShardRoll shard) =>
+    static bool IsOtherwiseHealthy(ClusterView view, ShardRollout shard) =>
         view.LeaderOf(shard.Shard) is { } master
-        && !LacksSoundFile(master.Server)
+        && !LacksIntactAof(master.Server)
         && !shard.LacksPods
         && shard.Pods.All(pod => pod.IsReady || shard.VolumeReplacementOf(pod) is { Cause: DeletionCause.Storage });
 
-    static bool LacksSoundFile(ServerObservation master) => master
+    static bool LacksIntactAof(ServerObservation master) => master
         is { Volume: VolumeLevel.Full }
         or { Info: { IsAofEnabled: true } and ({ IsAofBehind: true } or { IsAofWriteOk: false }) };
 }

@@ -7,15 +7,15 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class ReportIncompleteImage
 {
     public static RuleResult ForStart(ClusterView view) =>
-        Report(view, LackingPrograms.ForStart, "no server starts from it");
+        Report(view, MissingPrograms.ForStart, "no server starts from it");
 
     public static RuleResult ForVolumes(ClusterView view) => view.Spec.Storage is null
         ? RuleResult.Nothing
-        : Report(view, LackingPrograms.ForVolume, "its servers run without some volume safety checks");
+        : Report(view, MissingPrograms.ForVolume, "its servers run without some volume safety checks");
 
     static RuleResult Report(ClusterView view, Func<PodObservation, string[]> findLacking, string consequence)
     {
-        var lacking = from shard in RollState.Of(view).Shards
+        var lacking = from shard in RolloutState.Of(view).Shards
                       from pod in shard.Pods
                       let programs = findLacking(pod)
                       where programs.Length > 0 && shard.IsCurrent(pod)

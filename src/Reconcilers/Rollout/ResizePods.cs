@@ -12,18 +12,18 @@ namespace Slotwise.Reconcilers.Rollout;
 public static class ResizePods
 {
     /// <summary>The timeout for a resize. A kubelet normally needs a second or two.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    static readonly TimeSpan ResizeTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>The timeout for a resize that the kubelet defers. Another pod on the node may be shrinking.</summary>
-    static readonly TimeSpan PatienceInTrouble = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan DeferredResizeTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>How long after the canary's resize request its server must respond for the resize to pass.</summary>
     static readonly TimeSpan CanaryPeriod = TimeSpan.FromSeconds(1.5);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
     [
-        AskFirst(view, RuleResult.Join([.. FindPossible(view).Select(pod => Plan(view, pod))])),
-        .. FindResized(view).Take(1).Select(shard => RollSteps.ChangeTemplate(view, shard)),
+        CheckQuotaFirst(view, RuleResult.Join([.. FindPossible(view).Select(pod => Plan(view, pod))])),
+        .. FindResized(view).Take(1).Select(shard => RolloutSteps.ChangeTemplate(view, shard)),
     ]);
 
     public static bool AreUnderWay(ClusterView view) => FindPossible(view).Count > 0 || FindResized(view).Any();
@@ -39,7 +39,7 @@ public static class ResizePods
     /// Returns the feasible resizes. Once any pod cannot be resized in place, no other begins to shrink: the rolling
     /// update then tests the lower limits instead.
     /// </summary>
-    static List<PodResize> FindPossible(ClusterView view) => view.GetOrDerive(nameof(FindPossible), view =>
+    static List<PodResize> FindPossible(ClusterView view) => view.GetOrCompute(nameof(FindPossible), view =>
     {
         var possible = FindAll(view).FindAll(resize => resize.FindObstacle() is null);
         var areAll = possible.Count == FindAll(view).Count;
@@ -50,25 +50,25 @@ public static class ResizePods
     /// Returns resized shards whose template is still old. A higher <c>maxmemory</c> waits for the templates, so they
     /// are updated even in an unhealthy cluster.
     /// </summary>
-    static IEnumerable<ShardRoll> FindResized(ClusterView view) => RollState.Of(view).Shards.Where(shard =>
+    static IEnumerable<ShardRollout> FindResized(ClusterView view) => RolloutState.Of(view).Shards.Where(shard =>
         shard.LiveStamp != shard.Stamp && !view.Spec.Update.Paused && shard is { Outdated: [], Pods: [_, ..] }
         && shard.Pods.All(pod => pod.IsRunning && ResizeAnnotation.Of(pod) is not null));
 
     /// <summary>When pods grow, limits the first reconcile to one pod, whose step checks the quota for all.</summary>
-    static RuleResult AskFirst(ClusterView view, RuleResult plan)
+    static RuleResult CheckQuotaFirst(ClusterView view, RuleResult plan)
     {
         var all = FindAll(view);
         if (plan.Steps is not [ResizePod first, ..] || !all.Exists(one => one.Grows)
-            || all.Exists(one => one.Annotation is not null) || HasStamp(view, first.Annotation.Wanted))
+            || all.Exists(one => one.Annotation is not null) || HasStamp(view, first.Annotation.TargetStamp))
         {
             return plan;
         }
 
-        var shard = RollState.Of(view).Shards.First(one => one.Pods.Any(pod => pod.Name == first.Pod.Name));
-        var successors = new NewPods(ObjectReference.Of(shard.Set), first.Pod.Name)
+        var shard = RolloutState.Of(view).Shards.First(one => one.Pods.Any(pod => pod.Name == first.Pod.Name));
+        var successors = new PodAdmissionCheck(ObjectReference.Of(shard.Set), first.Pod.Name)
         {
             Template = shard.Template,
-            Counted = [.. all.Select(one => one.Pod.Name)],
+            PodsForQuota = [.. all.Select(one => one.Pod.Name)],
         };
         return plan with { Steps = [first with { Successors = successors }] };
     }
@@ -77,27 +77,27 @@ public static class ResizePods
     {
         var (pod, annotation) = (ObjectReference.Of(resize.Pod.Pod), resize.Annotation);
         var age = view.Observation.At - annotation?.Since;
-        var hasPassed = IsProven(view, resize) || (age >= CanaryPeriod && resize.Pod.Server is not null) || age > Patience;
-        if (annotation is not null && resize.HasArrived && hasPassed)
+        var hasPassed = IsProven(view, resize) || (age >= CanaryPeriod && resize.Pod.Server is not null) || age > ResizeTimeout;
+        if (annotation is not null && resize.IsApplied && hasPassed)
         {
-            return RuleResult.Of([new EndResize(pod, annotation with { Failure = null })]);
+            return RuleResult.Of([new FinishResize(pod, annotation with { Failure = null })]);
         }
 
-        if (age > (resize.Trouble is null ? Patience : PatienceInTrouble))
+        if (age > (resize.KubeletProblem is null ? ResizeTimeout : DeferredResizeTimeout))
         {
-            var failure = resize.Trouble ?? $"it has not got its resources within {Patience.TotalSeconds} s";
-            return RuleResult.Of([new EndResize(pod, annotation! with { Failure = failure })]);
+            var failure = resize.KubeletProblem ?? $"it has not got its resources within {ResizeTimeout.TotalSeconds} s";
+            return RuleResult.Of([new FinishResize(pod, annotation! with { Failure = failure })]);
         }
 
-        var awaited = annotation is not null && resize.IsRequested ? "its kubelet" : FindAwaited(view, resize);
+        var awaited = annotation is not null && resize.IsRequested ? "its kubelet" : FindBlocker(view, resize);
         var soon = view.IntervalAfter(CanaryPeriod + (age ?? CanaryPeriod));
         return awaited is null
-            ? RuleResult.Of([new ResizePod(pod, annotation ?? resize.Next, resize.Wanted)])
+            ? RuleResult.Of([new ResizePod(pod, annotation ?? resize.NewAnnotation, resize.Wanted)])
             : RuleResult.Of(new Wait("Updating", $"the resize of {pod} waits for {awaited}", soon) { IsLocal = true });
     }
 
     static bool IsProven(ClusterView view, PodResize resize) =>
-        !FindPossible(view).Exists(one => one.NeedsCanary) || HasStamp(view, resize.Next.Wanted);
+        !FindPossible(view).Exists(one => one.NeedsCanary) || HasStamp(view, resize.NewAnnotation.TargetStamp);
 
     static bool HasStamp(ClusterView view, string? stamp) =>
         view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == stamp);
@@ -105,7 +105,7 @@ public static class ResizePods
     /// <summary>
     /// Returns what a shrinking pod waits for: a canary (law 14), a lower maxmemory or a running fork.
     /// </summary>
-    static string? FindAwaited(ClusterView view, PodResize resize)
+    static string? FindBlocker(ClusterView view, PodResize resize)
     {
         if (!resize.Shrinks || resize.Pod.Server is not { Info: var info })
         {
@@ -113,20 +113,20 @@ public static class ResizePods
         }
 
         var first = IsProven(view, resize) ? resize.Pod
-            : view.Observation.Pods.FirstOrDefault(pod => PodTemplates.StampOf(pod.Pod.Metadata) == resize.Next.Wanted)
+            : view.Observation.Pods.FirstOrDefault(pod => PodTemplates.StampOf(pod.Pod.Metadata) == resize.NewAnnotation.TargetStamp)
                 ?? FindPossible(view).MinBy(one => (one.Annotation is null, one.Pod.Server?.IsMaster))!.Pod;
         return first != resize.Pod ? $"the server of {first.Name}"
-            : resize.Lowered("memory") is null ? null
+            : resize.LoweredLimit("memory") is null ? null
             : info.MaxMemory == 0 || info.MaxMemory > ConfigState.Of(view).MaxMemory ? "a lower maxmemory"
             : info["aof_rewrite_in_progress"] == "1" || info["rdb_bgsave_in_progress"] == "1" ? "its server's fork"
             : null;
     }
 
-    static List<PodResize> FindAll(ClusterView view) => view.GetOrDerive(nameof(ResizePods), view =>
+    static List<PodResize> FindAll(ClusterView view) => view.GetOrCompute(nameof(ResizePods), view =>
     {
-        var roll = RollState.Of(view);
+        var rollout = RolloutState.Of(view);
         var due = (
-            from shard in roll.Shards
+            from shard in rollout.Shards
             from pod in shard.Pods
             where !pod.IsTerminating && ((pod.IsRunning && !shard.IsCurrent(pod)) || IsResizeRecorded(pod))
             select (shard, pod)).ToList();
@@ -134,23 +134,23 @@ public static class ResizePods
             || InvalidSpec.Of(view).Count > 0 || RefuseLessMemory.Plan(view).Refusals.Count > 0
             || FailedUpdate.Of(view) is not null
                 ? []
-                : due.Select(one => Find(view, roll, one.shard, one.pod)).OfType<PodResize>().ToList();
+                : due.Select(one => Find(view, rollout, one.shard, one.pod)).OfType<PodResize>().ToList();
     });
 
-    static bool IsResizeRecorded(PodObservation pod) => ResizeAnnotation.Of(pod)?.Wanted is not null;
+    static bool IsResizeRecorded(PodObservation pod) => ResizeAnnotation.Of(pod)?.TargetStamp is not null;
 
     /// <summary>Returns the pod's resize, or null if more than resources differ. The pod keeps its scripts.</summary>
-    static PodResize? Find(ClusterView view, RollState roll, ShardRoll shard, PodObservation pod)
+    static PodResize? Find(ClusterView view, RolloutState rollout, ShardRollout shard, PodObservation pod)
     {
-        var (stamp, annotation) = (roll.Stamps.Of(pod.Pod.Metadata), ResizeAnnotation.Of(pod));
-        var former = DiskRequest.Without((roll.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.Pattern);
+        var (stamp, annotation) = (rollout.Stamps.Of(pod.Pod.Metadata), ResizeAnnotation.Of(pod));
+        var former = DiskRequest.Without((rollout.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.SharedTemplate);
         var next = new ResizeAnnotation(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
-        return ((stamp != next.Wanted && !DiskRequest.IsOutgrown(pod.Pod, view.Spec)) || IsResizeRecorded(pod))
-            && (annotation?.Basis == next.Basis || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
-                ? new(pod, next, former, shard.Pattern)
+        return ((stamp != next.TargetStamp && !DiskRequest.IsLimitTooLow(pod.Pod, view.Spec)) || IsResizeRecorded(pod))
+            && (annotation?.BaseStamp == next.BaseStamp || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
+                ? new(pod, next, former, shard.SharedTemplate)
                 : null;
 
         string StampWith(V1ResourceRequirements? resources) =>
-            PodTemplates.WithScriptSet(roll.StampWith(shard, resources), PodTemplates.ScriptSetOf(pod.Pod.Metadata));
+            PodTemplates.WithScriptSet(rollout.StampWith(shard, resources), PodTemplates.ScriptSetOf(pod.Pod.Metadata));
     }
 }

@@ -9,10 +9,10 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>Requests an in-place resize. The pod is annotated first, so that a reverted change finds it.</summary>
 public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation, V1ResourceRequirements Resources) : IStep
 {
-    const int LongestFailure = 300;
+    const int MaxFailureLength = 300;
 
     /// <summary>For the first pod that grows: all resized pods, to check that no quota stops them midway.</summary>
-    public NewPods? Successors { get; init; }
+    public PodAdmissionCheck? Successors { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
 
@@ -22,7 +22,7 @@ public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation,
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (Successors is not null && await Successors.RefuseAsync(context, cancellationToken) is { } refusal)
+        if (Successors is not null && await Successors.FindRefusalAsync(context, cancellationToken) is { } refusal)
         {
             return refusal;
         }
@@ -30,14 +30,14 @@ public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation,
         var api = context.Kubernetes;
         await Pod.AnnotateAsync<V1Pod>(api, ResizeAnnotation.Annotation.To(Annotation), cancellationToken);
         return await RequestAsync(api, Pod, Resources, cancellationToken) is { } failure
-            ? await new EndResize(Pod, Annotation with { Failure = failure }).ExecuteAsync(api, cancellationToken)
+            ? await new FinishResize(Pod, Annotation with { Failure = failure }).ExecuteAsync(api, cancellationToken)
             : new(StepResult.Done, Description);
     }
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Change(Pod.Name, server => server.Pod = With(server.Pod, Resources));
-        new EndResize(Pod, Annotation).Project(cluster);
+        cluster.Change(Pod.Name, server => server.Pod = WithResources(server.Pod, Resources));
+        new FinishResize(Pod, Annotation).Project(cluster);
     }
 
     /// <summary>Patches the pod's resize subresource. Returns the error if it is rejected, else null.</summary>
@@ -61,11 +61,11 @@ public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation,
         }
         catch (KubernetesApiException error) when (error.IsInvalid || error.IsForbidden || error.IsNotFound)
         {
-            return string.Concat(error.Message.ReplaceLineEndings(" ").Take(LongestFailure));
+            return string.Concat(error.Message.ReplaceLineEndings(" ").Take(MaxFailureLength));
         }
     }
 
-    internal static V1Pod With(V1Pod pod, V1ResourceRequirements resources) => pod with
+    internal static V1Pod WithResources(V1Pod pod, V1ResourceRequirements resources) => pod with
     {
         Spec = pod.Spec! with
         {
@@ -78,18 +78,18 @@ public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation,
     };
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Changes<V1Pod>(Pod.Name, "the resources", "spec.resources") with { Text = Description }];
+        [this.AsChange<V1Pod>(Pod.Name, "the resources", "spec.resources") with { Text = Description }];
 }
 
 /// <summary>Gives a resized pod its new template stamp, or records why it could not be resized.</summary>
-public sealed record EndResize(ObjectReference Pod, ResizeAnnotation Annotation) : IObjectStep
+public sealed record FinishResize(ObjectReference Pod, ResizeAnnotation Annotation) : IObjectStep
 {
     public StepLabel Label => new("finish-resize", Pod.Name);
 
     public string Description => $"record how the resize of {Pod} ended";
 
     AnnotationChange[] Changes => Annotation.Failure is null
-        ? [ResizeAnnotation.Annotation.To(new(Annotation.Basis)), PodAnnotations.Template.To(Annotation.Wanted)]
+        ? [ResizeAnnotation.Annotation.To(new(Annotation.BaseStamp)), PodAnnotations.TemplateStamp.To(Annotation.TargetStamp)]
         : [ResizeAnnotation.Annotation.To(Annotation)];
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

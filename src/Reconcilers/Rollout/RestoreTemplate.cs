@@ -37,7 +37,7 @@ public sealed record RestoreTemplate(
 
             var patch = AnnotationChanges.Patch([FailedUpdate.Annotation.To(Failure)], Observed.ResourceVersion);
             var annotated = await Set.PatchAsync<V1StatefulSet>(api, patch, spec: null, cancellationToken);
-            var metadata = Desired.Metadata.With(ShardAnnotations.Update.To(Reason)) with
+            var metadata = Desired.Metadata.With(ShardAnnotations.UpdateReason.To(Reason)) with
             {
                 Uid = Set.Uid,
                 ResourceVersion = annotated.Metadata.ResourceVersion,
@@ -64,7 +64,7 @@ public sealed record RestoreTemplate(
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Changes<V1StatefulSet>(Set.Name, "the pod template", Reason)];
+        [this.AsChange<V1StatefulSet>(Set.Name, "the pod template", Reason)];
 
     /// <summary>
     /// Finds the revision by template stamp, as a pod resized in place still names its first revision.

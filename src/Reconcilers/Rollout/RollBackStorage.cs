@@ -6,14 +6,14 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Records a <see cref="FailedStorage"/> if the first pod with a new storage class or size does not start. The other
+/// Records a <see cref="FailedStorageChange"/> if the first pod with a new storage class or size does not start. The other
 /// rules then give that pod a volume of the previous kind, so its shard has a replica again.
 /// </summary>
 public static class RollBackStorage
 {
     public static RuleResult Plan(ClusterView view)
     {
-        var recorded = FailedStorage.Read(view.Observation.Cluster, view.Observation.Objects);
+        var recorded = FailedStorageChange.Read(view.Observation.Cluster, view.Observation.Objects);
         if (view.Observation.At < recorded?.RetryAt)
         {
             return RuleResult.Refuse(recorded.Reason, recorded.Message);
@@ -29,13 +29,13 @@ public static class RollBackStorage
             return RuleResult.Of([new RecordFailedStorage(map.Metadata, failure)]);
         }
 
-        return FailedStorage.Annotation.IsOn(map) && (recorded is null || HasNewVolume(view))
+        return FailedStorageChange.Annotation.IsOn(map) && (recorded is null || HasNewVolume(view))
             ? RuleResult.Of([new RecordFailedStorage(map.Metadata, Failure: null)])
             : RuleResult.Nothing;
     }
 
     /// <summary>Whether the pod is the canary of a storage change, and a template rollback could not help it.</summary>
-    internal static bool IsCanary(ClusterView view, ShardRoll shard, PodObservation pod) =>
+    internal static bool IsCanary(ClusterView view, ShardRollout shard, PodObservation pod) =>
         view.Spec.Storage is not null
         && pod is { Server: null, LacksVolume: false }
         && shard.VolumeReplacementOf(pod) is null
@@ -43,13 +43,13 @@ public static class RollBackStorage
         && view.MasterOf(shard.Shard) is { Pod: var master }
         && IsStorageToBlame(view, shard, pod, master);
 
-    static bool IsTestingNewStorage(ClusterView view, ShardRoll shard) =>
-        StorageChoice.Former.IsOn(shard.Set)
-        && shard.SetChange is null
+    static bool IsTestingNewStorage(ClusterView view, ShardRollout shard) =>
+        VolumeSettings.Former.IsOn(shard.Set)
+        && shard.RecreateReason is null
         && VolumeChange.HasBegun(view, shard.Shard)
         && !HasNewVolume(view);
 
-    static bool IsStorageToBlame(ClusterView view, ShardRoll shard, PodObservation pod, PodObservation master) =>
+    static bool IsStorageToBlame(ClusterView view, ShardRollout shard, PodObservation pod, PodObservation master) =>
         view.Observation.ClaimOf(pod.Name)?.Status?.Phase != "Bound"
         || master.LacksVolume
         || shard.Stamps.Of(master.Pod.Metadata) == shard.Stamps.Of(pod.Pod.Metadata);
@@ -58,22 +58,22 @@ public static class RollBackStorage
     /// Whether a shard has finished the storage change, or a server has ever run on a new volume. That server need not
     /// respond now: a rollback would delete volumes that may hold the only copy.
     /// </summary>
-    static bool HasNewVolume(ClusterView view) => RollState.Of(view).Shards.Any(shard => shard.SetChange is null
+    static bool HasNewVolume(ClusterView view) => RolloutState.Of(view).Shards.Any(shard => shard.RecreateReason is null
         && (!VolumeChange.HasBegun(view, shard.Shard)
             || shard.Pods.Any(pod => !pod.LacksVolume && shard.VolumeReplacementOf(pod) is null && shard.HasServed(pod))));
 
     /// <summary>
     /// Raises the rollback size to that of volumes grown since, so that they do not count as too large.
     /// </summary>
-    static StorageChoice AtPresentSize(StorageChoice former, ShardRoll shard) =>
+    static VolumeSettings AtPresentSize(VolumeSettings former, ShardRollout shard) =>
         shard.VolumeReplacements.Max(replacement => VolumeClaims.RequestOf(replacement.Claim)) is var largest && largest > former.Size
             ? former with { Size = largest }
             : former;
 
-    static FailedStorage? FindFailure(ClusterView view, int attempts) => (
-        from shard in RollState.Of(view).Shards
-        let former = StorageChoice.Former.Read(shard.Set)
-        where !view.Spec.Update.Paused && former is not null && former != StorageChoice.Of(shard.Set)
+    static FailedStorageChange? FindFailure(ClusterView view, int attempts) => (
+        from shard in RolloutState.Of(view).Shards
+        let former = VolumeSettings.Former.Read(shard.Set)
+        where !view.Spec.Update.Paused && former is not null && former != VolumeSettings.Of(shard.Set)
         from pod in shard.Pods
         where IsCanary(view, shard, pod) && CanaryPodFailure.HasFailed(view, shard, pod)
         let retryAt = view.Observation.At + FailedUpdate.DelayAfter(attempts)
@@ -82,12 +82,12 @@ public static class RollBackStorage
             + "Correct the spec, or revert the change"
         let generation = view.Observation.Cluster.Metadata.Generation ?? 0
         let target = AtPresentSize(former, shard)
-        select new FailedStorage(generation, attempts, retryAt, target, CanaryPodFailure.ReasonOf(pod), message))
+        select new FailedStorageChange(generation, attempts, retryAt, target, CanaryPodFailure.ReasonOf(pod), message))
         .FirstOrDefault();
 }
 
-/// <summary>Writes or removes the <see cref="FailedStorage"/>, unless the ConfigMap has changed meanwhile.</summary>
-public sealed record RecordFailedStorage(V1ObjectMeta Map, FailedStorage? Failure) : IObjectStep
+/// <summary>Writes or removes the <see cref="FailedStorageChange"/>, unless the ConfigMap has changed meanwhile.</summary>
+public sealed record RecordFailedStorage(V1ObjectMeta ConfigMap, FailedStorageChange? Failure) : IObjectStep
 {
     public StepLabel Label => new("record-failed-storage");
 
@@ -95,15 +95,15 @@ public sealed record RecordFailedStorage(V1ObjectMeta Map, FailedStorage? Failur
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var metadata = AnnotationChanges.Patch([FailedStorage.Annotation.To(Failure)], Map.ResourceVersion);
-        await ObjectReference.Of(Map).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
+        var metadata = AnnotationChanges.Patch([FailedStorageChange.Annotation.To(Failure)], ConfigMap.ResourceVersion);
+        await ObjectReference.Of(ConfigMap).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Failure is null
             ? new(StepResult.Done, Description)
             : StepOutcome.Done("UpdateRolledBack", Failure.Message) with { IsWarning = true };
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Annotate<V1ConfigMap>(Map.Name!, FailedStorage.Annotation.To(Failure));
+        cluster.Objects.Annotate<V1ConfigMap>(ConfigMap.Name!, FailedStorageChange.Annotation.To(Failure));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

@@ -17,9 +17,9 @@ public static class RollBackUpdate
     public static RuleResult Plan(ClusterView view) =>
         view.Spec.Update.Paused || !view.Observation.WasFormed || InvalidSpec.Of(view).Count > 0
             ? RuleResult.Nothing
-            : RuleResult.Of([.. RollState.Of(view).Shards.SelectMany(shard => Plan(view, shard))]);
+            : RuleResult.Of([.. RolloutState.Of(view).Shards.SelectMany(shard => Plan(view, shard))]);
 
-    static IEnumerable<IStep> Plan(ClusterView view, ShardRoll shard)
+    static IEnumerable<IStep> Plan(ClusterView view, ShardRollout shard)
     {
         if (FailedUpdate.Annotation.IsOn(shard.Set) && IsObsolete(view, shard))
         {
@@ -29,7 +29,7 @@ public static class RollBackUpdate
 
         // Once a template has served, it must not be rolled back when a later pod of it fails.
         var hasWorkingTemplate = ShardAnnotations.WorkingTemplate.IsOn(shard.Set);
-        if (hasWorkingTemplate && shard.IsTemplateCurrent && RollState.Of(view).HasStarted(shard.Stamp))
+        if (hasWorkingTemplate && shard.IsTemplateCurrent && RolloutState.Of(view).HasStarted(shard.Stamp))
         {
             var purpose = $"forget the former pod template of shard {shard.Shard}";
             var removal = ShardAnnotations.WorkingTemplate.Removal;
@@ -42,38 +42,38 @@ public static class RollBackUpdate
             return isRolledBack && shard.IsTemplateObserved ? ReplaceCanaries(view, shard) : [];
         }
 
-        return (shard.IsDue || hasWorkingTemplate)
+        return (shard.NeedsUpdate || hasWorkingTemplate)
             && (FailedUpdate.Of(view) ?? FindFailure(view, shard)) is { } failure
             && (FindRunningTemplate(view, shard) ?? FindRecordedTemplate(shard)) is { } working
-                ? [new RestoreTemplate(RollSteps.BuildSet(view, shard), shard.Set.Metadata, working, failure)]
+                ? [new RestoreTemplate(RolloutSteps.BuildSet(view, shard), shard.Set.Metadata, working, failure)]
                 : [];
     }
 
     /// <summary>Whether a server of the template responds, in a pod that neither fails nor is stuck unready.</summary>
-    static bool Works(ClusterView view, string? stamp) => RollState.Of(view).HasStarted(stamp)
-        && RollState.Of(view).MadeFrom(stamp).Any(member =>
-            member.Pod.StartProblem is null && !TimeUnreadyCanaries.IsStuck(view, member.Pod));
+    static bool Works(ClusterView view, string? stamp) => RolloutState.Of(view).HasStarted(stamp)
+        && RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
+            member.Pod.StartProblem is null && !TrackUnreadyCanaries.IsStuck(view, member.Pod));
 
-    static bool IsObsolete(ClusterView view, ShardRoll shard) =>
+    static bool IsObsolete(ClusterView view, ShardRollout shard) =>
         FailedUpdate.Annotation.Read(shard.Set) is not { } failure
         || failure.Stamp != shard.Stamp
         || HasRetrySucceeded(view, shard)
         || (failure.At is { } at && (MayBeCorrected(view, failure) || HasRollbackFailed(view, shard, at)));
 
-    static bool HasRetrySucceeded(ClusterView view, ShardRoll shard) =>
-        FailedUpdate.Of(view) is null && !shard.IsDue && RollState.Of(view).IsProven(shard.Stamp);
+    static bool HasRetrySucceeded(ClusterView view, ShardRollout shard) =>
+        FailedUpdate.Of(view) is null && !shard.NeedsUpdate && RolloutState.Of(view).IsProven(shard.Stamp);
 
     /// <summary>Whether the spec has changed since the failure. A fix may lie outside the template (law 14).</summary>
     static bool MayBeCorrected(ClusterView view, FailedUpdate failure) =>
         failure.Generation < view.Observation.Cluster.Metadata.Generation;
 
     /// <summary>Whether a pod created since the rollback has failed too, as when the old image was removed.</summary>
-    static bool HasRollbackFailed(ClusterView view, ShardRoll shard, DateTimeOffset since) => shard.Pods.Any(pod =>
+    static bool HasRollbackFailed(ClusterView view, ShardRollout shard, DateTimeOffset since) => shard.Pods.Any(pod =>
         !shard.IsCurrent(pod)
         && pod.Pod.Metadata.CreationTimestamp >= since
         && CanaryPodFailure.HasFailed(view, shard, pod, isUrgent: false));
 
-    static FailedUpdate? FindFailure(ClusterView view, ShardRoll shard)
+    static FailedUpdate? FindFailure(ClusterView view, ShardRollout shard)
     {
         var (now, generation) = (view.Observation.At, view.Observation.Cluster.Metadata.Generation ?? 0);
         var attempts = FailedUpdate.AllOf(view).Sum(earlier => earlier.Attempts) + 1;
@@ -90,7 +90,7 @@ public static class RollBackUpdate
 
         var retryAt = Codecs.RoundedTime.Format(now + FailedUpdate.DelayAfter(attempts));
         var message = $"{CanaryPodFailure.Describe(shard, canary)}. The update is rolled back"
-            + (FailedUpdate.IsRetriedInTime(view) ? $", and is retried at {retryAt}" : $". {HowToRetry}")
+            + (FailedUpdate.IsRetriedAutomatically(view) ? $", and is retried at {retryAt}" : $". {HowToRetry}")
             + ". Correct the spec, or revert the change";
         return new(shard.Stamp!, generation, attempts, now, new(CanaryPodFailure.ReasonOf(canary), message));
     }
@@ -99,7 +99,7 @@ public static class RollBackUpdate
     /// Returns a failed canary that is safe to roll back, or null. It skips a pod that is due for a new volume, and one
     /// that has run while no master has the old template: it may have rewritten the only files in a newer format.
     /// </summary>
-    static PodObservation? FindFailedCanary(ClusterView view, ShardRoll shard) => (
+    static PodObservation? FindFailedCanary(ClusterView view, ShardRollout shard) => (
         from pod in shard.Pods
         where shard.IsCurrent(pod) && shard.VolumeReplacementOf(pod) is null && !RollBackStorage.IsCanary(view, shard, pod)
         let mayHaveWritten = pod.IsRunning || shard.HasServed(pod)
@@ -111,7 +111,7 @@ public static class RollBackUpdate
     /// Returns the outdated template that a master runs, preferring the shard's own master; null if there is none. A
     /// template without a volume is unusable once the StatefulSet has a claim template.
     /// </summary>
-    static V1PodTemplateSpec? FindRunningTemplate(ClusterView view, ShardRoll shard) => (
+    static V1PodTemplateSpec? FindRunningTemplate(ClusterView view, ShardRollout shard) => (
         from master in view.Masters
         where !master.Server.Slots.IsEmpty
         orderby master.Shard == shard.Shard descending, shard.Stamps.Of(master.Pod.Pod.Metadata) == shard.Stamp
@@ -122,12 +122,12 @@ public static class RollBackUpdate
             : null;
 
     /// <summary>Returns a stub with the recorded working stamp, for when the canary replaced the only pod.</summary>
-    static V1PodTemplateSpec? FindRecordedTemplate(ShardRoll shard) =>
+    static V1PodTemplateSpec? FindRecordedTemplate(ShardRollout shard) =>
         ShardAnnotations.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
-            ? shard.Set.Spec!.Template with { Metadata = shard.Pattern.Metadata!.With(PodAnnotations.Template.To(stamp)) }
+            ? shard.Set.Spec!.Template with { Metadata = shard.SharedTemplate.Metadata!.With(PodAnnotations.TemplateStamp.To(stamp)) }
             : null;
 
-    static IEnumerable<IStep> ReplaceCanaries(ClusterView view, ShardRoll shard) =>
+    static IEnumerable<IStep> ReplaceCanaries(ClusterView view, ShardRollout shard) =>
         from pod in shard.Pods
         where shard.Stamps.Of(pod.Pod.Metadata) == shard.Stamp
         where pod is { IsTerminating: false, IsBeingRestored: false }
@@ -135,7 +135,7 @@ public static class RollBackUpdate
         select step;
 
     /// <summary>Replaces a failed canary, unless a terminating master needs it. A master hands over first.</summary>
-    static IEnumerable<IStep> ReplaceCanary(ClusterView view, ShardRoll shard, PodObservation canary)
+    static IEnumerable<IStep> ReplaceCanary(ClusterView view, ShardRollout shard, PodObservation canary)
     {
         var master = view.MasterOf(shard.Shard);
         if (master?.Pod == canary)
@@ -143,12 +143,12 @@ public static class RollBackUpdate
             // Only a server of the same version can take over, and then be replicated by the rolled-back pod.
             var successors = view.MembersOf(shard.Shard).Where(member =>
                 member.Pod.IsReady && RequestedHandovers.FindObjection(master, member) is null);
-            return RollSteps.HandOver(view, shard, master, successors).Steps;
+            return RolloutSteps.HandOver(view, shard, master, successors).Steps;
         }
 
         var isSafe = master is null
             ? !canary.IsRunning && ReplaceStuckPods.HasNothingToLose(view, shard, canary)
             : !master.Pod.IsTerminating || canary.Server is not { IsInSync: true };
-        return isSafe ? [RollSteps.Replace(view, shard, canary) with { Reason = RestoreTemplate.Reason }] : [];
+        return isSafe ? [RolloutSteps.Replace(view, shard, canary) with { Reason = RestoreTemplate.Reason }] : [];
     }
 }

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 public sealed class TemplateStamps
 {
-    readonly SortedDictionary<string, string> _todayByFormer = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, string> _currentByFormer = new(StringComparer.Ordinal);
 
     public TemplateStamps(IEnumerable<V1StatefulSet> sets)
     {
@@ -15,7 +15,7 @@ public sealed class TemplateStamps
         {
             if (ShardAnnotations.FormerStamp.Read(set) is var (former, stamp))
             {
-                _todayByFormer[former] = stamp;
+                _currentByFormer[former] = stamp;
             }
         }
     }
@@ -24,14 +24,14 @@ public sealed class TemplateStamps
     /// Returns the stamp of a pod or template, with a release 1 stamp translated; null if it has none.
     /// </summary>
     public string? Of(V1ObjectMeta? metadata) =>
-        PodTemplates.StampOf(metadata) is { } stamp ? _todayByFormer.GetValueOrDefault(stamp, stamp) : null;
+        PodTemplates.StampOf(metadata) is { } stamp ? _currentByFormer.GetValueOrDefault(stamp, stamp) : null;
 
     /// <summary>Registers that the release 1 stamp <paramref name="former"/> equals the current stamp.</summary>
-    public void Learn(string former, string stamp)
+    public void Register(string former, string stamp)
     {
         if (former != stamp)
         {
-            _todayByFormer[former] = stamp;
+            _currentByFormer[former] = stamp;
         }
     }
 
@@ -41,11 +41,11 @@ public sealed class TemplateStamps
     /// </summary>
     public AnnotationChange AnnotationFor(V1StatefulSet set, IEnumerable<V1Pod> pods)
     {
-        var former = _todayByFormer.Count == 0 ? null : pods
+        var former = _currentByFormer.Count == 0 ? null : pods
             .Select(pod => pod.Metadata)
             .Append(set.Spec?.Template.Metadata)
             .Select(PodTemplates.StampOf)
-            .LastOrDefault(stamp => stamp is not null && _todayByFormer.ContainsKey(stamp));
-        return ShardAnnotations.FormerStamp.To(former is null ? null : (former, _todayByFormer[former]));
+            .LastOrDefault(stamp => stamp is not null && _currentByFormer.ContainsKey(stamp));
+        return ShardAnnotations.FormerStamp.To(former is null ? null : (former, _currentByFormer[former]));
     }
 }

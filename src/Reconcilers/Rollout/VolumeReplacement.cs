@@ -36,8 +36,8 @@ public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeCla
         {
             _ when PodAnnotations.Replace.Read(pod.Pod) => DeletionCause.Request,
             null => null,
-            { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayActUnasked(view) => DeletionCause.Deletion,
-            _ when IsLost(view.Observation, pod) => DeletionCause.Loss,
+            { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayReplaceUnprompted(view) => DeletionCause.Deletion,
+            _ when IsVolumeLost(view.Observation, pod) => DeletionCause.Loss,
             _ when VolumeChange.IsOutdated(view, pod.Shard, claim) => DeletionCause.Storage,
             _ => null,
         };
@@ -46,20 +46,20 @@ public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeCla
     /// Whether the operator may replace pods unprompted, which it may once any pod was scheduled under this release. An
     /// operator upgrade alone must restart no pod (law 11).
     /// </summary>
-    public static bool MayActUnasked(ClusterView view) =>
+    public static bool MayReplaceUnprompted(ClusterView view) =>
         view.Observation.Objects.StatefulSets.Any(ShardAnnotations.Placed.Read);
 
     /// <summary>
     /// Whether no Node is left that can mount the pod's volume. Unreachable and cordoned nodes still count as able to.
     /// For a zonal volume, the cluster autoscaler first gets time to add a node to that zone.
     /// </summary>
-    static bool IsLost(ClusterObservation seen, PodObservation pod) =>
+    static bool IsVolumeLost(ClusterObservation seen, PodObservation pod) =>
         pod.NodeName.Length == 0
-        && seen.VolumePlaces.GetValueOrDefault(pod.Name) is { Required: { } affinity, HasNoNodeSince: { } since }
-        && seen.At - since > (IsZonal(affinity) ? NodeWait.Patience : NodeReturnsWithin);
+        && seen.VolumeAffinities.GetValueOrDefault(pod.Name) is { Required: { } affinity, HasNoNodeSince: { } since }
+        && seen.At - since > (IsZonal(affinity) ? SchedulingWait.Timeout : NodeReturnsWithin);
 
     /// <summary>Whether the affinity names no node, not even by a label such as topology.topolvm.io/node.</summary>
-    static bool IsZonal(V1NodeSelector place) => place.NodeSelectorTerms.All(term =>
+    static bool IsZonal(V1NodeSelector affinity) => affinity.NodeSelectorTerms.All(term =>
         term.MatchFields is null or [] && (term.MatchExpressions ?? []).All(one =>
             !one.Key.Contains("host", StringComparison.OrdinalIgnoreCase)
             && !one.Key.Contains("node", StringComparison.OrdinalIgnoreCase)));

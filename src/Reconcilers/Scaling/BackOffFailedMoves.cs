@@ -34,14 +34,14 @@ public static class BackOffFailedMoves
     }
 
     /// <summary>Whether the shard is in its retry delay after a failed job, and may start no new one.</summary>
-    public static bool IsPaused(ClusterView view, int shard) =>
+    public static bool IsBackingOff(ClusterView view, int shard) =>
         RetryOf(view, shard) is { } retry && retry.NextTry > view.Observation.At;
 
     /// <summary>
     /// Returns the slots for the next job: half as many after each consecutive failure. A large job may fail because
     /// writes pile up during the copy until they exceed <c>client-output-buffer-limit</c>.
     /// </summary>
-    public static SlotSet Limit(ClusterView view, int shard, SlotSet slots) => RetryOf(view, shard) is { } retry
+    public static SlotSet LimitSlots(ClusterView view, int shard, SlotSet slots) => RetryOf(view, shard) is { } retry
         ? slots.Take(Math.Max(1, slots.Count >> Math.Min(retry.Attempt, 14)))
         : slots;
 
@@ -83,7 +83,7 @@ public static class BackOffFailedMoves
            select (target, job),
     ];
 
-    static List<Member> FindReporters(ClusterView view) => view.GetOrDerive(
+    static List<Member> FindReporters(ClusterView view) => view.GetOrCompute(
         nameof(FindReporters), view => view.Masters.Where(master => master.Server.Jobs.Count > 0).ToList());
 
     static RuleResult BackOff(ClusterView view, Member source, List<SlotMoveJob> jobs, SlotMoveJob? running)
@@ -155,10 +155,10 @@ public static class BackOffFailedMoves
 sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
 {
     public static readonly Annotation<MoveRetry> Annotation =
-        new("slotwise.dev/move-retry", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
+        new("slotwise.dev/move-retry", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(10);
 
     /// <summary>Parses the annotation; returns null if it is missing or malformed.</summary>
     public static MoveRetry? Parse(string? annotation) => annotation?.Split(' ') is [var attempt, var job, var at]
@@ -171,8 +171,8 @@ sealed record MoveRetry(int Attempt, string JobId, DateTimeOffset NextTry)
     public static MoveRetry After(MoveRetry? last, string job, DateTimeOffset now)
     {
         var attempt = Math.Min((last?.Attempt ?? 0) + 1, 100);
-        var pause = FirstPause * Math.Pow(2, Math.Min(attempt - 1, 10));
-        return new MoveRetry(attempt, job, now + (pause < LongestPause ? pause : LongestPause));
+        var pause = FirstDelay * Math.Pow(2, Math.Min(attempt - 1, 10));
+        return new MoveRetry(attempt, job, now + (pause < MaxDelay ? pause : MaxDelay));
     }
 
     /// <summary>Formats the backoff as the annotation's value.</summary>

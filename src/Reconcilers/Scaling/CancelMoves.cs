@@ -35,10 +35,10 @@ public sealed record CancelMoves(MemberReference Server, IReadOnlyList<SlotMoveJ
             answer,
             $"could not {Description}",
             StepOutcome.Done("MoveCancelled", $"cancelled slot migrations of {Server}"),
-            HasEnded);
+            IsAlreadyComplete);
     }
 
     /// <summary>Whether the error means that the job completed before it could be cancelled.</summary>
-    static bool HasEnded(RespValue reply) =>
+    static bool IsAlreadyComplete(RespValue reply) =>
         reply.ErrorText.Contains("No migrations ongoing", StringComparison.OrdinalIgnoreCase);
 }

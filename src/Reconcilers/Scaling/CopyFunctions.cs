@@ -15,7 +15,7 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
     /// </summary>
     const int MaxBytes = 32 << 20;
 
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
     public IReadOnlyList<ServerReference> Servers => [To.Server];
 
@@ -47,7 +47,7 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
         target.Data = target.Data with { Functions = source.Data.Functions });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("functions do not move with slots")];
+        [this.AsConfigure("functions do not move with slots")];
 
     async Task<StepOutcome> RestoreAsync(byte[] dump, StepContext context, CancellationToken cancellationToken)
     {
@@ -59,7 +59,7 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
 
         await using var open = session;
         var answers = await session.ExecuteAsync(
-            [ClusterCommands.Nodes, ServerCommands.FunctionLibraryCount], AnswerWithin, cancellationToken);
+            [ClusterCommands.Nodes, ServerCommands.FunctionLibraryCount], ReplyTimeout, cancellationToken);
         if (Precondition(ClusterCommands.Nodes.Read(answers[0]), To) is { } changed)
         {
             return StepOutcome.Skipped(changed);
@@ -71,7 +71,7 @@ public sealed record CopyFunctions(MemberReference From, MemberReference To) : I
         }
 
         var restore = ServerCommands.FunctionRestore(dump);
-        restore.Read((await session.ExecuteAsync([restore], AnswerWithin, cancellationToken))[0]);
+        restore.Read((await session.ExecuteAsync([restore], ReplyTimeout, cancellationToken))[0]);
         return StepOutcome.Done("FunctionsCopied", $"copied functions from {From} to {To}");
     }
 

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Balancing;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using static Slotwise.Reconcilers.State.MemoryRoom;
+using static Slotwise.Reconcilers.State.MemoryHeadroom;
 
 namespace Slotwise.Reconcilers.Scaling;
 
@@ -37,7 +37,7 @@ public static class MemoryCheck
         bool IsDrain(SlotTransfer transfer) => !plan.Holders[transfer.From].Stays;
     }
 
-    public static bool Fit(ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> moves) =>
+    public static bool Fits(ClusterView view, IReadOnlyList<SlotHolder> holders, IReadOnlyList<SlotTransfer> moves) =>
         FindShortages(view, holders, moves).Count == 0;
 
     /// <summary>
@@ -52,7 +52,7 @@ public static class MemoryCheck
            group size.Bytes by transfer.To into incoming
            orderby incoming.Key
            let tightest = FindTightest(view, holders[incoming.Key].Master)
-           where tightest is not null && incoming.Sum() > RoomOf(view, tightest)
+           where tightest is not null && incoming.Sum() > OfServer(view, tightest)
            select new Shortage(incoming.Key, tightest, incoming.Sum()),
     ];
 
@@ -64,13 +64,13 @@ public static class MemoryCheck
             select plan.Holders[transfer.From].Shard).Distinct().Order().ToList();
         var server = shortage.Server;
         var usage = $"it uses {ByteText.Of(server.Server.Info.UsedMemory)} "
-            + $"of {ByteText.Of(CapacityOf(view, server) ?? 0)}, {KeptPercent} % are kept free";
-        var remedy = view.SurplusShards.Count > 0 ? $"set {Phrases.ShardsField(view)} higher and then " : "";
+            + $"of {ByteText.Of(CapacityOf(view, server) ?? 0)}, {ReservedPercent} % are kept free";
+        var remedy = view.SurplusShards.Count > 0 ? $"set {ForecastText.ShardsField(view)} higher and then " : "";
         var command = $"kubectl annotate rediscluster.redis.slotwise.dev {view.Observation.Key.Name} "
             + $"-n {view.Observation.Key.Namespace} {RedisClusterAnnotations.AllowEviction}=true";
         return new Refusal(
             "InsufficientMemory",
-            $"{server} has room for {ByteText.Of(RoomOf(view, server))} ({usage}), "
+            $"{server} has room for {ByteText.Of(OfServer(view, server))} ({usage}), "
             + $"but the slots that come from {(sources.Count == 1 ? "shard" : "shards")} {string.Join(", ", sources)} "
             + $"need about {ByteText.Of(shortage.Need)}: {remedy}raise spec.resources.limits.memory, "
             + $"or accept that keys are evicted or writes refused with {command}");

@@ -10,7 +10,7 @@ public static class MoveMethods
     /// <summary>
     /// The consecutive job failures after which MIGRATE is faster than more retries. One may be bad luck.
     /// </summary>
-    const int MostFailures = 2;
+    const int MaxFailures = 2;
 
     public static SlotMoveMethod Choose(ClusterView view, Member source, Member target)
     {
@@ -18,11 +18,11 @@ public static class MoveMethods
 
         // Servers refuse every job while any of their slots is open.
         var isImpossible = job != ModuleMoves.MethodOf(target)
-            || !source.Server.MarkedSlots.IsEmpty
-            || !target.Server.MarkedSlots.IsEmpty;
-        var isUnwise = BreaksJobs(source.Server)
-            || BackOffFailedMoves.CountFailures(view, source) >= MostFailures
-            || LacksRoomForJob(view, source, target, job);
+            || !source.Server.OpenSlots.IsEmpty
+            || !target.Server.OpenSlots.IsEmpty;
+        var isUnwise = HasJobSnapshotBug(source.Server)
+            || BackOffFailedMoves.CountFailures(view, source) >= MaxFailures
+            || LacksMemoryForJob(view, source, target, job);
         var isNeeded = ModuleMoves.Refuse(source, target, SlotMoveMethod.SetSlot) is not null;
         return isImpossible || (isUnwise && !isNeeded) ? SlotMoveMethod.SetSlot : job;
     }
@@ -30,15 +30,15 @@ public static class MoveMethods
     /// <summary>
     /// Whether memory rules out a job, which forks the source. Redis also cancels it if either side pauses.
     /// </summary>
-    static bool LacksRoomForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
+    static bool LacksMemoryForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
     {
         var forks = view.Observation.Memory;
-        return ForkRoom.Of(source) is { CanFork: false }
-            || forks.Of(source.Shard)?.Cause >= SlowCause.CopyGivenUp
+        return ForkHeadroom.Of(source) is { CanFork: false }
+            || forks.Of(source.Shard)?.Cause >= ThrottleCause.CopyAborted
             || (job == SlotMoveMethod.RedisTask && (forks.Of(source.Shard) ?? forks.Of(target.Shard)) is not null);
     }
 
     /// <summary>Whether the source has the bug that mixes client writes into a job's snapshot (valkey #4104).</summary>
-    static bool BreaksJobs(ServerObservation source) =>
+    static bool HasJobSnapshotBug(ServerObservation source) =>
         source.HasIoThreads && source.Info.ValkeyVersion is "9.0.5" or "9.1.0" or "9.1.1";
 }

@@ -3,20 +3,20 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>The size and duration of the last slot moves, recorded only for <c>slotwise plan</c>'s estimates.</summary>
-public sealed record MovePace(MoveSize Size, TimeSpan Took)
+public sealed record MovePace(MoveSize Size, TimeSpan Duration)
 {
     public static readonly Annotation<MovePace> Annotation = new(
         "slotwise.dev/move-pace",
-        Carrier.FirstStatefulSet,
+        StoredOn.FirstStatefulSet,
         Lasts.WithObject,
-        new(ParsePace, pace => Write(pace.Size, (long)pace.Took.TotalMilliseconds)));
+        new(ParsePace, pace => Write(pace.Size, (long)pace.Duration.TotalMilliseconds)));
 
     /// <summary>
-    /// The size of the current <see cref="Operation"/>'s moves, and the shard count that they are for.
+    /// The size of the current <see cref="SlotOperation"/>'s moves, and the shard count that they are for.
     /// </summary>
-    public static readonly Annotation<(MoveSize Size, long Shards)?> Moving = new(
+    public static readonly Annotation<(MoveSize Size, long Shards)?> CurrentMoves = new(
         "slotwise.dev/moving",
-        Carrier.FirstStatefulSet,
+        StoredOn.FirstStatefulSet,
         Lasts.WhileNeeded,
         new(Parse, begun => begun is var (size, shards) ? Write(size, shards) : null));
 
@@ -25,25 +25,25 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
 
     /// <summary>Returns the annotation change that records how much is about to move.</summary>
     public static AnnotationChange Begin(ClusterView view, SlotPlan plan) => plan.Transfers.Count == 0
-        ? Moving.Removal
-        : Moving.To((
+        ? CurrentMoves.Removal
+        : CurrentMoves.To((
             MoveSize.Sum(plan.Transfers.Select(move => MoveSize.Of(view, plan.Holders[move.From].Master, move.Slots))),
             view.Spec.Shards));
 
     /// <summary>
     /// Returns the annotation changes to write once the last slot has moved; empty at any other time.
     /// </summary>
-    public static List<AnnotationChange> End(ClusterView view, SlotPlan plan)
+    public static List<AnnotationChange> Finish(ClusterView view, SlotPlan plan)
     {
         var first = view.StatefulSet(0);
-        if (plan.Remaining > 0 || !Moving.IsOn(first))
+        if (plan.Remaining > 0 || !CurrentMoves.IsOn(first))
         {
             return [];
         }
 
         // If the shard count has changed, the slots that moved are not those that were recorded.
-        List<AnnotationChange> annotations = [Moving.Removal];
-        if (plan.Operation is { } operation && Moving.Read(first) is var (size, shards) && shards == view.Spec.Shards)
+        List<AnnotationChange> annotations = [CurrentMoves.Removal];
+        if (plan.Operation is { } operation && CurrentMoves.Read(first) is var (size, shards) && shards == view.Spec.Shards)
         {
             // No slot moves before the pods of new shards run.
             var start = view.Observation.Pods.Select(pod => pod.ReadySince).Append(operation.Start).Max()!.Value;
@@ -55,13 +55,13 @@ public sealed record MovePace(MoveSize Size, TimeSpan Took)
     }
 
     /// <summary>Estimates how long moves of this size would take.</summary>
-    public TimeSpan For(MoveSize size) =>
-        TimeSpan.FromSeconds(Math.Min(Took.TotalSeconds * Work(size) / Work(Size), int.MaxValue));
+    public TimeSpan Estimate(MoveSize size) =>
+        TimeSpan.FromSeconds(Math.Min(Duration.TotalSeconds * CostOf(size) / CostOf(Size), int.MaxValue));
 
     /// <summary>
     /// Returns a move's cost in small keys: a slot costs about four (docs/benchmarks.md), and a KiB one.
     /// </summary>
-    static double Work(MoveSize size) => (4.0 * size.Slots) + size.Keys + (size.Bytes / 1024.0);
+    static double CostOf(MoveSize size) => (4.0 * size.Slots) + size.Keys + (size.Bytes / 1024.0);
 
     static string Write(MoveSize size, long last) =>
         string.Create(CultureInfo.InvariantCulture, $"{size.Slots} {size.Keys} {size.Bytes} {last}");

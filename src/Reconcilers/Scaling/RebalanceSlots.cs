@@ -36,7 +36,7 @@ public static class RebalanceSlots
             waits.Add(new Wait(kind.ToString(), $"the servers are moving {Plural.Of(moving, "slot")}", soon));
         }
 
-        if (ScalingGates.FirstClosed(view, plan) is { } closed)
+        if (MovePreconditions.FindUnmet(view, plan) is { } closed)
         {
             return new RuleResult(steps, [.. waits, closed], []);
         }
@@ -64,8 +64,8 @@ public static class RebalanceSlots
         ],
         TimeSpan.FromMilliseconds(Math.Max(10, view.Members.Count / 5)));
 
-    static JobSize JobSizeOf(ClusterView view, Member source) =>
-        view.Lasting.GetOrDerive($"job size {source.Shard}", source.Server.Info.RunId, () => new JobSize());
+    static JobSizer JobSizeOf(ClusterView view, Member source) =>
+        view.Cache.GetOrCompute($"job size {source.Shard}", source.Server.Info.RunId, () => new JobSizer());
 
     /// <summary>
     /// Cancels unwanted jobs: Valkey's on the source, Redis' on the target, which would otherwise retry.
@@ -87,7 +87,7 @@ public static class RebalanceSlots
 
         var method = MoveMethods.Choose(view, source, target);
         var isJob = method != SlotMoveMethod.SetSlot;
-        if (isJob && BackOffFailedMoves.IsPaused(view, source.Shard))
+        if (isJob && BackOffFailedMoves.IsBackingOff(view, source.Shard))
         {
             return RuleResult.Nothing;
         }
@@ -97,8 +97,8 @@ public static class RebalanceSlots
             return RuleResult.Of(unstable);
         }
 
-        var closed = transfer.Slots.Except(source.Server.MarkedSlots.Union(target.Server.MarkedSlots));
-        var slots = isJob ? BackOffFailedMoves.Limit(view, source.Shard, closed) : closed;
+        var closed = transfer.Slots.Except(source.Server.OpenSlots.Union(target.Server.OpenSlots));
+        var slots = isJob ? BackOffFailedMoves.LimitSlots(view, source.Shard, closed) : closed;
         if (slots.IsEmpty)
         {
             return RuleResult.Nothing;
@@ -109,7 +109,7 @@ public static class RebalanceSlots
             return RuleResult.Of(obstacle);
         }
 
-        if (ModuleMoves.FindLack(view, source, target) is { } lack)
+        if (ModuleMoves.AwaitMissingModule(view, source, target) is { } lack)
         {
             return RuleResult.Of(lack);
         }
@@ -127,9 +127,9 @@ public static class RebalanceSlots
     static Wait? FindUnstable(ClusterView view, Member source, Member target)
     {
         // A terminating master's replica takes over in a moment, and would not know of half-moved slots.
-        if (new[] { source, target }.FirstOrDefault(member => member.Pod.IsTerminating) is { } ending)
+        if (new[] { source, target }.FirstOrDefault(member => member.Pod.IsTerminating) is { } terminating)
         {
-            var message = $"{ending} is being deleted: no slot moves from or to it until its shard has another master";
+            var message = $"{terminating} is being deleted: no slot moves from or to it until its shard has another master";
             return new Wait("Moving", message, view.GossipInterval) { IsLocal = true };
         }
 
@@ -160,16 +160,16 @@ public static class RebalanceSlots
     /// </summary>
     static CopyFunctions? FindMissingFunctions(ClusterView view, Member target) =>
         target.Server is { Slots.IsEmpty: true, Info.FunctionLibraries: 0 }
-        && view.Masters.MaxBy(master => master.Server.Info.FunctionLibraries) is { } model
-        && model.Server.Info.FunctionLibraries > 0
-            ? new CopyFunctions(model.MemberRef, target.MemberRef)
+        && view.Masters.MaxBy(master => master.Server.Info.FunctionLibraries) is { } donor
+        && donor.Server.Info.FunctionLibraries > 0
+            ? new CopyFunctions(donor.MemberRef, target.MemberRef)
             : null;
 
     static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotMoveMethod method)
     {
-        var servers = view.GetOrDerive(nameof(NewMove), view => view.Members.Select(member => member.MemberRef).ToList());
-        var isAgainstSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
-            && SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing;
+        var servers = view.GetOrCompute(nameof(NewMove), view => view.Members.Select(member => member.MemberRef).ToList());
+        var correctsSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
+            && SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing;
         return new MoveSlots(
             source.MemberRef,
             target.MemberRef,
@@ -179,21 +179,21 @@ public static class RebalanceSlots
             ObjectReference.Of(view.StatefulSet(source.Shard)!))
         {
             NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
-            AllowEviction = view.AllowsEviction && !isAgainstSkew,
+            AllowEviction = view.AllowsEviction && !correctsSkew,
             Reshapes = true,
             IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
             Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
-            WithoutIndexes = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
-            Search = MoveSearch.For(view, source, method, FindLeaving(view, source)),
+            MissingIndexRefusal = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
+            Search = FragileKeySearch.For(view, source, method, FindOutgoingSlots(view, source)),
             JobSize = JobSizeOf(view, source),
-            Broken = OpenSlots.BrokenOf(view, source),
-            Reason = isAgainstSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
-                : SlotPlan.Of(view)?.Kind == OperationKind.Rebalancing ? "the slots are spread unevenly"
-                : Phrases.Shards(view),
+            BrokenTransfers = OpenSlots.BrokenTransfersOf(view, source),
+            Reason = correctsSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
+                : SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing ? "the slots are spread unevenly"
+                : ForecastText.ShardsReason(view),
         };
     }
 
-    static SlotSet FindLeaving(ClusterView view, Member source) => view.GetOrDerive($"leaving {source}", _ =>
+    static SlotSet FindOutgoingSlots(ClusterView view, Member source) => view.GetOrCompute($"leaving {source}", _ =>
     {
         var plan = SlotPlan.Of(view)!;
         var moves = plan.Transfers.Where(move => plan.Holders[move.From].Master?.Id == source.Id);
@@ -205,7 +205,7 @@ public static class RebalanceSlots
     /// fill it faster. Its first slot comes from one source, because owning a slot makes its replica electable.
     /// </summary>
     static int CountSenders(ClusterView view, Member target) =>
-        target.Server is { Slots.IsEmpty: false, MarkedSlots.IsEmpty: true } && SlotPlan.Of(view) is { } plan
+        target.Server is { Slots.IsEmpty: false, OpenSlots.IsEmpty: true } && SlotPlan.Of(view) is { } plan
             ? plan.Transfers.Where(move => plan.Holders[move.To].Master == target)
                 .Take(view.Spec.Rebalance.MaxParallelMoves)
                 .Count()

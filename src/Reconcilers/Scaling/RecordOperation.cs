@@ -34,7 +34,7 @@ public static class RecordOperation
         }
 
         var set = ObjectReference.Of(first);
-        var annotations = MovePace.End(view, plan);
+        var annotations = MovePace.Finish(view, plan);
         var goal = SlotGoal.Annotation.To(plan.Kind is null && view.IsFormed ? null : plan.Goal);
         if (goal.Changes(first))
         {
@@ -43,14 +43,14 @@ public static class RecordOperation
 
         if (plan.Kind is { } kind && kind != plan.Operation?.Kind)
         {
-            annotations.Add(Operation.Annotation.To(new(kind, view.Observation.At)));
+            annotations.Add(SlotOperation.Annotation.To(new(kind, view.Observation.At)));
             annotations.Add(MovePace.Begin(view, plan));
-            steps.Add(Record(Announce(view, plan, kind)) with { Event = kind.ToString() });
+            steps.Add(Record(DescribeStart(view, plan, kind)) with { Event = kind.ToString() });
         }
         else if (plan is { Kind: null, Operation: not null } && view.IsFormed)
         {
-            annotations.Add(Operation.Annotation.Removal);
-            steps.Add(Record(Conclude(view, plan)) with { Event = "Balanced" });
+            annotations.Add(SlotOperation.Annotation.Removal);
+            steps.Add(Record(DescribeCompletion(view, plan)) with { Event = "Balanced" });
         }
         else if (annotations.Count > 0)
         {
@@ -62,26 +62,26 @@ public static class RecordOperation
         ChangeStatefulSet Record(string purpose) => new(set, annotations, purpose) { IsClusterWide = true };
     }
 
-    static string Announce(ClusterView view, SlotPlan plan, OperationKind kind)
+    static string DescribeStart(ClusterView view, SlotPlan plan, SlotOperationKind kind)
     {
         var moves = $"{Plural.Of(plan.Remaining, "slot is", "slots are")} to move";
         var surplus = $"{(view.SurplusShards.Count == 1 ? "shard" : "shards")} {string.Join(", ", view.SurplusShards)}";
         return kind switch
         {
-            OperationKind.ScalingOut => $"scaling out to {WantedShards(view)}: {moves}",
-            OperationKind.ScalingIn => $"scaling in to {WantedShards(view)}: {moves}, then {surplus} will be removed",
-            _ => Weighing.MeasureOf(view) switch
+            SlotOperationKind.ScalingOut => $"scaling out to {WantedShards(view)}: {moves}",
+            SlotOperationKind.ScalingIn => $"scaling in to {WantedShards(view)}: {moves}, then {surplus} will be removed",
+            _ => UsageBalancing.MeasureOf(view) switch
             {
                 RebalanceMeasure.Memory when Skew.OfMemory(view.Masters) is { } skew =>
-                    $"rebalancing, as {skew.InBytes}: {moves}",
-                RebalanceMeasure.Load when Skew.OfLoad(view.Masters, view.Observation.Usage.Figures) is { } skew =>
-                    $"rebalancing, as the load of shard {skew.Shard} is {skew.Distance}: {moves}",
+                    $"rebalancing, as {skew.MemoryText}: {moves}",
+                RebalanceMeasure.Load when Skew.OfLoad(view.Masters, view.Observation.Usage.Metrics) is { } skew =>
+                    $"rebalancing, as the load of shard {skew.Shard} is {skew.DeviationText}: {moves}",
                 _ => $"rebalancing: {moves}",
             },
         };
     }
 
-    static string Conclude(ClusterView view, SlotPlan plan)
+    static string DescribeCompletion(ClusterView view, SlotPlan plan)
     {
         var counts = plan.Holders.Select(holder => holder.Slots.Count).ToList();
         var each = counts.Min() == counts.Max() ? $"{counts.Min()}" : $"{counts.Min()} to {counts.Max()}";

@@ -13,14 +13,14 @@ namespace Slotwise.Reconcilers.Scaling;
 public static class RemoveReplicas
 {
     /// <summary>The requeue interval while pods terminate. It can be long, as a watch reports their deletion.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
     public static RuleResult Plan(ClusterView view)
     {
         var steps = new List<IStep>();
         var waits = new List<Wait>();
         var oversized = new List<V1StatefulSet>();
-        var disturbed = 0;
+        var disrupted = 0;
         for (var shard = 0; shard < view.Spec.Shards; shard++)
         {
             if (view.StatefulSet(shard) is not { Metadata.DeletionTimestamp: null } set)
@@ -32,10 +32,10 @@ public static class RemoveReplicas
             {
                 oversized.Add(set);
             }
-            else if (view.Observation.PodsOf(shard).FirstOrDefault(pod => IsSurplus(view, pod)) is { } ending)
+            else if (view.Observation.PodsOf(shard).FirstOrDefault(pod => IsSurplus(view, pod)) is { } terminating)
             {
-                waits.Add(new Wait("FewerReplicas", $"{ending.Name} is terminating", Slow));
-                disturbed++;
+                waits.Add(new Wait("FewerReplicas", $"{terminating.Name} is terminating", RequeueDelay));
+                disrupted++;
             }
             else
             {
@@ -43,17 +43,17 @@ public static class RemoveReplicas
             }
         }
 
-        disturbed += oversized.Count(set => IsHandingOver(view, set));
+        disrupted += oversized.Count(set => IsHandingOver(view, set));
         foreach (var set in oversized)
         {
             // A shard that waits for one of its replicas does not block the others.
             var result = Shrink(view, set);
             waits.AddRange(result.Waits);
             if (result.Steps.Count > 0
-                && (disturbed < view.Spec.Update.MaxParallelShards || IsHandingOver(view, set)))
+                && (disrupted < view.Spec.Update.MaxParallelShards || IsHandingOver(view, set)))
             {
                 steps.AddRange(result.Steps);
-                disturbed++;
+                disrupted++;
             }
         }
 
@@ -121,7 +121,7 @@ public static class RemoveReplicas
 
     /// <summary>Whether a handover that was requested a moment ago may still succeed.</summary>
     static bool IsHandingOver(ClusterView view, V1StatefulSet set) =>
-        Elections.UntilAttemptEnds(view, FailoverHistory.Of(set)) is not null;
+        Elections.UntilAttemptExpires(view, FailoverHistory.Of(set)) is not null;
 
     static RuleResult Shrink(ClusterView view, V1StatefulSet set)
     {

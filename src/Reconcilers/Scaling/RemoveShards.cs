@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </summary>
 public static class RemoveShards
 {
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// How long a drained shard keeps answering MOVED, so that clients learn the new owners; Lettuce refreshes at most
@@ -25,11 +25,11 @@ public static class RemoveShards
             from shard in view.SurplusShards.Reverse()
             let set = view.StatefulSet(shard)
             where set is { Metadata.DeletionTimestamp: null }
-            select set.Spec?.Replicas > 0 ? EndPods(view, set, shard) : DeleteObjects(view, set, shard);
+            select set.Spec?.Replicas > 0 ? ScaleToZero(view, set, shard) : DeleteObjects(view, set, shard);
         return view.IsFormed ? RuleResult.Join(removals) : RuleResult.Nothing;
     }
 
-    static RuleResult EndPods(ClusterView view, V1StatefulSet set, int shard)
+    static RuleResult ScaleToZero(ClusterView view, V1StatefulSet set, int shard)
     {
         var members = view.MembersOf(shard).ToList();
         if (members.Exists(member => !member.Server.Slots.IsEmpty || IsReceiving(view, member)))
@@ -37,22 +37,22 @@ public static class RemoveShards
             return RuleResult.Nothing;
         }
 
-        if (FindRemains(view, shard, members) is { } remains)
+        if (CheckEmpty(view, shard, members) is { } blocker)
         {
-            return remains;
+            return blocker;
         }
 
-        if (ShardAnnotations.Emptied.Read(set) is not { } emptied)
+        if (ShardAnnotations.EmptySince.Read(set) is not { } emptied)
         {
             var message = $"record that shard {shard} is empty";
-            return RuleResult.Of([Record(set, ShardAnnotations.Emptied.To(view.Observation.At), message)]);
+            return RuleResult.Of([Record(set, ShardAnnotations.EmptySince.To(view.Observation.At), message)]);
         }
 
-        var rest = emptied + RedirectTime - view.Observation.At;
-        if (rest > TimeSpan.Zero)
+        var remaining = emptied + RedirectTime - view.Observation.At;
+        if (remaining > TimeSpan.Zero)
         {
             var message = $"the emptied shard {shard} redirects clients for a moment longer";
-            return RuleResult.Of(new Wait("ScalingIn", message, rest));
+            return RuleResult.Of(new Wait("ScalingIn", message, remaining));
         }
 
         var ids = members.Select(member => member.Id).ToList();
@@ -72,10 +72,10 @@ public static class RemoveShards
     /// <summary>
     /// Returns a wait or refusal while a shard without slots may still hold keys; null if it is empty.
     /// </summary>
-    static RuleResult? FindRemains(ClusterView view, int shard, List<Member> members)
+    static RuleResult? CheckEmpty(ClusterView view, int shard, List<Member> members)
     {
         // Check only masters: a Valkey replica lists a slot as open forever if its move completed during a restart.
-        if (members.Find(member => member.Server is { IsMaster: true, MarkedSlots.IsEmpty: false }) is { } open)
+        if (members.Find(member => member.Server is { IsMaster: true, OpenSlots.IsEmpty: false }) is { } open)
         {
             return RuleResult.Of(new Wait("ScalingIn", $"{open} has open slots", view.GossipInterval));
         }
@@ -96,10 +96,10 @@ public static class RemoveShards
                 new Wait("ScalingIn", $"{holders[0]} has not deleted all keys yet", view.GossipInterval));
         }
 
-        if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard && MayRunUnseen(pod)) is { } silent)
+        if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard && MayRunUnreachable(pod)) is { } unreachable)
         {
-            var message = $"shard {shard} is not removed until {silent.Name} confirms that it is empty";
-            return RuleResult.Of(new Wait("ScalingIn", $"{message}: {silent.WhyNoAnswer}", Slow));
+            var message = $"shard {shard} is not removed until {unreachable.Name} confirms that it is empty";
+            return RuleResult.Of(new Wait("ScalingIn", $"{message}: {unreachable.WhyNoAnswer}", RequeueDelay));
         }
 
         return null;
@@ -109,7 +109,7 @@ public static class RemoveShards
     /// Whether an unresponsive server may be running in the pod. One that has exited or never started owns nothing,
     /// because all servers agree that others serve all slots.
     /// </summary>
-    static bool MayRunUnseen(PodObservation pod) =>
+    static bool MayRunUnreachable(PodObservation pod) =>
         pod is { Server: null, NeverStarted: false }
         && pod.Container is not { State: { Terminated: not null } or { Waiting: not null } };
 
@@ -120,7 +120,7 @@ public static class RemoveShards
     {
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard) is { } pod)
         {
-            return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", Slow));
+            return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", RequeueDelay));
         }
 
         var ids = ShardAnnotations.RetiredNodeIds.Read(set) ?? [];
@@ -136,13 +136,13 @@ public static class RemoveShards
         }
 
         // The StatefulSet is deleted last, because its annotations track the cleanup.
-        var (space, name) = (view.Observation.Key.Namespace, set.Metadata.Name!);
+        var (ns, name) = (view.Observation.Key.Namespace, set.Metadata.Name!);
         return RuleResult.Of(
         [
             .. from budget in view.Observation.Objects.DisruptionBudgets
                where budget.Metadata.Name == name && view.IsOurs(budget)
-               select new DeleteObject<V1PodDisruptionBudget>(space, name, budget.Metadata.Uid!),
-            new DeleteObject<V1StatefulSet>(space, name, set.Metadata.Uid!) { IsLast = true },
+               select new DeleteObject<V1PodDisruptionBudget>(ns, name, budget.Metadata.Uid!),
+            new DeleteObject<V1StatefulSet>(ns, name, set.Metadata.Uid!) { IsLast = true },
         ]);
     }
 

@@ -28,7 +28,7 @@ public sealed record RetirePods(ChangeStatefulSet Change, IReadOnlyList<MemberRe
     {
         if (!await context.TryLiftFencesAsync(Servers))
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
         var objections = await Task.WhenAll(Leaving.Select(server => RecheckAsync(server, context, cancellationToken)));

@@ -5,13 +5,13 @@ namespace Slotwise.Reconcilers.Scaling;
 
 /// <summary>
 /// The target shards of slots that were chosen by weight (memory or load). Weights change with every usage survey, so
-/// the choice is stored in an annotation beside the <see cref="Operation"/>, and no slot moves twice.
+/// the choice is stored in an annotation beside the <see cref="SlotOperation"/>, and no slot moves twice.
 /// </summary>
 /// <param name="Measure">The spec.rebalance.by that the goal, like <paramref name="Shards"/>, was planned for.</param>
 public sealed record SlotGoal(RebalanceMeasure Measure, int Shards, IReadOnlyList<(int To, SlotSet Slots)> Targets)
 {
     public static readonly Annotation<SlotGoal> Annotation =
-        new("slotwise.dev/slot-goal", Carrier.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
+        new("slotwise.dev/slot-goal", StoredOn.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
     public static SlotGoal For(ClusterView view, IEnumerable<SlotTransfer> transfers) =>
         new(view.Spec.Rebalance.Measure, view.Spec.Shards, [.. transfers.Select(move => (move.To, move.Slots))]);

@@ -16,7 +16,7 @@ public sealed class SlotPlan
 
     SlotPlan(ClusterView view)
     {
-        Operation = Operation.Annotation.Read(view.StatefulSet(0));
+        Operation = SlotOperation.Annotation.Read(view.StatefulSet(0));
         Holders = FindHolders(view);
         Jobs = FindJobs();
         var shares = SlotBalancer.After(
@@ -24,22 +24,22 @@ public sealed class SlotPlan
             Jobs.Select(job => new SlotTransfer(job.From, job.To, job.Slots)));
 
         // When balancing by weight, slot counts matter only while shards are added or removed.
-        var goesByNumber = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots
-            || !SlotBalancer.AreInUse(shares)
-            || Operation?.Kind is OperationKind.ScalingOut or OperationKind.ScalingIn;
-        var rebalances = goesByNumber && MayEvenOut(view, shares);
+        var balancesByCount = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots
+            || !SlotBalancer.OwnersMatchSpec(shares)
+            || Operation?.Kind is SlotOperationKind.ScalingOut or SlotOperationKind.ScalingIn;
+        var rebalances = balancesByCount && MayRebalance(view, shares);
         var even = SlotBalancer.Plan(shares, rebalances);
         var goal = Operation is null ? null : SlotGoal.Annotation.Read(view.StatefulSet(0));
         var recorded = goal?.FindMoves(view, shares);
-        var weighed = goesByNumber ? WeighScaling(view, shares, recorded, rebalances, isEven: even.Count == 0)
-            : Operation is null ? PlanAgainstSkew(view, shares)
+        var weighted = balancesByCount ? PlanScalingByWeight(view, shares, recorded, rebalances, isEven: even.Count == 0)
+            : Operation is null ? PlanSkewCorrection(view, shares)
             : recorded is not null && IsStillHarmless(view, recorded) ? recorded
             : null;
 
-        Goal = weighed is null ? null
-            : weighed == recorded ? goal
-            : SlotGoal.For(view, weighed);
-        Transfers = weighed ?? even;
+        Goal = weighted is null ? null
+            : weighted == recorded ? goal
+            : SlotGoal.For(view, weighted);
+        Transfers = weighted ?? even;
         Remaining = Transfers.Sum(transfer => transfer.Slots.Count) + Jobs.Sum(job => job.Slots.Count);
         Kind = FindKind(view, rebalances);
     }
@@ -48,10 +48,10 @@ public sealed class SlotPlan
     public SlotGoal? Goal { get; }
 
     /// <summary>The operation recorded in the annotation; null if there is none.</summary>
-    public Operation? Operation { get; }
+    public SlotOperation? Operation { get; }
 
     /// <summary>Why slots have to move, whether that is recorded yet or not; null if none have to.</summary>
-    public OperationKind? Kind { get; }
+    public SlotOperationKind? Kind { get; }
 
     /// <summary>All masters that own slots or should. Those of the desired shards come first, in shard order.</summary>
     public IReadOnlyList<SlotHolder> Holders { get; }
@@ -76,7 +76,7 @@ public sealed class SlotPlan
     /// <summary>
     /// Returns the plan; null before the cluster is formed, or until other rules give each slot one owner.
     /// </summary>
-    public static SlotPlan? Of(ClusterView view) => view.GetOrDerive(nameof(SlotPlan), Compute);
+    public static SlotPlan? Of(ClusterView view) => view.GetOrCompute(nameof(SlotPlan), Compute);
 
     static SlotPlan? Compute(ClusterView view)
     {
@@ -121,18 +121,18 @@ public sealed class SlotPlan
         Holders.ToList().FindIndex(holder => master is not null && holder.Master?.Id == master);
 
     /// <summary>Whether slots may leave any shard, and not only those that are being removed.</summary>
-    bool MayEvenOut(ClusterView view, IReadOnlyList<ShardShare> shares)
+    bool MayRebalance(ClusterView view, IReadOnlyList<ShardShare> shares)
     {
         var isBalanced = SlotBalancer.IsBalanced(shares, view.Spec.Rebalance.TolerancePercent);
         if (view.Spec.Rebalance.Mode == RebalanceMode.Auto
-            || Operation?.Kind is OperationKind.ScalingOut or OperationKind.Rebalancing)
+            || Operation?.Kind is SlotOperationKind.ScalingOut or SlotOperationKind.Rebalancing)
         {
             return Operation is not null || !isBalanced;
         }
 
         var moves = SlotBalancer.Plan(shares, rebalance: true);
         return !isBalanced && Holders.All(holder => holder.Stays || holder.Slots.IsEmpty)
-            && TryGetApproval(view, new(Identify(moves), moves));
+            && TryGetApproval(view, new(HashOf(moves), moves));
     }
 
     /// <summary>
@@ -140,18 +140,18 @@ public sealed class SlotPlan
     /// approval. They change with every usage survey, so the user approves the current layout's rebalancing, not exact
     /// moves.
     /// </summary>
-    IReadOnlyList<SlotTransfer>? PlanAgainstSkew(ClusterView view, IReadOnlyList<ShardShare> shares) =>
-        Weighing.PlanAgainstSkew(view, shares) is { } moves
-        && MemoryCheck.Fit(view, Holders, moves)
+    IReadOnlyList<SlotTransfer>? PlanSkewCorrection(ClusterView view, IReadOnlyList<ShardShare> shares) =>
+        UsageBalancing.PlanSkewCorrection(view, shares) is { } moves
+        && MemoryCheck.Fits(view, Holders, moves)
         && (view.Spec.Rebalance.Mode == RebalanceMode.Auto || TryGetApproval(view, new(
-            Identify([.. shares.Select(one => new SlotTransfer(one.Shard, one.Shard, one.Slots))]), moves)))
+            HashOf([.. shares.Select(one => new SlotTransfer(one.Shard, one.Shard, one.Slots))]), moves)))
             ? moves
             : null;
 
     /// <summary>
     /// Returns scaling moves by weight, keeping the recorded goal while it fits; null if slot counts decide.
     /// </summary>
-    IReadOnlyList<SlotTransfer>? WeighScaling(
+    IReadOnlyList<SlotTransfer>? PlanScalingByWeight(
         ClusterView view,
         IReadOnlyList<ShardShare> shares,
         IReadOnlyList<SlotTransfer>? recorded,
@@ -161,12 +161,12 @@ public sealed class SlotPlan
         if (recorded is null)
         {
             var isApproved = view.Spec.Rebalance is { Mode: RebalanceMode.Manual, Measure: RebalanceMeasure.Slots };
-            return isEven || (rebalances && isApproved) ? null : Weighing.PlanScaling(view, shares, rebalances);
+            return isEven || (rebalances && isApproved) ? null : UsageBalancing.PlanScaling(view, shares, rebalances);
         }
 
-        return !Fit(recorded) && Weighing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh) ? fresh : recorded;
+        return !Fit(recorded) && UsageBalancing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh) ? fresh : recorded;
 
-        bool Fit(IReadOnlyList<SlotTransfer> moves) => view.AllowsEviction || MemoryCheck.Fit(view, Holders, moves);
+        bool Fit(IReadOnlyList<SlotTransfer> moves) => view.AllowsEviction || MemoryCheck.Fits(view, Holders, moves);
     }
 
     /// <summary>
@@ -174,8 +174,8 @@ public sealed class SlotPlan
     /// </summary>
     bool IsStillHarmless(ClusterView view, IReadOnlyList<SlotTransfer> moves)
     {
-        var stalling = view.Observation.Usage.Figures?.WithKeysAbove(SlotMove.StallingKey) ?? SlotSet.Empty;
-        return MemoryCheck.Fit(view, Holders, moves) && !moves.Any(move => move.Slots.Overlaps(stalling));
+        var stalling = view.Observation.Usage.Metrics?.WithKeysAbove(SlotMove.BytesPerStallSecond) ?? SlotSet.Empty;
+        return MemoryCheck.Fits(view, Holders, moves) && !moves.Any(move => move.Slots.Overlaps(stalling));
     }
 
     /// <summary>Whether the user has approved these moves. If not, they become the <see cref="Proposal"/>.</summary>
@@ -187,17 +187,17 @@ public sealed class SlotPlan
     }
 
     /// <summary>Returns a hash of the moves, so that users approve exactly the moves that they saw.</summary>
-    static string Identify(IReadOnlyList<SlotTransfer> transfers)
+    static string HashOf(IReadOnlyList<SlotTransfer> transfers)
     {
         var text = string.Join(';', transfers.Select(transfer => $"{transfer.From}>{transfer.To}:{transfer.Slots}"));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..IdLength];
     }
 
-    OperationKind? FindKind(ClusterView view, bool rebalances)
+    SlotOperationKind? FindKind(ClusterView view, bool rebalances)
     {
         if (view.SurplusShards.Count > 0)
         {
-            return OperationKind.ScalingIn;
+            return SlotOperationKind.ScalingIn;
         }
 
         if (Remaining == 0)
@@ -206,8 +206,8 @@ public sealed class SlotPlan
         }
 
         return rebalances && Holders.Any(holder => holder is { Stays: true, Slots.IsEmpty: true })
-            ? OperationKind.ScalingOut
-            : Operation?.Kind ?? OperationKind.Rebalancing;
+            ? SlotOperationKind.ScalingOut
+            : Operation?.Kind ?? SlotOperationKind.Rebalancing;
     }
 }
 

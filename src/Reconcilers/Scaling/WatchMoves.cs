@@ -14,7 +14,7 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
     /// <summary>
     /// How long the step polls at most, because a failover may be waiting for this reconcile to finish.
     /// </summary>
-    static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan MaxDuration = TimeSpan.FromMilliseconds(250);
 
     public IReadOnlyList<ServerReference> Servers => [.. Jobs.Select(job => job.Source)];
 
@@ -27,39 +27,39 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var start = context.Time.GetTimestamp();
-        var hasNews = false;
+        var isAnyFinished = false;
         await Task.WhenAll(Jobs.Select(async job =>
         {
             try
             {
-                await WatchAsync(job, GoesOn, context, cancellationToken);
+                await WatchAsync(job, ShouldContinue, context, cancellationToken);
             }
             finally
             {
-                hasNews = true;
+                isAnyFinished = true;
             }
         }));
         return new StepOutcome(StepResult.Done, "watched the slot migrations");
 
-        bool GoesOn() => !hasNews && context.Time.GetElapsedTime(start) < Slice;
+        bool ShouldContinue() => !isAnyFinished && context.Time.GetElapsedTime(start) < MaxDuration;
     }
 
-    async Task WatchAsync(WatchedJob job, Func<bool> goesOn, StepContext context, CancellationToken token)
+    async Task WatchAsync(WatchedJob job, Func<bool> shouldContinue, StepContext context, CancellationToken token)
     {
-        var askedAt = context.Time.GetTimestamp();
+        var polledAt = context.Time.GetTimestamp();
         try
         {
             // The first poll may arrive during or after the pause, so its duration means nothing.
-            if (await IsOverAsync())
+            if (await IsFinishedAsync())
             {
                 return;
             }
 
-            while (goesOn())
+            while (shouldContinue())
             {
                 await Task.Delay(Interval, context.Time, token);
-                askedAt = context.Time.GetTimestamp();
-                if (await IsOverAsync())
+                polledAt = context.Time.GetTimestamp();
+                if (await IsFinishedAsync())
                 {
                     RecordPause();
                     return;
@@ -71,12 +71,12 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
             RecordPause();
         }
 
-        void RecordPause() => job.Size.Learn(job.Slots, context.Time.GetElapsedTime(askedAt) + (Interval / 2));
+        void RecordPause() => job.Size.Adjust(job.Slots, context.Time.GetElapsedTime(polledAt) + (Interval / 2));
 
-        async Task<bool> IsOverAsync() =>
+        async Task<bool> IsFinishedAsync() =>
             (await context.ReadNodesAsync(job.Source, token)).Myself?.Slots.Overlaps(job.Slots) != true;
     }
 }
 
 /// <param name="Size">The source's job size, which is adjusted by the measured pause.</param>
-public sealed record WatchedJob(ServerReference Source, SlotSet Slots, JobSize Size);
+public sealed record WatchedJob(ServerReference Source, SlotSet Slots, JobSizer Size);

@@ -14,7 +14,7 @@ static class IndexComparison
     /// </summary>
     public static async Task<StepOutcome?> RefuseAsync(MoveSlots move, StepContext context, CancellationToken token)
     {
-        if (move is not { WithoutIndexes: { } refusal, Method: not SlotMoveMethod.RedisTask })
+        if (move is not { MissingIndexRefusal: { } refusal, Method: not SlotMoveMethod.RedisTask })
         {
             return null;
         }
@@ -26,11 +26,11 @@ static class IndexComparison
 
         var message = $"{refusal.Message}. The first missing index is ";
         return needed.Except(present).Order(StringComparer.Ordinal).FirstOrDefault() is { } index
-            ? StepOutcome.Refused(message + index, refusal.Reason) with { StandsFor = CompareAgainAfter }
+            ? StepOutcome.Refused(message + index, refusal.Reason) with { RetryAfter = CompareAgainAfter }
             : null;
 
         async Task<IReadOnlyList<string>?> ListAsync(MemberReference member) =>
-            await context.AskWithBorrowedRightAsync(member.Server, ModuleCommands.SearchIndexes, token) is { } reply
+            await context.QueryWithPermissionAsync(member.Server, ModuleCommands.SearchIndexes, token) is { } reply
                 ? ModuleCommands.SearchIndexes.Read(reply)
                 : null;
     }

@@ -22,7 +22,7 @@ public sealed record MoveSlots(
     IReadOnlyList<MemberReference> Others,
     ObjectReference SourceSet) : IStep
 {
-    static readonly RedisCommand<RedisInfo> Product = ServerCommands.Info("server");
+    static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
     /// <summary>Whether the target may evict keys, and so lose them, to free memory for the move.</summary>
     public bool AllowEviction { get; init; }
@@ -46,20 +46,20 @@ public sealed record MoveSlots(
     public bool Reshapes { get; init; }
 
     /// <summary>The refusal to report if keys move one by one and the target lacks a source's search index.</summary>
-    public Refusal? WithoutIndexes { get; init; }
+    public Refusal? MissingIndexRefusal { get; init; }
 
     /// <summary>
     /// The search for keys that a move would damage; null for an interrupted move, which must finish.
     /// </summary>
-    public MoveSearch? Search { get; init; }
+    public FragileKeySearch? Search { get; init; }
 
     /// <summary>The job size learned from the source's earlier migration jobs; null for an interrupted move.</summary>
-    public JobSize? JobSize { get; init; }
+    public JobSizer? JobSize { get; init; }
 
     /// <summary>Whether the memory guard has recently throttled the writes of either shard.</summary>
     public bool IsThrottled { get; init; }
 
-    public BrokenTransfers Broken { get; init; } = new();
+    public InterruptedTransfers BrokenTransfers { get; init; } = new();
 
     public string Reason { get; init; } = "an earlier move was interrupted";
 
@@ -78,7 +78,7 @@ public sealed record MoveSlots(
             var (harmless, outcome) = await Search.NarrowAsync(this with { Search = null }, context, cancellationToken);
             outcome ??= await harmless!.ExecuteAsync(context, cancellationToken);
             return outcome.Event == "KeyTooLarge" && harmless?.Method != Method
-                ? outcome with { Message = $"{outcome.Message}, or {MoveSearch.AvoidKeyByKey}" }
+                ? outcome with { Message = $"{outcome.Message}, or {FragileKeySearch.AvoidKeyByKey}" }
                 : outcome;
         }
 
@@ -124,7 +124,7 @@ public sealed record MoveSlots(
     {
         var (source, target) = (view.Find(Source.Id)!, view.Find(Target.Id)!);
         var size = MoveSize.Of(view, source, Slots);
-        var move = new ForecastMove(source.Shard, target.Shard, Slots, size, MemoryRoom.RoomBehind(view, target));
+        var move = new ForecastMove(source.Shard, target.Shard, Slots, size, MemoryHeadroom.OfShard(view, target));
         return [new(this, ActionKind.MoveSlots, move.Text, Reason) { Move = move }];
     }
 
@@ -138,7 +138,7 @@ public sealed record MoveSlots(
         CancellationToken cancellationToken)
     {
         var (session, objection) = await context.OpenAsync(server, cancellationToken);
-        var isQuick = Slots.Count < SideBySideSession.LeastSlots && !IsThrottled;
+        var isQuick = Slots.Count < ParallelSession.MinSlots && !IsThrottled;
         if (session is null || Method != SlotMoveMethod.SetSlot || isQuick)
         {
             return (session, objection);
@@ -147,9 +147,9 @@ public sealed record MoveSlots(
         List<IRedisSession> sessions = [session];
         try
         {
-            var answers = await session.ExecuteAsync([Product], NodeTimeouts.AnswerWithin, cancellationToken);
-            while (Product.Read(answers[0]).IsValkey
-                && sessions.Count < SideBySideSession.Connections
+            var answers = await session.ExecuteAsync([ServerInfo], NodeTimeouts.CommandTimeout, cancellationToken);
+            while (ServerInfo.Read(answers[0]).IsValkey
+                && sessions.Count < ParallelSession.Connections
                 && (await context.OpenAsync(server, cancellationToken)).Session is { } another)
             {
                 sessions.Add(another);
@@ -157,11 +157,11 @@ public sealed record MoveSlots(
         }
         catch
         {
-            await new SideBySideSession(sessions).DisposeAsync();
+            await new ParallelSession(sessions).DisposeAsync();
             throw;
         }
 
-        return (sessions.Count > 1 ? new SideBySideSession(sessions) : session, "");
+        return (sessions.Count > 1 ? new ParallelSession(sessions) : session, "");
     }
 
     async Task<StepOutcome> MoveAsync(
@@ -174,31 +174,31 @@ public sealed record MoveSlots(
         var nodeTimeout = present < NodeTimeout ? present : NodeTimeout;
         var move = new SlotMove
         {
-            Source = new SlotMoveEnd(source, Source.Id),
-            Target = new SlotMoveEnd(target, Target.Id),
-            Slots = IsThrottled && source is SideBySideSession
-                ? Slots.Take(SideBySideSession.MostThrottledSlots)
+            Source = new SlotMoveSide(source, Source.Id),
+            Target = new SlotMoveSide(target, Target.Id),
+            Slots = IsThrottled && source is ParallelSession
+                ? Slots.Take(ParallelSession.MaxThrottledSlots)
                 : Slots,
             Credentials = context.Replication,
-            MaxStall = nodeTimeout / RaisedTimeout.StallShare,
+            MaxStall = nodeTimeout / RaisedTimeout.StallFactor,
             AllowEviction = AllowEviction,
-            Broken = Broken,
+            Interrupted = BrokenTransfers,
         };
         if (Shared is not { } shared)
         {
             return await AloneAsync();
         }
 
-        var result = await context.Sharing.TryRunAsync(shared, isAlone: false, () =>
+        var result = await context.Locks.TryRunAsync(shared, isExclusive: false, () =>
             new SetSlotMover(context.Time).MoveAsync(move with { Senders = Senders }, cancellationToken));
-        return result is not null && (HasMoved(result) || result.Obstacles.All(IsNoMatterOfSharing))
+        return result is not null && (HasMoved(result) || result.Obstacles.All(IsUnrelatedToSharing))
             ? Explain(result)
-            : await context.Sharing.TryRunAsync(shared, isAlone: true, AloneAsync)
+            : await context.Locks.TryRunAsync(shared, isExclusive: true, AloneAsync)
                 ?? StepOutcome.Skipped($"{Target} is busy with another move");
 
         Task<StepOutcome> AloneAsync() => MoveAloneAsync(move, nodeTimeout, context, cancellationToken);
 
-        static bool IsNoMatterOfSharing(SlotMoveObstacle obstacle) => obstacle.Kind
+        static bool IsUnrelatedToSharing(SlotMoveObstacle obstacle) => obstacle.Kind
             is SlotMoveObstacleKind.KeyConflict or SlotMoveObstacleKind.Refused or SlotMoveObstacleKind.NotReady;
     }
 
@@ -207,11 +207,11 @@ public sealed record MoveSlots(
     {
         ISlotMover mover = Method == SlotMoveMethod.SetSlot
             ? new SetSlotMover(context.Time)
-            : new JobMover(Method, context.Time) { Size = JobSize ?? new() };
+            : new NativeSlotMover(Method, context.Time) { Size = JobSize ?? new() };
         var result = await mover.MoveAsync(move, cancellationToken);
 
         // Large keys are a risk, so they move only when nothing else can.
-        if (!HasMoved(result) && FindBearable(result) is { } large)
+        if (!HasMoved(result) && FindMovableLargeKey(result) is { } large)
         {
             return await MoveLargeAsync(move, large, nodeTimeout, context, cancellationToken);
         }
@@ -223,8 +223,8 @@ public sealed record MoveSlots(
     }
 
     /// <summary>Returns the large-key obstacle with the shortest acceptable stall; null if there is none.</summary>
-    static SlotMoveObstacle? FindBearable(SlotMoveResult result) => result.Obstacles
-        .Where(obstacle => obstacle.Kind == SlotMoveObstacleKind.LargeKey && obstacle.Stall <= SlotMove.LongestStall)
+    static SlotMoveObstacle? FindMovableLargeKey(SlotMoveResult result) => result.Obstacles
+        .Where(obstacle => obstacle.Kind == SlotMoveObstacleKind.LargeKey && obstacle.Stall <= SlotMove.StallLimit)
         .MinBy(obstacle => obstacle.Stall);
 
     /// <summary>Moves one slot with a large key while cluster-node-timeout is raised on all servers.</summary>
@@ -237,12 +237,12 @@ public sealed record MoveSlots(
     {
         if (!await context.TryLiftFencesAsync(Servers))
         {
-            return StepOutcome.FenceStands(this);
+            return StepOutcome.BlockedByFence(this);
         }
 
         var timeouts = new NodeTimeouts(context, SourceSet);
         IReadOnlyList<ServerReference> all = [Source.Server, Target.Server, .. Others.Select(other => other.Server)];
-        var raised = large.Stall * RaisedTimeout.StallShare;
+        var raised = large.Stall * RaisedTimeout.StallFactor;
         var refusal = await timeouts.RaiseAsync(all, nodeTimeout, raised, cancellationToken);
         try
         {
@@ -274,8 +274,8 @@ public sealed record MoveSlots(
         string refusal,
         CancellationToken cancellationToken)
     {
-        await source.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.AnswerWithin, cancellationToken);
-        await target.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.AnswerWithin, cancellationToken);
+        await source.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.CommandTimeout, cancellationToken);
+        await target.ExecuteAsync([ServerCommands.AclLoad], NodeTimeouts.CommandTimeout, cancellationToken);
         return StepOutcome.Refused(
             $"could not {Description}: {refusal}; both servers have been asked to reload their ACL users, "
             + "which the pods get from the Secret within a minute",
@@ -303,7 +303,7 @@ public sealed record MoveSlots(
         return first.Kind switch
         {
             SlotMoveObstacleKind.LargeKey => StepOutcome.Refused(
-                $"{first.Message}, more than the {SlotMove.LongestStall.TotalSeconds:0} s that are allowed: "
+                $"{first.Message}, more than the {SlotMove.StallLimit.TotalSeconds:0} s that are allowed: "
                 + "split the key (slotwise keys NAME --all finds it)",
                 "KeyTooLarge"),
             SlotMoveObstacleKind.KeyConflict => StepOutcome.Refused(first.Message, "KeyConflict"),

@@ -13,7 +13,7 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
     public const string Directive = "cluster-node-timeout";
 
     /// <summary>The timeout for a quick command.</summary>
-    public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(1);
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Get = ServerCommands.ConfigGet(Directive);
 
@@ -22,7 +22,7 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
     /// <summary>Reads the server's current cluster-node-timeout.</summary>
     public static async Task<TimeSpan> ReadAsync(IRedisSession session, CancellationToken cancellationToken)
     {
-        var replies = await session.ExecuteAsync([Get], AnswerWithin, cancellationToken);
+        var replies = await session.ExecuteAsync([Get], CommandTimeout, cancellationToken);
         return Get.Read(replies[0]).TryGetValue(Directive, out var text) && TryParse(text, out var value)
             ? value
             : throw new FormatException($"{session.Endpoint} did not report its {Directive}");

@@ -38,17 +38,17 @@ sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, S
     }
 
     /// <summary>Returns the slots with keys on the target, or all possibly open ones if it does not answer.</summary>
-    public async Task<SlotSet> FindBegunAsync(BrokenTransfers transfers, StepContext context) =>
-        (IsTargetLost ? null : await AskTargetAsync(context)) ?? Open.Union(Planned.Intersect(transfers.Opened));
+    public async Task<SlotSet> FindStartedSlotsAsync(InterruptedTransfers transfers, StepContext context) =>
+        (IsTargetLost ? null : await QueryTargetAsync(context)) ?? Open.Union(Planned.Intersect(transfers.Opened));
 
     static SlotSet ImportedFrom(NodeId source, IEnumerable<OpenSlot> marks) =>
         SlotSet.Of([.. marks.Where(mark => mark.Peer == source).Select(mark => mark.Slot)]);
 
     bool MayBeOpen(ClusterView view) => view.Find(Source) is { } source
-        ? source.Server.IsMaster && source.Server.MarkedSlots.Overlaps(Open.Union(Planned))
+        ? source.Server.IsMaster && source.Server.OpenSlots.Overlaps(Open.Union(Planned))
         : view.Members is [] || view.Members.Any(one => one.Server.NodeTable.Find(Source) is { Slots.IsEmpty: false });
 
-    async Task<SlotSet?> AskTargetAsync(StepContext context)
+    async Task<SlotSet?> QueryTargetAsync(StepContext context)
     {
         try
         {

@@ -29,9 +29,9 @@ public static class OpenSlots
         {
             decision.Closed.ForEach(master => closed.Add(master, slot));
             decision.Redirected.ForEach(redirection => redirected.Add(redirection, slot));
-            if (decision.Silent is { } silent)
+            if (decision.Unresponsive is { } unresponsive)
             {
-                waits.Add($"{silent} did not say whether it holds keys of them", slot);
+                waits.Add($"{unresponsive} did not say whether it holds keys of them", slot);
             }
 
             if (decision.Conflict is { } conflict)
@@ -47,7 +47,7 @@ public static class OpenSlots
                    orderby !item.Key.IsOwner
                    select new RedirectMove(master.Reference, item.Slots, item.Key.Peer.MemberRef, item.Key.IsOwner)
                    {
-                       Broken = BrokenOf(view, master),
+                       BrokenTransfers = BrokenTransfersOf(view, master),
                    },
                 .. closed.Build().Select(group => new CloseSlots(group.Key.Reference, group.Slots)),
             ],
@@ -80,7 +80,7 @@ public static class OpenSlots
                 {
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
-                    Broken = BrokenOf(view, source),
+                    BrokenTransfers = BrokenTransfersOf(view, source),
                     IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
                 });
             }
@@ -91,17 +91,17 @@ public static class OpenSlots
 
     /// <summary>Returns the interrupted moves to finish, with their slots grouped by source and target.</summary>
     public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view) =>
-        view.GetOrDerive(nameof(OpenSlots), GroupMoves);
+        view.GetOrCompute(nameof(OpenSlots), GroupMoves);
 
-    public static BrokenTransfers BrokenOf(ClusterView view, Member source) =>
-        view.Lasting.GetOrDerive($"broken transfers {source.Shard}", source: "", () => new BrokenTransfers());
+    public static InterruptedTransfers BrokenTransfersOf(ClusterView view, Member source) =>
+        view.Cache.GetOrCompute($"broken transfers {source.Shard}", source: "", () => new InterruptedTransfers());
 
     static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> GroupMoves(ClusterView view)
     {
         var moves = new SlotGroups<(Member Source, Member Target)>();
         foreach (var (slot, decision) in Decide(view))
         {
-            if (decision is { Owner: { } owner, Target: { } target, Redirected: [], Silent: null })
+            if (decision is { Owner: { } owner, Target: { } target, Redirected: [], Unresponsive: null })
             {
                 moves.Add((owner, target), slot);
             }
@@ -128,9 +128,9 @@ public static class OpenSlots
     static Decision Decide(ClusterView view, int slot, Member owner, List<Mark> marks)
     {
         var holders = KeyHolders.Of(view, slot);
-        if (holders.Silent is { } silent)
+        if (holders.Unresponsive is { } unresponsive)
         {
-            return new Decision(owner) { Silent = silent.ToString() };
+            return new Decision(owner) { Unresponsive = unresponsive.ToString() };
         }
 
         var others = holders.Members.Where(holder => holder != owner).ToList();
@@ -139,27 +139,27 @@ public static class OpenSlots
             return new Decision(owner)
             {
                 Conflict = string.Join(" and ", holders.Members),
-                Redirected = [.. others.SelectMany(holder => Mend(marks, holder, owner, isOwner: false))],
+                Redirected = [.. others.SelectMany(holder => FindNeededMark(marks, holder, owner, isOwner: false))],
             };
         }
 
         var migrating = marks.Find(mark => mark.IsMigrating && mark.Master == owner);
-        var target = others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindHiding(view, migrating);
+        var target = others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindTargetHidingKeys(view, migrating);
 
         // Only the owner's mark redirects clients to keys that an unresponsive server may hold. Without it, clients
         // would consider these keys missing and write new ones.
         if (migrating is not null && MayHoldKeys(view, migrating.Peer, target))
         {
-            return new Decision(owner) { Silent = $"server {migrating.Peer}" };
+            return new Decision(owner) { Unresponsive = $"server {migrating.Peer}" };
         }
 
         var masters = marks.Select(mark => mark.Master).Distinct().ToList();
-        var absent = view.GetOrDerive(nameof(FindAbsentMaster), FindAbsentMaster);
+        var absent = view.GetOrCompute(nameof(FindAbsentMaster), FindAbsentMaster);
         if (target is null)
         {
             // The owner's mark alone would send clients to a master that sends them back.
             var closed = masters.FindAll(master => absent is null || master == owner);
-            return new Decision(owner) { Closed = closed, Silent = closed.Count < masters.Count ? absent : null };
+            return new Decision(owner) { Closed = closed, Unresponsive = closed.Count < masters.Count ? absent : null };
         }
 
         // A master with contested slots may soon become a replica, which loses whatever moves to or from it.
@@ -170,19 +170,19 @@ public static class OpenSlots
 
         // Mark the target first: it rejects redirected clients until it has an IMPORTING mark, for any peer.
         var isImporting = marks.Exists(mark => mark.Master == target && !mark.IsMigrating);
-        var mended = Mend(marks, target, owner, isOwner: false).Concat(Mend(marks, owner, target, isOwner: true));
-        List<NeededMark> redirected = [.. isImporting ? mended.TakeLast(1) : mended.Take(1)];
+        var needed = FindNeededMark(marks, target, owner, isOwner: false).Concat(FindNeededMark(marks, owner, target, isOwner: true));
+        List<NeededMark> redirected = [.. isImporting ? needed.TakeLast(1) : needed.Take(1)];
         return new Decision(owner)
         {
             Target = target,
-            Silent = absent,
+            Unresponsive = absent,
             Redirected = redirected,
             Closed = redirected.Count > 0 ? [] : masters.FindAll(master => master != owner && master != target),
         };
     }
 
     /// <summary>Returns the mark that one side of a move needs; nothing if it already has that mark.</summary>
-    static IEnumerable<NeededMark> Mend(List<Mark> marks, Member master, Member peer, bool isOwner) =>
+    static IEnumerable<NeededMark> FindNeededMark(List<Mark> marks, Member master, Member peer, bool isOwner) =>
         marks.Exists(mark => mark.Master == master && mark.IsMigrating == isOwner && mark.Peer == peer.Id)
             ? []
             : [new NeededMark(master, peer, isOwner)];
@@ -205,7 +205,7 @@ public static class OpenSlots
         marks.Find(mark => !mark.IsMigrating && mark.Master.Id == migrating?.Peer)?.Master;
 
     /// <summary>Returns the move's target or its successor, if it has keys but hides those of unmarked slots.</summary>
-    static Member? FindHiding(ClusterView view, Mark? migrating) =>
+    static Member? FindTargetHidingKeys(ClusterView view, Mark? migrating) =>
         migrating is { Peer: var peer } && (view.Find(peer)?.Pod.Name ?? MissingServers.PodOf(view, peer)) is { } pod
             ? view.Masters.FirstOrDefault(master => master.Server is { HidesForeignKeys: true, HoldsKeys: true }
                 && master != migrating.Master
@@ -223,7 +223,7 @@ public static class OpenSlots
             return member.Server.Myself.MasterId is { } master && view.Find(master) is not { Server.IsMaster: true };
         }
 
-        var mayKeysSurvive = MissingServers.MayReturn(view, id) || MissingServers.IsFollowed(view, id);
+        var mayKeysSurvive = MissingServers.MayReturn(view, id) || MissingServers.HasReplica(view, id);
         return mayKeysSurvive && !IsReplaced(view, id, holder);
     }
 
@@ -232,11 +232,11 @@ public static class OpenSlots
     /// </summary>
     static bool IsReplaced(ClusterView view, NodeId id, Member? holder)
     {
-        var beliefs = view.Members.Select(member => member.Server.NodeTable.Find(id)).OfType<ClusterNode>().ToList();
+        var entries = view.Members.Select(member => member.Server.NodeTable.Find(id)).OfType<ClusterNode>().ToList();
         return MissingServers.PodOf(view, id) is { } pod && view.Masters.Any(master =>
             (!master.Server.Slots.IsEmpty || master == holder)
             && ClusterNames.IsPodOf(view.Observation.Key.Name, master.Shard, pod)
-            && beliefs.TrueForAll(node => node.Slots.IsEmpty && node.ConfigEpoch < master.Server.Myself.ConfigEpoch));
+            && entries.TrueForAll(node => node.Slots.IsEmpty && node.ConfigEpoch < master.Server.Myself.ConfigEpoch));
     }
 
     static Refusal Refuse(string holders, SlotSet slots) => new(
@@ -265,7 +265,7 @@ public static class OpenSlots
         public List<NeededMark> Redirected { get; init; } = [];
 
         /// <summary>The name of an unresponsive server that may hold keys of the slot.</summary>
-        public string? Silent { get; init; }
+        public string? Unresponsive { get; init; }
 
         /// <summary>
         /// The names of the masters that hold keys of the slot, if more than one besides the owner does.

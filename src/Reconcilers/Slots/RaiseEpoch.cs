@@ -15,7 +15,7 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
     /// How long the rivals' answers are valid. On Redis, a replica waits at least this long between its master's
     /// failure and its election.
     /// </summary>
-    static readonly TimeSpan AnswersLast = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan MaxReplyAge = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The servers that may have taken any of the slots since planning. Each is rechecked first.</summary>
     public IReadOnlyList<ServerReference> Rivals { get; init; } = [];
@@ -70,7 +70,7 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
     string? FindObstacle(ClusterNodesTable nodes, TimeSpan sinceRivalsWereAsked) =>
         nodes.Myself is not { } myself || myself.ConfigEpoch != Epoch || myself.Slots != Slots
             ? $"{Master} has another epoch, other slots or another role by now"
-        : Rivals.Count > 0 && sinceRivalsWereAsked > AnswersLast
+        : Rivals.Count > 0 && sinceRivalsWereAsked > MaxReplyAge
             ? $"the servers answered so slowly that a replica of {Master} may have been elected meanwhile"
         : null;
 }

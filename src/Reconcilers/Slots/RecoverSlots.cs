@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>Assigns slots that no master claims to a master.</summary>
-/// <param name="Mistaken">Those of the slots that this master wrongly attributes to another server.</param>
-public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet Mistaken) : IRepair
+/// <param name="Misattributed">Those of the slots that this master wrongly attributes to another server.</param>
+public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet Misattributed) : IRepair
 {
     /// <summary>Whether the keys of these slots are lost, so that the master serves them empty.</summary>
     public bool IsLoss { get; init; }
@@ -26,7 +26,7 @@ public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        List<RedisCommand> commands = Mistaken.IsEmpty ? [] : [ClusterCommands.DelSlotsRange(Mistaken)];
+        List<RedisCommand> commands = Misattributed.IsEmpty ? [] : [ClusterCommands.DelSlotsRange(Misattributed)];
         if (RaisesEpoch)
         {
             commands.Add(ClusterCommands.BumpEpoch);
@@ -48,7 +48,7 @@ public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet
 
     string? Precondition(ClusterNodesTable nodes) =>
         nodes.Myself is not { IsMaster: true } myself ? $"{Master} is no longer a master"
-        : nodes.CoveredSlots.Intersect(Slots) != Mistaken || myself.Slots.Overlaps(Slots)
+        : nodes.CoveredSlots.Intersect(Slots) != Misattributed || myself.Slots.Overlaps(Slots)
             ? $"{Master} has changed its view of who owns slots {Slots}"
         : null;
 }

@@ -45,7 +45,7 @@ public static class RecoverUnclaimedSlots
         // If a shard has no master left, its last one may have owned slots that no server remembers.
         var isLoss = SurvivingCopies.FindLostMembers(view).Any();
         var alive = SurvivingCopies.FindInShardsWithoutMaster(view);
-        foreach (var (master, slots) in Share(view, free))
+        foreach (var (master, slots) in Distribute(view, free))
         {
             var decision = alive is not null ? Decision.Wait($"their keys may be with {alive}")
                 : isLoss ? ServeEmpty(view, master)
@@ -94,13 +94,13 @@ public static class RecoverUnclaimedSlots
 
         return KeyHolders.Of(view, slots.First()) switch
         {
-            { Silent: { } silent } => Decision.Wait($"{silent} did not say whether it holds keys of them"),
+            { Unresponsive: { } unresponsive } => Decision.Wait($"{unresponsive} did not say whether it holds keys of them"),
             { Members: [var holder] } => new Decision { Master = holder },
             { Members: [_, ..] holders } => Decision.Refuse(
                 "SlotConflict",
                 $"are claimed by no master, and {string.Join(" and ", holders)} hold keys of them: "
                 + "decide whose keys are right and have that master claim the slots with CLUSTER ADDSLOTSRANGE"),
-            _ when gone is { } owner => FindHeir(view, owner) is { } heir ? ServeEmpty(view, heir) : null,
+            _ when gone is { } owner => FindSuccessor(view, owner) is { } successor ? ServeEmpty(view, successor) : null,
             _ when owners.Count == 0 => null,
             _ when FindMaster(view, owners) is { } master => new Decision { Master = master },
             _ => Decision.Wait("their owner is loading its data, or a replica is taking over from it"),
@@ -133,7 +133,7 @@ public static class RecoverUnclaimedSlots
     }
 
     /// <summary>Returns the master that has replaced the lost owner in its shard, if any.</summary>
-    static Member? FindHeir(ClusterView view, NodeId owner)
+    static Member? FindSuccessor(ClusterView view, NodeId owner)
     {
         var pod = ServerTrace.Of(view, owner)?.Pod ?? "";
         return view.Masters
@@ -158,7 +158,7 @@ public static class RecoverUnclaimedSlots
     }
 
     /// <summary>Divides slots among the masters of all shards: those with the fewest slots get the most.</summary>
-    static IEnumerable<(Member Master, SlotSet Slots)> Share(ClusterView view, SlotSet free)
+    static IEnumerable<(Member Master, SlotSet Slots)> Distribute(ClusterView view, SlotSet free)
     {
         var masters = Enumerable.Range(0, view.Spec.Shards)
             .Select(shard => view.MasterOf(shard)
@@ -200,8 +200,8 @@ public static class RecoverUnclaimedSlots
                let isLoss = item.Decision.IsLoss
                where master is not null && (isLoss || !LostMaster.IsEmptied(view, master))
                orderby isLoss
-               let mistaken = master.Server.NodeTable.CoveredSlots.Intersect(item.Slots)
-               select new RecoverSlots(master.Reference, item.Slots, mistaken)
+               let misattributed = master.Server.NodeTable.CoveredSlots.Intersect(item.Slots)
+               select new RecoverSlots(master.Reference, item.Slots, misattributed)
                {
                    IsLoss = isLoss,
                    RaisesEpoch = isLoss && master.Server.Slots.IsEmpty,
@@ -219,11 +219,11 @@ public static class RecoverUnclaimedSlots
                let refusal = item.Decision.Refusal
                where refusal is not null
                orderby refusal.Reason == "SlotConflict"
-               let offer = Offer(view, refusal, item.Slots)
-               select refusal with { Message = $"slots {item.Slots} {refusal.Message}{offer}" },
+               let advice = RestoreAdvice(view, refusal, item.Slots)
+               select refusal with { Message = $"slots {item.Slots} {refusal.Message}{advice}" },
         ]);
 
-    static string Offer(ClusterView view, Refusal refusal, SlotSet slots) =>
+    static string RestoreAdvice(ClusterView view, Refusal refusal, SlotSet slots) =>
         refusal.Reason != "SlotsLost" ? ""
         : $". To refill them from a backup{(view.Spec.Backup is null ? ", set spec.backup.store and" : ",")} then run "
             + RestoreCommands.AfterLoss(view.Observation.Key, slots);

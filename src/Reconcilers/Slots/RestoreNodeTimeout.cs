@@ -7,16 +7,16 @@ namespace Slotwise.Reconcilers.Slots;
 /// <summary>Restores cluster-node-timeout on all servers after the move of a large key was interrupted.</summary>
 /// <param name="Set">The StatefulSet whose annotation has the original value.</param>
 /// <param name="Responsive">The responsive servers.</param>
-/// <param name="AreAll">
+/// <param name="AreAllResponsive">
 /// Whether all servers are responsive. Until then the annotation stays, as the others still have the raised value.
 /// </param>
 public sealed record RestoreNodeTimeout(
     ObjectReference Set,
     IReadOnlyList<ServerReference> Responsive,
-    bool AreAll) : IRepair
+    bool AreAllResponsive) : IRepair
 {
     /// <summary>The time allowed for moving a large key: four times the longest stall that a key may cause.</summary>
-    static readonly TimeSpan MovesWithin = SlotMove.LongestStall * 4;
+    static readonly TimeSpan MoveTimeout = SlotMove.StallLimit * 4;
 
     /// <summary>Empty, so that no other step on a server can block this one.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
@@ -45,7 +45,7 @@ public sealed record RestoreNodeTimeout(
         CancellationToken cancellationToken)
     {
         var timeouts = new NodeTimeouts(context, Set);
-        if (AreAll)
+        if (AreAllResponsive)
         {
             var refusal = await timeouts.RestoreAsync(Responsive, value, cancellationToken);
             var done = $"cluster-node-timeout is {value.TotalMilliseconds} again on all servers";
@@ -56,7 +56,7 @@ public sealed record RestoreNodeTimeout(
 
         // Unresponsive servers may still be moving the key, even if the operator that started the move is gone. With
         // the old timeout, the others would mark them as failed.
-        if (context.Time.GetUtcNow() - raisedAt < MovesWithin)
+        if (context.Time.GetUtcNow() - raisedAt < MoveTimeout)
         {
             return StepOutcome.Skipped("the large key may still be moving");
         }

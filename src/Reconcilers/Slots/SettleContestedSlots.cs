@@ -15,7 +15,7 @@ public static class SettleContestedSlots
 
     public static RuleResult Plan(ClusterView view)
     {
-        var givenUp = new SlotGroups<Member>();
+        var released = new SlotGroups<Member>();
         var conflicts = new SlotGroups<string>();
         var waits = new SlotGroups<(string Reason, string Message)>();
         foreach (var dispute in FindDisputes(view))
@@ -23,9 +23,9 @@ public static class SettleContestedSlots
             var claimants = dispute.Claimants;
             foreach (var (slot, holders) in dispute.Slots)
             {
-                if (holders.Silent is { } silent)
+                if (holders.Unresponsive is { } unresponsive)
                 {
-                    waits.Add(("Asking", $"{silent} did not say whether it holds keys of them"), slot);
+                    waits.Add(("Asking", $"{unresponsive} did not say whether it holds keys of them"), slot);
                 }
                 else if (dispute.IsFailover)
                 {
@@ -45,14 +45,14 @@ public static class SettleContestedSlots
                 {
                     foreach (var loser in claimants.Where(claimant => claimant != winner))
                     {
-                        givenUp.Add(loser, slot);
+                        released.Add(loser, slot);
                     }
                 }
             }
         }
 
         return new RuleResult(
-            [.. givenUp.Build().Select(group => new GiveUpSlots(group.Key.Reference, group.Slots))],
+            [.. released.Build().Select(group => new ReleaseSlots(group.Key.Reference, group.Slots))],
             [
                 .. from item in waits.Build()
                    let message = $"several masters claim slots {item.Slots}: {item.Key.Message}"
@@ -113,7 +113,7 @@ public static class SettleContestedSlots
 }
 
 /// <summary>Makes a master release slots that another master claims too. It must hold no keys in them.</summary>
-public sealed record GiveUpSlots(ServerReference Server, SlotSet Slots) : IRepair
+public sealed record ReleaseSlots(ServerReference Server, SlotSet Slots) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Server];
 

@@ -25,14 +25,14 @@ public static class SettleEpochs
             return RaiseAboveAll(view, absent, successor);
         }
 
-        var mistakes = view.IsFormed ? [] : FindMistakes(view);
+        var staleEntries = view.IsFormed ? [] : FindStaleEntries(view);
         var byEpoch = view.Masters.ToLookup(master => master.Server.Myself.ConfigEpoch);
-        var master = candidates.FirstOrDefault(master => IsDisbelieved(mistakes, master)
-            || MustGiveWay(byEpoch, master)
+        var master = candidates.FirstOrDefault(master => IsClaimRejected(staleEntries, master)
+            || MustBreakEpochTie(byEpoch, master)
             || HasIgnoredReplica(view, master)
-            || HasFallenBack(view, master));
+            || HasEpochRegressed(view, master));
         return master is null ? RuleResult.Nothing
-            : IsDisbelieved(mistakes.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
+            : IsClaimRejected(staleEntries.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
             : Raise(view, master);
     }
 
@@ -43,7 +43,7 @@ public static class SettleEpochs
     /// received.
     /// </summary>
     public static Wait? FindUnsettled(ClusterView view, Member source) =>
-        view.GetOrDerive($"{nameof(FindUnsettled)} {source}", view => WaitForRival(view, source));
+        view.GetOrCompute($"{nameof(FindUnsettled)} {source}", view => WaitForRival(view, source));
 
     static Wait? WaitForRival(ClusterView view, Member source)
     {
@@ -129,7 +129,7 @@ public static class SettleEpochs
     /// <summary>
     /// Whether some server attributes this master's slots to another, whose epoch is too high for gossip to fix that.
     /// </summary>
-    static bool IsDisbelieved(List<ClusterNode> mistakes, Member master) => mistakes.Exists(node =>
+    static bool IsClaimRejected(List<ClusterNode> staleEntries, Member master) => staleEntries.Exists(node =>
         node.Id != master.Id
         && node.ConfigEpoch >= master.Server.Myself.ConfigEpoch
         && node.Slots.Overlaps(master.Server.Slots));
@@ -151,9 +151,9 @@ public static class SettleEpochs
     /// Returns the CLUSTER NODES entries that list slots which the server itself does not claim. They are collected
     /// once, because comparing every master with every table would take cubic time.
     /// </summary>
-    static List<ClusterNode> FindMistakes(ClusterView view)
+    static List<ClusterNode> FindStaleEntries(ClusterView view)
     {
-        var mistakes = new List<ClusterNode>();
+        var staleEntries = new List<ClusterNode>();
         foreach (var witness in view.Members)
         {
             // While a server imports a slot, it ignores gossip about that slot.
@@ -161,17 +161,17 @@ public static class SettleEpochs
             foreach (var node in witness.Server.NodeTable.Nodes)
             {
                 // An unresponsive server may really own the slots that are attributed to it.
-                var isMistake = view.Find(node.Id) is { } member
+                var isStale = view.Find(node.Id) is { } member
                     ? !node.Slots.IsSubsetOf(member.Server.Slots)
                     : !node.Slots.IsEmpty && view.Unreachable.Count == 0;
-                if (isMistake)
+                if (isStale)
                 {
-                    mistakes.Add(node with { Slots = node.Slots.Except(open) });
+                    staleEntries.Add(node with { Slots = node.Slots.Except(open) });
                 }
             }
         }
 
-        return mistakes;
+        return staleEntries;
     }
 
     /// <summary>
@@ -191,7 +191,7 @@ public static class SettleEpochs
     /// Whether a voter lists the master with a higher epoch than it has, and so denies its replicas every vote. A
     /// master adopts an old epoch from its predecessor, if that returns as its replica before learning the new one.
     /// </summary>
-    static bool HasFallenBack(ClusterView view, Member master)
+    static bool HasEpochRegressed(ClusterView view, Member master)
     {
         var (own, highest) = (master.Server.Myself.ConfigEpoch, master.Server.Cluster.CurrentEpoch);
         return view.IsFormed
@@ -201,7 +201,7 @@ public static class SettleEpochs
     }
 
     /// <summary>Whether another master has the same epoch, and Redis should have raised this master's by now.</summary>
-    static bool MustGiveWay(ILookup<long, Member> mastersByEpoch, Member master) =>
+    static bool MustBreakEpochTie(ILookup<long, Member> mastersByEpoch, Member master) =>
         mastersByEpoch[master.Server.Myself.ConfigEpoch].Any(other => master.Id < other.Id
             && other.Server is { Slots.IsEmpty: false }
             && other.Server.Info.Uptime > SettledWithin)

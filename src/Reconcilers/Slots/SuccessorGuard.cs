@@ -15,10 +15,10 @@ sealed class SuccessorGuard
     /// </summary>
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>How long the master must be unresponsive before the pause, which also blocks replication.</summary>
-    static readonly TimeSpan LeastSilence = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan MinUnresponsive = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The write pause, renewed by every check. It is left to expire, as UNPAUSE would lift others' too.
@@ -50,7 +50,7 @@ sealed class SuccessorGuard
     /// <summary>
     /// Pauses the replica's writes if it has lost its master, and keys of open slots have already moved.
     /// </summary>
-    public async Task LookAsync()
+    public async Task CheckAsync()
     {
         try
         {
@@ -80,13 +80,13 @@ sealed class SuccessorGuard
 
     async Task RunAsync()
     {
-        for (var looked = Context.Time.GetTimestamp(); !_isStopped;)
+        for (var checkedAt = Context.Time.GetTimestamp(); !_isStopped;)
         {
             await Task.Delay(Tick, Context.Time);
-            if (Context.Time.GetElapsedTime(looked) >= LooksEvery)
+            if (Context.Time.GetElapsedTime(checkedAt) >= CheckInterval)
             {
-                await LookAsync();
-                looked = Context.Time.GetTimestamp();
+                await CheckAsync();
+                checkedAt = Context.Time.GetTimestamp();
             }
 
             await MarkIfPromotedAsync(_marks);
@@ -102,7 +102,7 @@ sealed class SuccessorGuard
             {
                 Stop();
                 var owned = marks.Select(mark => mark with { Slots = mark.Slots.Intersect(myself.Slots) });
-                await Task.WhenAll(owned.Select(mark => MarkRetry.RunAsync(() => TryMarkAsync(mark), Context.Time)));
+                await Task.WhenAll(owned.Select(mark => SetSlotRetry.RunAsync(() => TryMarkAsync(mark), Context.Time)));
             }
         }
         catch (RedisException)
@@ -135,26 +135,26 @@ sealed class SuccessorGuard
         var replies = await SendAsync(command);
         if (replies is [{ ErrorCode: "NOPERM" }])
         {
-            await GuardRights.GrantAsync(SendAsync);
+            await GuardPermissions.GrantAsync(SendAsync);
             replies = await SendAsync(command);
         }
 
         return replies is not null;
 
         async Task<IReadOnlyList<RespValue>?> SendAsync(RedisCommand one) =>
-            (await Context.ExecuteAsync(Successor.Server, [Info], WhyNotHold, [one], default)).Replies;
+            (await Context.ExecuteAsync(Successor.Server, [Info], WhyNotPause, [one], default)).Replies;
     }
 
-    string? WhyNotHold(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
+    string? WhyNotPause(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
     {
         var info = Info.Read(answers[0]);
-        var isSilent = info.MasterSilentFor >= LeastSilence
+        var isUnresponsive = info.TimeSinceMasterIo >= MinUnresponsive
             && nodes.Find(Successor.Source) is { PingSentMs: > 0 } source
-            && info.ClockMilliseconds - source.PingSentMs >= LeastSilence.TotalMilliseconds;
+            && info.ClockMilliseconds - source.PingSentMs >= MinUnresponsive.TotalMilliseconds;
         return nodes.Myself is not { Migrating: [] } myself ? "the server knows the open slots"
             : myself.IsMaster ? null
             : myself.MasterId != Successor.Source ? "the replica follows another master"
-            : info.IsMasterSyncInProgress || (info.IsMasterLinkUp && !isSilent) ? "the replica hears from its master"
+            : info.IsMasterSyncInProgress || (info.IsMasterLinkUp && !isUnresponsive) ? "the replica hears from its master"
             : null;
     }
 
@@ -162,9 +162,9 @@ sealed class SuccessorGuard
     {
         var (server, _, moves, broken, context) = Successor;
         var marks = await Task.WhenAll(moves.Select(async move =>
-            new RedirectMove(server, await move.FindBegunAsync(broken, context), move.Target, IsOwner: true)
+            new RedirectMove(server, await move.FindStartedSlotsAsync(broken, context), move.Target, IsOwner: true)
             {
-                Broken = broken,
+                BrokenTransfers = broken,
             }));
         _marks = Array.FindAll(marks, mark => !mark.Slots.IsEmpty);
     }
@@ -175,5 +175,5 @@ sealed record Successor(
     ServerReference Server,
     NodeId Source,
     IReadOnlyList<OpenMove> Moves,
-    BrokenTransfers Broken,
+    InterruptedTransfers Broken,
     StepContext Context);

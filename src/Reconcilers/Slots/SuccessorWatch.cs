@@ -24,21 +24,21 @@ public sealed class SuccessorWatch : IClusterWatcher
         var guards = running.FindAll(guard => !guard.Loop.IsCompleted
             && view.Unreachable.Contains(guard.Successor.Server.Pod)
             && moves.Exists(move => move.Source == guard.Successor.Source));
-        List<Task> looks = [];
+        List<Task> checks = [];
         foreach (var successor in FindSuccessors(view, moves, context))
         {
             var guard = running.Find(one => one.Successor.Server == successor.Server && !one.Loop.IsCompleted)
                 ?? new SuccessorGuard(successor);
             guard.Successor = successor;
             guards.Add(guard);
-            looks.Add(view.Find(successor.Source) is null ? guard.LookAsync() : Task.CompletedTask);
+            checks.Add(view.Find(successor.Source) is null ? guard.CheckAsync() : Task.CompletedTask);
         }
 
         Replace(view.Observation.Key, new(moves, guards));
         running.Except(guards).ToList().ForEach(guard => guard.Stop());
 
         // A faulted guard loop fails this reconcile.
-        await Task.WhenAll(looks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
+        await Task.WhenAll(checks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
     }
 
     public void Forget(NamespacedName key) => Replace(key, Watched.Nothing).Guards.ForEach(guard => guard.Stop());
@@ -47,7 +47,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         from leaving in moves.GroupBy(move => move.Source)
         from replica in view.Members
         where replica.Server.Myself.MasterId == leaving.Key
-        select new Successor(replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenOf(view, replica), context);
+        select new Successor(replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenTransfersOf(view, replica), context);
 
     /// <returns>The cluster's previous moves and guards.</returns>
     Watched Replace(NamespacedName key, Watched watched)

@@ -7,24 +7,24 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
     public V1PersistentVolumeClaim? Claim { get; init; }
 
     /// <summary>The latest query result; null if no pod runs, or until the first query has completed.</summary>
-    public ArchiverAnswer? Answer { get; init; }
+    public ArchiverReply? Reply { get; init; }
 
     /// <summary>Whether the PVC is ReadWriteOncePod, so no Job could mount it beside an archiver.</summary>
-    public bool IsStoreForOnePod => Claim?.Spec?.AccessModes is ["ReadWriteOncePod"];
+    public bool IsReadWriteOncePod => Claim?.Spec?.AccessModes is ["ReadWriteOncePod"];
 
     /// <summary>The pod to query: the newest running one, as only it uses the spec's current store.</summary>
-    public V1Pod? Speaker => Pods
+    public V1Pod? ReportingPod => Pods
         .Where(pod => pod.Status?.PodIP is not null && ContainerOf(pod)?.State?.Running is not null)
         .MaxBy(pod => (pod.Metadata.DeletionTimestamp is null, pod.Metadata.CreationTimestamp));
 
     /// <summary>Why an archiver pod is not running; null if Kubernetes reports no cause.</summary>
-    public string? Trouble =>
+    public string? Problem =>
         Pods.Where(pod => pod is { Metadata.DeletionTimestamp: null, Status.Phase: not "Failed" })
-            .Select(TroubleOf)
-            .FirstOrDefault(trouble => trouble is not null)
+            .Select(ProblemOf)
+            .FirstOrDefault(problem => problem is not null)
         ?? Deployment?.Status?.Conditions?.FirstOrDefault(one => one.Type == "ReplicaFailure")?.Message;
 
-    static string? TroubleOf(V1Pod pod)
+    static string? ProblemOf(V1Pod pod)
     {
         var container = ContainerOf(pod);
         return (container?.State?.Terminated ?? container?.LastState?.Terminated) switch
@@ -33,8 +33,8 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
             { Reason: "OOMKilled" } => "it ran out of memory: raise spec.backup.job.resources.limits.memory",
             { Message: { } log } when log.Contains($"'{ArchiverObjects.Command}'", StringComparison.Ordinal) =>
                 "its image is too old for spec.backup.continuous: remove spec.backup.job.image, or name a newer one",
-            { } end => $"it terminated with exit code {end.ExitCode} {end.Message?.Trim().Split('\n')[^1]}".Trim(),
-            null => FollowerObservation.TroubleOf(pod),
+            { } exit => $"it terminated with exit code {exit.ExitCode} {exit.Message?.Trim().Split('\n')[^1]}".Trim(),
+            null => FollowerObservation.ProblemOf(pod),
         };
     }
 
@@ -43,7 +43,7 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
 }
 
 /// <summary>The result of querying an archiver. The report is null if no valid one was received.</summary>
-public sealed record ArchiverAnswer(ArchiveReport? Report)
+public sealed record ArchiverReply(ArchiveReport? Report)
 {
     /// <summary>The age of the newest archived second of writes, by the archiver's clock.</summary>
     public TimeSpan? Lag => Report?.At - Report?.History.ArchivedUntil;

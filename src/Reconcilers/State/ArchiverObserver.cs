@@ -6,82 +6,82 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed class ArchiverObserver(ClusterCaches caches, IRedisServers redis, TimeProvider time)
 {
-    public const string Question = "REPORT";
+    public const string ReportCommand = "REPORT";
 
-    public static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(3);
 
-    static readonly TimeSpan AsksEvery = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan QueryInterval = TimeSpan.FromSeconds(1);
 
-    readonly Lock _gate = new();
-    readonly SortedDictionary<NamespacedName, Asking> _askings = [];
+    readonly Lock _lock = new();
+    readonly SortedDictionary<NamespacedName, ReportQuery> _queries = [];
 
     /// <summary>How long a reconcile waits for the archiver's reply.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMilliseconds(50);
+    public TimeSpan MaxWait { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Returns null without <c>spec.backup.continuous</c>, or until the caches have synced.</summary>
     public async Task<ArchiverObservation?> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var key = NamespacedName.Of(cluster);
         var seen = cluster.Spec.IsArchived ? caches.Archivers(cluster) : null;
-        if (seen?.Speaker is not { } pod)
+        if (seen?.ReportingPod is not { } pod)
         {
             Forget(key);
             return seen;
         }
 
-        var asking = Find(key);
-        if (asking is null || (asking.Answer.IsCompleted && time.GetElapsedTime(asking.Since) >= AsksEvery))
+        var query = Find(key);
+        if (query is null || (query.Reply.IsCompleted && time.GetElapsedTime(query.Since) >= QueryInterval))
         {
-            var earlier = asking is null ? null : await asking.Answer;
-            asking = new Asking(AskAsync(pod, cluster.Metadata.Uid!), time.GetTimestamp(), earlier);
-            lock (_gate)
+            var earlier = query is null ? null : await query.Reply;
+            query = new ReportQuery(QueryAsync(pod, cluster.Metadata.Uid!), time.GetTimestamp(), earlier);
+            lock (_lock)
             {
-                _askings[key] = asking;
+                _queries[key] = query;
             }
 
-            await Task.WhenAny(asking.Answer, Delays.WaitAsync(Patience, time, cancellationToken));
+            await Task.WhenAny(query.Reply, Delays.WaitAsync(MaxWait, time, cancellationToken));
         }
 
-        return seen with { Answer = asking.Answer.IsCompleted ? await asking.Answer : asking.Earlier };
+        return seen with { Reply = query.Reply.IsCompleted ? await query.Reply : query.Earlier };
     }
 
     public void Forget(NamespacedName cluster)
     {
-        lock (_gate)
+        lock (_lock)
         {
-            _askings.Remove(cluster);
+            _queries.Remove(cluster);
         }
     }
 
     /// <summary>Returns the cluster's last query; null if that query threw, so that it is repeated.</summary>
-    Asking? Find(NamespacedName cluster)
+    ReportQuery? Find(NamespacedName cluster)
     {
-        lock (_gate)
+        lock (_lock)
         {
-            var asking = _askings.GetValueOrDefault(cluster);
-            return asking?.Answer is { IsFaulted: true } or { IsCanceled: true } ? null : asking;
+            var query = _queries.GetValueOrDefault(cluster);
+            return query?.Reply is { IsFaulted: true } or { IsCanceled: true } ? null : query;
         }
     }
 
-    async Task<ArchiverAnswer> AskAsync(V1Pod pod, string uid)
+    async Task<ArchiverReply> QueryAsync(V1Pod pod, string uid)
     {
         try
         {
             var archiver = redis.Get(new(pod.Status!.PodIP!, ClusterPorts.ArchiveReport), pod.Metadata.Uid!, null);
-            var replies = await archiver.ExecuteAsync([new(Question, uid)], AnswersWithin, CancellationToken.None);
+            var replies = await archiver.ExecuteAsync([new(ReportCommand, uid)], ReplyTimeout, CancellationToken.None);
             var report = ArchiveReport.Parse(replies[0].ThrowIfError().Bytes);
-            return new ArchiverAnswer(IsWhole(report?.History) ? report : null);
+            return new ArchiverReply(IsComplete(report?.History) ? report : null);
         }
         catch (RedisException)
         {
-            return new ArchiverAnswer(Report: null);
+            return new ArchiverReply(Report: null);
         }
     }
 
     /// <summary>Validates a reported history for nulls, as the archiver pod may run any image.</summary>
-    static bool IsWhole(HistoryOutline? history) => history is { Ranges: { } ranges, Flushes: { } flushes }
+    static bool IsComplete(HistorySummary? history) => history is { Ranges: { } ranges, Flushes: { } flushes }
         && ranges.All(range => range is not null)
         && flushes.All(flush => flush is not null);
 
-    sealed record Asking(Task<ArchiverAnswer> Answer, long Since, ArchiverAnswer? Earlier);
+    sealed record ReportQuery(Task<ArchiverReply> Reply, long Since, ArchiverReply? Earlier);
 }

@@ -4,12 +4,12 @@ namespace Slotwise.Reconcilers.State;
 /// The number of shards that autoscaling has chosen. It is stored in an annotation on the ConfigMap, as the operator
 /// never writes the spec. All rules see this number in place of <c>spec.shards</c>.
 /// </summary>
-/// <param name="Asked">The last value of <c>spec.shards</c> while autoscaling was on.</param>
+/// <param name="SpecShards">The last value of <c>spec.shards</c> while autoscaling was on.</param>
 /// <param name="RetryAfter">Seconds until a scale-out is retried after its pods did not start; otherwise null.</param>
-public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, int? RetryAfter = null)
+public sealed record AutoscaledShards(int Shards, int SpecShards, DateTimeOffset At, int? RetryAfter = null)
 {
     public static readonly Annotation<AutoscaledShards> Annotation =
-        new("slotwise.dev/autoscaled", Carrier.ConfigMap, Lasts.WhileNeeded, Codecs.Of(Parse));
+        new("slotwise.dev/autoscaled", StoredOn.ConfigMap, Lasts.WhileNeeded, Codecs.Of(Parse));
 
     public static AutoscaledShards? Read(RedisCluster cluster, ClusterObjects objects) =>
         objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == ClusterNames.ConfigMap(cluster.Metadata.Name!))
@@ -22,9 +22,9 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
         text.Split(' ') is [var chosen, var given, var time, .. var rest]
         && int.TryParse(chosen, CultureInfo.InvariantCulture, out var shards)
         && shards is >= 1 and <= RedisClusterSpec.MaxShards
-        && int.TryParse(given, CultureInfo.InvariantCulture, out var asked)
+        && int.TryParse(given, CultureInfo.InvariantCulture, out var specShards)
         && DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, out var at)
-            ? new(shards, asked, at, int.TryParse(rest.FirstOrDefault(), out var seconds) ? seconds : null)
+            ? new(shards, specShards, at, int.TryParse(rest.FirstOrDefault(), out var seconds) ? seconds : null)
             : null;
 
     /// <summary>
@@ -35,7 +35,7 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     {
         var (spec, stored) = (cluster.Spec, Read(cluster, objects));
         var shards = spec.Autoscaling is not null ? stored?.Shards ?? CountPresent(cluster, objects)
-            : stored?.Asked == spec.Shards ? Math.Max(stored.Shards, spec.Shards)
+            : stored?.SpecShards == spec.Shards ? Math.Max(stored.Shards, spec.Shards)
             : spec.Shards;
         if (spec.Autoscaling is { } range && range.MinShards <= range.MaxShards)
         {
@@ -46,7 +46,7 @@ public sealed record AutoscaledShards(int Shards, int Asked, DateTimeOffset At, 
     }
 
     public override string ToString() =>
-        $"{Shards} {Asked} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'} {RetryAfter}".TrimEnd();
+        $"{Shards} {SpecShards} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'} {RetryAfter}".TrimEnd();
 
     static bool Belongs(IKubernetesObject obj, RedisCluster cluster) =>
         obj.Metadata.IsControlledBy(cluster.Metadata.Uid) || obj.Metadata.IsOrphanOf(cluster.Metadata.Name!);

@@ -12,7 +12,7 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
     const string DirectivePrefix = "spec.config.";
 
     public static readonly Annotation<CanaryAnnotation> Annotation =
-        new("slotwise.dev/trials", Carrier.ConfigMap, Lasts.WhileNeeded, new(Parse, annotation => annotation.Text));
+        new("slotwise.dev/trials", StoredOn.ConfigMap, Lasts.WhileNeeded, new(Parse, annotation => annotation.Text));
 
     /// <summary>The canary test that is running; null if none is.</summary>
     public CanaryTest? Running => Tests.FirstOrDefault(test => test.Run is not null);
@@ -29,7 +29,7 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
 
     public static string FieldOf(string directive) => DirectivePrefix + directive;
 
-    public static CanaryAnnotation Of(ClusterView view) => view.GetOrDerive(nameof(CanaryAnnotation), view => Of(view.ConfigMap));
+    public static CanaryAnnotation Of(ClusterView view) => view.GetOrCompute(nameof(CanaryAnnotation), view => Of(view.ConfigMap));
 
     /// <summary>Reads the annotation of a ConfigMap; empty if it is missing or invalid.</summary>
     public static CanaryAnnotation Of(V1ConfigMap? map) => Annotation.Read(map) ?? new([]);
@@ -61,37 +61,37 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
 /// <param name="PassedOn">The server versions on which the value has passed the test.</param>
 /// <param name="Run">The canary server that is testing the value now; null if there is none.</param>
 /// <param name="Failure">Why no other server gets the value; null if the test has not failed.</param>
-/// <param name="UntakenSince">Since when attempts to apply the value to a canary have had no effect.</param>
+/// <param name="UnappliedSince">Since when attempts to apply the value to a canary have had no effect.</param>
 public sealed record CanaryTest(
     string Field,
     string Fingerprint,
     IReadOnlyList<string> PassedOn,
     CanaryTestRun? Run = null,
     CanaryTestFailure? Failure = null,
-    [property: JsonPropertyName("untakenSince")] DateTimeOffset? UntakenSince = null);
+    [property: JsonPropertyName("untakenSince")] DateTimeOffset? UnappliedSince = null);
 
 /// <summary>The canary server that tests a value, with its state from before it got the value.</summary>
-/// <param name="Process">The server's run_id, which every restart changes.</param>
+/// <param name="RunId">The server's run_id, which every restart changes.</param>
 /// <param name="Restarts">The restart count of the server's container.</param>
 /// <param name="WasInSync">Whether the server was an in-sync replica.</param>
 /// <param name="Since">When the test began.</param>
 /// <param name="NodeReadySince">Since when the pod's node had been Ready.</param>
-/// <param name="WatchedFrom">
+/// <param name="HealthyFromUptime">
 /// The server's uptime, in seconds, since which it has been healthy with the value; null while it is not. Uptime is
 /// used because the operator's clock may jump, and the next operator has another clock.
 /// </param>
-/// <param name="IsUnanswered">Whether the server became unresponsive before it was seen with the value.</param>
+/// <param name="IsUnresponsive">Whether the server became unresponsive before it was seen with the value.</param>
 /// <param name="Lapses">How often the server has become unhealthy since it was seen with the value.</param>
 public sealed record CanaryTestRun(
     string Pod,
     string PodUid,
-    [property: JsonPropertyName("process")] string Process,
+    [property: JsonPropertyName("process")] string RunId,
     int Restarts,
     bool WasInSync,
     DateTimeOffset Since,
     [property: JsonPropertyName("hostReadySince")] DateTimeOffset? NodeReadySince = null,
-    [property: JsonPropertyName("watchedFrom")] long? WatchedFrom = null,
-    [property: JsonPropertyName("isUnanswered")] bool IsUnanswered = false,
+    [property: JsonPropertyName("watchedFrom")] long? HealthyFromUptime = null,
+    [property: JsonPropertyName("isUnanswered")] bool IsUnresponsive = false,
     int Lapses = 0);
 
 /// <summary>A failed canary test: the value harmed the server, or the server rejected the value.</summary>
@@ -105,7 +105,7 @@ public sealed record CanaryTestFailure(string Reason, string Message, string? Re
     /// Whether the failure still applies. A harmful value is never retried. A rejection costs nothing, so the value is
     /// retried after any spec change, or when the pod is gone, as its replacement may run a version that accepts it.
     /// </summary>
-    public bool Stands(ClusterObservation observation) => RefusedBy is null
+    public bool StillApplies(ClusterObservation observation) => RefusedBy is null
         || (Generation == observation.Cluster.Metadata.Generation && observation.Pods.Any(pod => pod.Uid == RefusedBy));
 }
 

@@ -30,7 +30,7 @@ public sealed record ClusterCaches
     /// <summary>
     /// Returns the Secrets that a spec references and that have synced; null for one that does not exist.
     /// </summary>
-    public required Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> NamedSecrets { get; init; }
+    public required Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> ReferencedSecrets { get; init; }
 
     public required INamedObjects<V1Certificate> Certificates { get; init; }
 
@@ -45,7 +45,7 @@ public sealed record ClusterCaches
     /// <summary>Returns the objects of a cluster's archiver; null until their caches have synced.</summary>
     public Func<RedisCluster, ArchiverObservation?> Archivers { get; init; } = _ => null;
 
-    public EndedPods EndedPods { get; init; } = new();
+    public TerminatedPods TerminatedPods { get; init; } = new();
 
     /// <summary>The cluster that an object names in its label; null if it names none.</summary>
     public static NamespacedName? OwnerOf(IKubernetesObject obj) =>
@@ -54,7 +54,7 @@ public sealed record ClusterCaches
             : null;
 
     /// <summary>Returns the names of the password and TLS Secrets that a cluster's spec references.</summary>
-    public static IEnumerable<NamespacedName> SecretsNamedBy(RedisCluster cluster)
+    public static IEnumerable<NamespacedName> SecretsReferencedBy(RedisCluster cluster)
     {
         var references = cluster.Spec.Users.SelectMany(user => user.PasswordSecrets)
             .Concat(cluster.Spec.Auth is { Enabled: true, PasswordSecret: { } password } ? [password] : []);
@@ -99,9 +99,9 @@ public sealed record ClusterCaches
                     : null;
         };
 
-    /// <summary>Builds the <see cref="NamedSecrets"/> function from a cache of untrimmed Secrets.</summary>
+    /// <summary>Builds the <see cref="ReferencedSecrets"/> function from a cache of untrimmed Secrets.</summary>
     public static Func<RedisCluster, IReadOnlyDictionary<string, V1Secret?>> SecretsIn(INamedObjects<V1Secret> cache) =>
-        cluster => ClusterObserver.ReadNamed(cache, SecretsNamedBy(cluster));
+        cluster => ClusterObserver.ReadNamed(cache, SecretsReferencedBy(cluster));
 
     /// <summary>The cluster of the pod with this uid; null if there is no such pod.</summary>
     public NamespacedName? FindClusterOf(string podUid) =>

@@ -27,7 +27,7 @@ public sealed class ClusterInformers
 
         Action<RedisCluster?, RedisCluster?>? followNames =
             (old, current) => ClusterChanged?.Invoke(NamespacedName.Of((current ?? old)!));
-        var secrets = AddNamed(NamedSecretValues.InformersOf, NamedSecretValues.OptionsOf);
+        var secrets = AddNamed(ReferencedSecretCache.InformersOf, ReferencedSecretCache.OptionsOf);
         var certificates = AddNamed<V1Certificate>(ClusterCaches.CertificatesOf);
         var gateways = AddNamed<V1Deployment>(ClusterCaches.GatewaysOf);
         var gatewayPods = AddNamed<V1Pod>(
@@ -58,25 +58,25 @@ public sealed class ClusterInformers
                 LabelSelector = $"{RedisClusterLabels.Archiver}={cluster.Name}",
                 Transform = Trim,
             });
-        var endedPods = new EndedPods();
+        var terminatedPods = new TerminatedPods();
         Caches = new ClusterCaches
         {
             Clusters = Add<RedisCluster>(
                 labelSelector: null,
                 transform: null,
-                (controller, informer) => controller.Watch(informer, IsUrgent, IsReport),
+                (controller, informer) => controller.Watch(informer, IsUrgent, IsStatusOnly),
                 followNames),
-            EndedPods = endedPods,
-            Pods = AddOwned<V1Pod>(Trim, onChange: endedPods.OnPodChanged),
+            TerminatedPods = terminatedPods,
+            Pods = AddOwned<V1Pod>(Trim, onChange: terminatedPods.OnPodChanged),
             Services = AddOwned<V1Service>(),
             ConfigMaps = AddOwned<V1ConfigMap>(),
             Secrets = AddOwned<V1Secret>(),
             NetworkPolicies = AddOwned<V1NetworkPolicy>(),
-            DisruptionBudgets = AddOwned<V1PodDisruptionBudget>(isReport: IsReport),
-            StatefulSets = AddOwned<V1StatefulSet>(Trim, IsReport),
+            DisruptionBudgets = AddOwned<V1PodDisruptionBudget>(isStatusOnly: IsStatusOnly),
+            StatefulSets = AddOwned<V1StatefulSet>(Trim, IsStatusOnly),
             Claims = AddOwned<V1PersistentVolumeClaim>(),
             Nodes = nodes,
-            NamedSecrets = cluster => NamedSecretValues.Read(secrets, cluster),
+            ReferencedSecrets = cluster => ReferencedSecretCache.Read(secrets, cluster),
             Certificates = certificates,
             Gateways = gateways,
             GatewayPods = gatewayPods.List,
@@ -96,17 +96,17 @@ public sealed class ClusterInformers
             _all.Add(named);
             _attachments.Add(controller => named.Changed = cluster => controller.Queue.Add(cluster));
             followNames += (old, current) =>
-                named.Follow(NamespacedName.Of((current ?? old)!), current is null ? [] : namesOf(current));
+                named.SetReferences(NamespacedName.Of((current ?? old)!), current is null ? [] : namesOf(current));
             return named;
         }
 
         IObjectCache<T> AddOwned<T>(
-            Func<T, T>? transform = null, Func<T, T, bool>? isReport = null, Action<T?, T?>? onChange = null)
+            Func<T, T>? transform = null, Func<T, T, bool>? isStatusOnly = null, Action<T?, T?>? onChange = null)
             where T : class, IKubernetesObject<T> =>
             Add<T>(
                 RedisClusterLabels.Cluster,
                 transform,
-                (controller, informer) => controller.WatchOwned(informer, isReport),
+                (controller, informer) => controller.WatchOwned(informer, isStatusOnly),
                 onChange);
 
         IObjectCache<T> Add<T>(
@@ -116,13 +116,13 @@ public sealed class ClusterInformers
             Action<T?, T?>? onChange = null)
             where T : class, IKubernetesObject<T>
         {
-            string?[] places = namespaces.Count == 0 ? [null] : [.. namespaces];
+            string?[] scopes = namespaces.Count == 0 ? [null] : [.. namespaces];
             var informers = new List<Informer<T>>();
-            foreach (var place in places)
+            foreach (var scope in scopes)
             {
                 var options = new InformerOptions<T>
                 {
-                    Namespace = place,
+                    Namespace = scope,
                     LabelSelector = labelSelector,
                     Transform = transform,
                     OwnerOf = obj => ClusterCaches.OwnerOf(obj),
@@ -189,15 +189,15 @@ public sealed class ClusterInformers
     /// Whether a StatefulSet update needs no reconcile. Of its status, only <c>observedGeneration</c> matters: pod
     /// events report readiness sooner.
     /// </summary>
-    static bool IsReport(V1StatefulSet old, V1StatefulSet current) =>
-        old.Status?.ObservedGeneration == current.Status?.ObservedGeneration && IsReport<V1StatefulSet>(old, current);
+    static bool IsStatusOnly(V1StatefulSet old, V1StatefulSet current) =>
+        old.Status?.ObservedGeneration == current.Status?.ObservedGeneration && IsStatusOnly<V1StatefulSet>(old, current);
 
     /// <summary>
     /// Whether an update changed only the status, such as our own or a PodDisruptionBudget's, and so needs no
     /// reconcile. Otherwise a cluster that forms or heals would get twice as many reconciles. If another client
     /// overwrites our status, the next periodic reconcile corrects it.
     /// </summary>
-    static bool IsReport<T>(T old, T current)
+    static bool IsStatusOnly<T>(T old, T current)
         where T : class, IKubernetesObject<T> =>
         old.Metadata.Uid == current.Metadata.Uid
         && old.Metadata.Generation == current.Metadata.Generation
@@ -227,7 +227,7 @@ public sealed class ClusterInformers
         {
             NodeName = pod.Spec?.NodeName,
             RuntimeClassName = pod.Spec?.RuntimeClassName,
-            Volumes = VolumeClaims.IsAbsentFrom(pod.Spec) ? VolumeClaims.Directory : null,
+            Volumes = VolumeClaims.UsesEmptyDir(pod.Spec) ? VolumeClaims.EmptyDirVolume : null,
             Containers =
             [
                 .. from container in pod.Spec?.Containers ?? []
@@ -236,7 +236,7 @@ public sealed class ClusterInformers
                    {
                        Name = container.Name,
                        Image = container.Image,
-                       Env = container.Env?.Where(one => PodOrigin.Needs(one) || one.Name == ModuleLines.Variable)
+                       Env = container.Env?.Where(one => PodOrigin.Needs(one) || one.Name == ModuleVariable.Name)
                            .ToArray(),
                        Resources = container.Resources,
                        ResizePolicy = container.ResizePolicy,

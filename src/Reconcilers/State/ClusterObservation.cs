@@ -12,12 +12,12 @@ public sealed record ClusterObservation
     public required DateTimeOffset At { get; init; }
 
     /// <summary>When this operator instance became active. It has not observed anything earlier.</summary>
-    public required DateTimeOffset WatchedSince { get; init; }
+    public required DateTimeOffset ObservedSince { get; init; }
 
     public required RedisCluster Cluster { get; init; }
 
     /// <summary>The user's own <c>spec.shards</c>; <see cref="Cluster"/> has the autoscaled number.</summary>
-    public int AskedShards { get => field > 0 ? field : Cluster.Spec.Shards; init; }
+    public int SpecShards { get => field > 0 ? field : Cluster.Spec.Shards; init; }
 
     public UsageObservation Usage { get; init; } = new();
 
@@ -34,7 +34,7 @@ public sealed record ClusterObservation
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
     /// <summary>Where the operator runs; null if a CLI command made the observation.</summary>
-    public OperatorPlace? Place { get; init; }
+    public OperatorEnvironment? Environment { get; init; }
 
     public NamespacedName Key => NamespacedName.Of(Cluster);
 
@@ -73,7 +73,7 @@ public sealed record ClusterObservation
     /// <summary>
     /// The uids of deleted pods in the member annotations whose kubelet had reported that their server terminated.
     /// </summary>
-    public IReadOnlyList<string> EndedPods { get; init; } = [];
+    public IReadOnlyList<string> TerminatedPods { get; init; } = [];
 
     /// <summary>The existing nodes that run the cluster's pods, or did so by the member annotations.</summary>
     public IReadOnlyList<NodeObservation> Nodes
@@ -91,14 +91,14 @@ public sealed record ClusterObservation
     public Lazy<IReadOnlyList<V1Node>> AllNodes { get; init; } = new([]);
 
     /// <summary>The node affinity of each pod's volume, by pod name, for the volumes that were read.</summary>
-    public IReadOnlyDictionary<string, VolumePlace> VolumePlaces { get; init; } =
-        new SortedDictionary<string, VolumePlace>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, VolumeAffinity> VolumeAffinities { get; init; } =
+        new SortedDictionary<string, VolumeAffinity>(StringComparer.Ordinal);
 
     /// <summary>
     /// The Secrets that the spec references, by name. The value is null if the Secret does not exist, and there is no
     /// entry until its informer has synced.
     /// </summary>
-    public IReadOnlyDictionary<string, V1Secret?> NamedSecrets { get; init; } =
+    public IReadOnlyDictionary<string, V1Secret?> ReferencedSecrets { get; init; } =
         new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal);
 
     /// <summary>The cert-manager Certificate by name: null if it does not exist, no entry until synced.</summary>
@@ -118,7 +118,7 @@ public sealed record ClusterObservation
     /// <summary>The archiver; null without <c>spec.backup.continuous</c>, or until its caches sync.</summary>
     public ArchiverObservation? Archiver { get; init; }
 
-    /// <summary>Set only for a new cluster: see <see cref="InheritedFence.FindSuccessorToken"/>.</summary>
+    /// <summary>Set only for a new cluster: see <see cref="InheritedReadOnly.FindSuccessorToken"/>.</summary>
     public int? SuccessorToken { get; init; }
 
     /// <summary>The name of the cluster in this namespace that takes over from this one in a switchover.</summary>
@@ -145,7 +145,7 @@ public sealed record ClusterObservation
     public IEnumerable<PodObservation> Members => Pods.Where(pod => pod.Server is not null);
 
     /// <summary>Whether some pod is ready but no server answers, as when pod IPs are unreachable.</summary>
-    public bool IsOutOfReach => !Members.Any() && Pods.Any(pod => pod.IsServerReady);
+    public bool IsUnreachable => !Members.Any() && Pods.Any(pod => pod.IsServerReady);
 
     /// <summary>Which masters hold keys of slots without a clear owner.</summary>
     public SlotKeys Keys { get; init; } = SlotKeys.None;
@@ -157,14 +157,14 @@ public sealed record ClusterObservation
     public IReadOnlyList<NodeId> UnsearchedMasters { get; init; } = [];
 
     /// <summary>By node ID: why a connection to the Service of a member's pod does not reach the member.</summary>
-    public IReadOnlyDictionary<NodeId, string> UnreachedServices { get; init; } =
+    public IReadOnlyDictionary<NodeId, string> UnreachableServices { get; init; } =
         new SortedDictionary<NodeId, string>();
 
     /// <summary>The masters' progress markers of <c>restoreFrom</c>; null unless it runs and all reply.</summary>
-    public IReadOnlyList<RestoreMark>? RestoreMarks { get; init; }
+    public IReadOnlyList<RestoreProgressMarker>? RestoreMarkers { get; init; }
 
-    /// <summary>The masters with a <see cref="HalfMark"/>; null if not queried, or if one did not reply.</summary>
-    public IReadOnlyList<NodeId>? HalfMarked { get; init; }
+    /// <summary>The masters with a <see cref="PartialRestoreMarker"/>; null if not queried, or if one did not reply.</summary>
+    public IReadOnlyList<NodeId>? PartlyRestored { get; init; }
 
     /// <summary>The counts and progress that the Job of a RedisRestore reports; null if it reports none.</summary>
     public RestoreSignal? RestoreSignal { get; init; }
@@ -202,10 +202,10 @@ public sealed record ClusterObservation
     // ---- lookups
 
     /// <summary>Returns this observation with another version of the RedisCluster resource.</summary>
-    public ClusterObservation Under(RedisCluster resource) => this with
+    public ClusterObservation WithResource(RedisCluster resource) => this with
     {
-        Cluster = FailedStorage.ApplyTo(AutoscaledShards.ApplyTo(resource, Objects), Objects, At),
-        AskedShards = resource.Spec.Shards,
+        Cluster = FailedStorageChange.ApplyTo(AutoscaledShards.ApplyTo(resource, Objects), Objects, At),
+        SpecShards = resource.Spec.Shards,
     };
 
     public ClusterObservation WithAllNodes(Lazy<IReadOnlyList<V1Node>> nodes) => this with

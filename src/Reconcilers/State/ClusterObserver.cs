@@ -9,17 +9,17 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, TimeProvider time)
 {
-    readonly Lazy<DateTimeOffset> _watchedSince = new(time.GetUtcNow);
+    readonly Lazy<DateTimeOffset> _observedSince = new(time.GetUtcNow);
     readonly StrayKeySearch _strayKeys = new(time);
 
     /// <summary>
     /// When this operator instance became active: by default, the time of its first observation. Time spent waiting for
     /// leader election does not count.
     /// </summary>
-    public DateTimeOffset WatchedSince
+    public DateTimeOffset ObservedSince
     {
-        get => _watchedSince.Value;
-        init => _watchedSince = new Lazy<DateTimeOffset>(value);
+        get => _observedSince.Value;
+        init => _observedSince = new Lazy<DateTimeOffset>(value);
     }
 
     public GatewayObserver Gateways { get; init; } = new(caches);
@@ -31,27 +31,27 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
     public ServiceChecks Services { get; init; } = new();
 
     /// <summary>Tracks usage across reconciles; null for a CLI command, which observes only once.</summary>
-    public UsageWatches? Usage { get; init; } = new(time);
+    public UsageTrackers? Usage { get; init; } = new(time);
 
     /// <summary>The pod scripts of this operator's release.</summary>
     public PodScripts Scripts { get; init; } = ConfigMaps.Scripts;
 
     /// <summary>Where the operator runs; null for a CLI command, which does not know that.</summary>
-    public OperatorPlace? Place { get; init; }
+    public OperatorEnvironment? Environment { get; init; }
 
     /// <summary>Whether to probe Service IPs. CLI commands must not: the IP may be an unrelated host's.</summary>
-    public bool TriesServices { get; init; } = true;
+    public bool ProbesServices { get; init; } = true;
 
     public async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
-        var watchedSince = WatchedSince;
+        var observedSince = ObservedSince;
         var key = NamespacedName.Of(cluster);
         var archiver = await Archivers.ObserveAsync(cluster, cancellationToken);
         var objects = caches.Read(key);
-        var askedShards = cluster.Spec.Shards;
+        var specShards = cluster.Spec.Shards;
         cluster = AutoscaledShards.ApplyTo(cluster, objects);
-        cluster = FailedStorage.ApplyTo(cluster, objects, time.GetUtcNow());
-        cluster = ClusterPorts.WithBusInUse(cluster, objects.StatefulSets, objects.ConfigMaps);
+        cluster = FailedStorageChange.ApplyTo(cluster, objects, time.GetUtcNow());
+        cluster = ClusterPorts.WithExistingBusPort(cluster, objects.StatefulSets, objects.ConfigMaps);
         var secret = ClusterObservation.FindCredentials(cluster, objects);
         var credentials = Credentials.ForOperator(secret);
         var labelled = caches.Pods.OwnedBy(key);
@@ -60,57 +60,57 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var endpoints = ServerEndpoints.Of(key, map, secret, time.GetUtcNow());
 
         // This stays true after any edit, as a container that restarts in place may bring back a dropped password.
-        var arePasswordsEdited = OwnLogin.ReadAll(secret).Any(login => login.Replacements is not null);
+        var arePasswordsEdited = SystemLogin.ReadAll(secret).Any(login => login.Rotations is not null);
 
         // These are read in the same round trip as everything else, so that a settled cluster needs only one.
         string[] directives =
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),
-            VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, LackingPrograms.Directive,
+            VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, MissingPrograms.Directive,
             SlotStats.Directive,
             .. objects.ConfigMaps.SelectMany(map => CanaryAnnotation.Of(map).Directives),
-            .. endpoints.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.Names : Array.Empty<string>(),
-            .. arePasswordsEdited ? [Credentials.MasterLoginDirective] : Array.Empty<string>(),
+            .. endpoints.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.DirectiveNames : Array.Empty<string>(),
+            .. arePasswordsEdited ? [Credentials.MasterAuthDirective] : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);
         var clients = ClientUsers.Read(secret);
         var listsUsers = ClientUsers.AreManaged(cluster.Spec, clients)
             || arePasswordsEdited
             || cluster.Spec.FencesMasters
-            || Credentials.OptionalUsers.Any(user => Credentials.InUse(secret, user.Name) is not null);
+            || Credentials.OptionalUsers.Any(user => Credentials.CurrentPassword(secret, user.Name) is not null);
         var published = PublishedRoutes.Of(cluster, objects);
         var uid = PodOrigin.FindServersUid(cluster, objects.StatefulSets, labelled);
         var servers = new ServerObserver(redis, uid, endpoints, credentials, config, listsUsers, cancellationToken)
         {
             WantsCounters = cluster.Spec.Autoscaling is not null,
-            NextCredentials = OwnLogin.Read(secret, Credentials.OperatorUser) is { } own && own.Wanted != own.InUse
-                ? new RedisCredentials(own.User, own.Wanted)
+            NextCredentials = SystemLogin.Read(secret, Credentials.OperatorUser) is { } own && own.Desired != own.Current
+                ? new RedisCredentials(own.User, own.Desired)
                 : null,
         };
-        var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.AskAsync));
+        var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.QueryAsync));
         var annotations = objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).ToList();
         var observation = new ClusterObservation
         {
             At = time.GetUtcNow(),
-            WatchedSince = watchedSince,
+            ObservedSince = observedSince,
             Cluster = cluster,
-            AskedShards = askedShards,
+            SpecShards = specShards,
             ServersUid = uid,
             Scripts = Scripts,
-            Place = Place,
+            Environment = Environment,
             Objects = objects,
             Pods = pods,
             EarlierPods = FindEarlierPods(cluster, objects, labelled),
-            EndedPods = [.. annotations.Select(entry => entry.PodUid).Where(caches.EndedPods.Contains)],
+            TerminatedPods = [.. annotations.Select(entry => entry.PodUid).Where(caches.TerminatedPods.Contains)],
             Nodes = FindNodes(annotations, pods),
             Endpoints = endpoints,
             Published = published,
             Archiver = archiver,
             Gateway = Gateways.Observe(cluster, published),
             Jobs = Jobs?.Read(key, cluster.Spec),
-            SuccessorToken = secret is null ? InheritedFence.FindSuccessorToken(caches, key) : null,
-            Successor = InheritedFence.FindSuccessor(caches, key, WriteRecord.Read(secret)),
-            NamedSecrets = caches.NamedSecrets(cluster),
+            SuccessorToken = secret is null ? InheritedReadOnly.FindSuccessorToken(caches, key) : null,
+            Successor = InheritedReadOnly.FindSuccessor(caches, key, WriteRecord.Read(secret)),
+            ReferencedSecrets = caches.ReferencedSecrets(cluster),
             Certificates = ReadNamed(caches.Certificates, ClusterCaches.CertificatesOf(cluster)),
         };
 
@@ -119,21 +119,21 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var keys = details.CountKeysAsync(isComplete);
         var unknownServers = details.QueryUnknownServersAsync(key, endpoints);
         var missingBytes = details.MeasureMissingBytesAsync();
-        var unreached = Services.FindUnreachedAsync(observation, TriesServices ? objects.Services : [], details);
+        var unreachable = Services.FindUnreachableAsync(observation, ProbesServices ? objects.Services : [], details);
         observation = observation.WithAllNodes(new(caches.Nodes.List)) with
         {
             Keys = await keys,
             UnknownServers = await unknownServers,
             MissingBytes = await missingBytes,
-            UnreachedServices = await unreached,
-            Usage = await (Usage?.Of(key).LookAsync(observation, details.Ask, cancellationToken)
-                ?? new UsageWatch(time).GlanceAsync(observation, details.Ask, cancellationToken)),
-            RestoreMarks = clients is { AwaitRestore: true } ? await details.ReadRestoreMarksAsync() : null,
-            HalfMarked = clients?.Writes is { HidesKeys: true } or { Restore: not null } or { Follow: not null }
-                ? await details.FindHalfMarkedAsync(asksAll: clients.Writes.HidesKeys)
+            UnreachableServices = await unreachable,
+            Usage = await (Usage?.Of(key).UpdateAsync(observation, details.ConnectionTo, cancellationToken)
+                ?? new UsageTracker(time).MeasureOnceAsync(observation, details.ConnectionTo, cancellationToken)),
+            RestoreMarkers = clients is { AreAwaitingRestore: true } ? await details.ReadRestoreMarkersAsync() : null,
+            PartlyRestored = clients?.Writes is { DeniesReads: true } or { Restore: not null } or { Follow: not null }
+                ? await details.FindPartlyRestoredAsync(queriesAll: clients.Writes.DeniesReads)
                 : null,
             RestoreSignal = clients?.Writes?.Restore is { NeedsJob: true } restore
-                ? await details.ReadSignalAsync(restore.Id, Credentials.InUse(secret, RestoreGrant.User))
+                ? await details.ReadSignalAsync(restore.Id, Credentials.CurrentPassword(secret, RestoreGrant.User))
                 : null,
             Follower = clients?.Writes is { Follow: not null, Run: { } run }
                 ? await details.AddReportAsync(caches.Followers(key), run)
@@ -187,7 +187,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
 
         int? FindShard(V1Pod pod, int ordinal)
         {
-            if (ControllerOf(pod) is { } controller && !OutlastsItsSet(pod, controller))
+            if (ControllerOf(pod) is { } controller && !OutlivesStatefulSet(pod, controller))
             {
                 var set = sets.Find(set => set.Metadata.Uid == controller);
                 return set is null ? null : ClusterMetadata.ShardOf(set.Metadata);
@@ -199,7 +199,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
                     : null;
         }
 
-        bool OutlastsItsSet(V1Pod pod, string controller) =>
+        bool OutlivesStatefulSet(V1Pod pod, string controller) =>
             pod.Metadata.CreationTimestamp >= cluster.Metadata.CreationTimestamp
             && ClusterMetadata.ShardOf(pod.Metadata) < cluster.Spec.Shards
             && objects.StatefulSets.All(set => set.Metadata.Uid != controller);

@@ -17,11 +17,11 @@ public sealed class ClusterView
     bool? _isFormed;
     bool? _allAgreeOnRoles;
 
-    /// <param name="lasting">The results cached by earlier reconciles of the cluster; null to start empty.</param>
-    public ClusterView(ClusterObservation observation, LastingResults? lasting = null)
+    /// <param name="cache">The results cached by earlier reconciles of the cluster; null to start empty.</param>
+    public ClusterView(ClusterObservation observation, ResultCache? cache = null)
     {
         Observation = observation;
-        Lasting = lasting ?? new LastingResults();
+        Cache = cache ?? new ResultCache();
         Members = Member.Of(observation.Pods);
         foreach (var member in Members)
         {
@@ -60,7 +60,7 @@ public sealed class ClusterView
     public ClusterObservation Observation { get; }
 
     /// <summary>A cache of results that are costly to compute and stay valid across many reconciles.</summary>
-    public LastingResults Lasting { get; }
+    public ResultCache Cache { get; }
 
     public RedisClusterSpec Spec => Observation.Cluster.Spec;
 
@@ -157,7 +157,7 @@ public sealed class ClusterView
     }
 
     /// <summary>Whether some pod has no persistent volume, or some StatefulSet has no PVC template.</summary>
-    public bool LacksVolumes => GetOrDerive(nameof(LacksVolumes), view =>
+    public bool LacksVolumes => GetOrCompute(nameof(LacksVolumes), view =>
         view.Observation.Pods.Any(pod => pod.LacksVolume)
         || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && VolumeClaims.TemplateOf(set) is null));
 
@@ -171,7 +171,7 @@ public sealed class ClusterView
     /// finished, and longer later. It is derived from uptimes, so no reconcile has to remember when the wait began.
     /// Large clusters are polled less often, as each server's reply has a line for every server.
     /// </summary>
-    public TimeSpan GossipInterval => IntervalAfter(GetOrDerive(nameof(GossipInterval), view => view.Masters
+    public TimeSpan GossipInterval => IntervalAfter(GetOrCompute(nameof(GossipInterval), view => view.Masters
         .SelectMany(master => master.Server.Jobs)
         .Select(job => (view.Observation.At - job.UpdatedAt)?.Duration())
         .Append(view.ShortestUptime)
@@ -245,12 +245,12 @@ public sealed class ClusterView
     /// Returns a value derived from this view, computing it on first use and caching it for the reconcile. So the plan
     /// and the status that is reported afterwards agree.
     /// </summary>
-    /// <param name="what">The cache key.</param>
-    public T GetOrDerive<T>(string what, Func<ClusterView, T> derive)
+    /// <param name="key">The cache key.</param>
+    public T GetOrCompute<T>(string key, Func<ClusterView, T> compute)
     {
-        if (!_derived.TryGetValue(what, out var known))
+        if (!_derived.TryGetValue(key, out var known))
         {
-            _derived[what] = known = derive(this);
+            _derived[key] = known = compute(this);
         }
 
         return (T)known!;
@@ -264,9 +264,9 @@ public sealed class ClusterView
         var owners = shard.Where(member => member.Server is { IsMaster: true, Slots.IsEmpty: false }).ToList();
         return owners.Count < 2
             ? owners.FirstOrDefault()
-            : owners.OrderByDescending(Stays).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
+            : owners.OrderByDescending(IsRecordedMaster).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
 
-        bool Stays(Member master) =>
+        bool IsRecordedMaster(Member master) =>
             MemberAnnotations.Any(entry => entry.IsMaster && entry.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
     }
 

@@ -7,12 +7,12 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public static class CopyHold
 {
-    public const string Delay = "repl-diskless-sync-delay";
-    public const string Endless = "2147483647";
+    public const string DelayDirective = "repl-diskless-sync-delay";
+    public const string InfiniteDelay = "2147483647";
 
-    public static bool IsOn(ServerObservation server) => server.Config.GetValueOrDefault(Delay) == Endless;
+    public static bool IsActive(ServerObservation server) => server.Config.GetValueOrDefault(DelayDirective) == InfiniteDelay;
 
     /// <summary>Whether changing the directive would end this server's block on full syncs.</summary>
-    public static bool Needs(ServerObservation server, string directive) =>
-        directive is Delay or "repl-diskless-sync" or "repl-diskless-sync-max-replicas" && IsOn(server);
+    public static bool DependsOn(ServerObservation server, string directive) =>
+        directive is DelayDirective or "repl-diskless-sync" or "repl-diskless-sync-max-replicas" && IsActive(server);
 }

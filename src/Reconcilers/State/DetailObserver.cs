@@ -24,7 +24,7 @@ sealed class DetailObserver(
     /// </summary>
     static readonly TimeSpan OffsetsTimeout = TimeSpan.FromMilliseconds(300);
 
-    static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
+    static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
     readonly List<Member> _members = Member.Of(pods);
     readonly ILookup<NodeId, Member> _byId = Member.Of(pods).ToLookup(member => member.Id);
@@ -36,7 +36,7 @@ sealed class DetailObserver(
     public async Task<SlotKeys> CountKeysAsync(bool isComplete)
     {
         var masters = _members.FindAll(member => member.Server.IsMaster);
-        var slots = FindSlotsInQuestion(masters, isComplete);
+        var slots = FindAmbiguousSlots(masters, isComplete);
         var answers = slots.IsEmpty
             ? []
             : await Task.WhenAll(masters.Select(master => FindHeldSlotsAsync(master, slots)));
@@ -46,13 +46,13 @@ sealed class DetailObserver(
     /// <summary>
     /// Returns the open slots and those that several masters claim; if every pod answers, also the unclaimed ones.
     /// </summary>
-    static SlotSet FindSlotsInQuestion(List<Member> masters, bool isComplete)
+    static SlotSet FindAmbiguousSlots(List<Member> masters, bool isComplete)
     {
         var claims = new SlotOwners(masters);
-        var inQuestion = masters.Aggregate(claims.Contested, (slots, master) => slots.Union(master.Server.MarkedSlots));
+        var ambiguous = masters.Aggregate(claims.Contested, (slots, master) => slots.Union(master.Server.OpenSlots));
 
         // An unresponsive pod may own the unclaimed slots. Keys on other servers would prove nothing then.
-        return isComplete ? inQuestion.Union(claims.Claimed.Complement()) : inQuestion;
+        return isComplete ? ambiguous.Union(claims.Claimed.Complement()) : ambiguous;
     }
 
     /// <summary>Returns those of the slots in which the master has keys; null if it does not answer.</summary>
@@ -66,7 +66,7 @@ sealed class DetailObserver(
         try
         {
             RedisCommand<long>[] counts = [.. slots.Select(ClusterCommands.CountKeysInSlot)];
-            var replies = await Ask(master).ExecuteAsync(counts, CountTimeout, cancellationToken);
+            var replies = await ConnectionTo(master).ExecuteAsync(counts, CountTimeout, cancellationToken);
             var held = slots.Zip(counts, replies).Where(answer => answer.Second.Read(answer.Third) > 0);
             return (master.Id, SlotSet.Of([.. held.Select(answer => answer.First)]));
         }
@@ -87,7 +87,7 @@ sealed class DetailObserver(
             var keyspace = ServerCommands.Info("keyspace");
             var counts = slots.Select(ClusterCommands.CountKeysInSlot).ToList();
             RedisCommand[] commands = [new("MULTI"), keyspace, ClusterCommands.Info, .. counts, new("EXEC")];
-            var all = (await Ask(master).ExecuteAsync(commands, CountTimeout, cancellationToken))[^1];
+            var all = (await ConnectionTo(master).ExecuteAsync(commands, CountTimeout, cancellationToken))[^1];
             return all.IsError || ClusterCommands.Info.Read(all.Items[1])[RunningTrims] is not (null or "0")
                 ? null
                 : keyspace.Read(all.Items[0]).KeyCount
@@ -113,21 +113,21 @@ sealed class DetailObserver(
                 && node is { IsInHandshake: false, HasNoAddress: false, Ip.Length: > 0, Port: > 0 }
                 && !addresses.Contains(node.Ip)
                 && new NodeNames(cluster).PodOf(node) is null
-            group serverEndpoints.OfStranger(node) by node.Id into endpoints
+            group serverEndpoints.OfUnknownServer(node) by node.Id into endpoints
             orderby endpoints.Key
-            select AskAsync(endpoints.Key, endpoints.First());
+            select IdentifyAsync(endpoints.Key, endpoints.First());
         return await Task.WhenAll(unknown);
     }
 
-    async Task<UnknownServer> AskAsync(NodeId id, RedisEndpoint endpoint)
+    async Task<UnknownServer> IdentifyAsync(NodeId id, RedisEndpoint endpoint)
     {
         var key = $"stranger {id}";
         try
         {
             var replies = await redis.Get(endpoint, key, credentials: null)
-                .ExecuteAsync([WhoAreYou, ClusterCommands.MyId], UnknownServerTimeout, cancellationToken);
+                .ExecuteAsync([ServerInfo, ClusterCommands.MyId], UnknownServerTimeout, cancellationToken);
             return ClusterCommands.MyId.Read(replies[1]) == id
-                && ServerIdentity.TryRead(WhoAreYou.Read(replies[0]), out var identity, out _)
+                && ServerIdentity.TryRead(ServerInfo.Read(replies[0]), out var identity, out _)
                     ? new UnknownServer(id, endpoint, identity.ClusterUid)
                     : new UnknownServer(id, endpoint, ClusterUid: null);
         }
@@ -160,7 +160,7 @@ sealed class DetailObserver(
     {
         try
         {
-            var offsets = await Ask(replica).ExecuteAsync(ClusterCommands.Offsets, OffsetsTimeout, cancellationToken);
+            var offsets = await ConnectionTo(replica).ExecuteAsync(ClusterCommands.Offsets, OffsetsTimeout, cancellationToken);
             var announced = offsets.GetValueOrDefault(master);
             return announced > 0 ? (replica.Id, announced - offsets.GetValueOrDefault(replica.Id)) : null;
         }
@@ -171,14 +171,14 @@ sealed class DetailObserver(
     }
 
     /// <summary>Connects to the address, and returns why that does not reach the member; null if it does.</summary>
-    public async Task<string?> TryAddressAsync(Member member, string address, TimeSpan timeout)
+    public async Task<string?> ProbeAddressAsync(Member member, string address, TimeSpan timeout)
     {
         var endpoint = member.Reference.Endpoint with { Host = address };
         try
         {
             await using var session = await redis.OpenAsync(endpoint, credentials, timeout, cancellationToken);
-            var replies = await session.ExecuteAsync([WhoAreYou], timeout, cancellationToken);
-            return WhoAreYou.Read(replies[0]).RunId == member.Server.Info.RunId
+            var replies = await session.ExecuteAsync([ServerInfo], timeout, cancellationToken);
+            return ServerInfo.Read(replies[0]).RunId == member.Server.Info.RunId
                 ? null
                 : $"another server answers at {endpoint}";
         }
@@ -189,13 +189,13 @@ sealed class DetailObserver(
     }
 
     /// <summary>Returns the masters' progress markers of a restore; null if a master does not answer.</summary>
-    public async Task<IReadOnlyList<RestoreMark>?> ReadRestoreMarksAsync()
+    public async Task<IReadOnlyList<RestoreProgressMarker>?> ReadRestoreMarkersAsync()
     {
         try
         {
             var marks = await Task.WhenAll(_members.Where(member => member.Server.IsMaster)
-                .Select(master => Ask(master).ExecuteAsync(RestoreMark.Read, CountTimeout, cancellationToken)));
-            return [.. marks.OfType<RestoreMark>()];
+                .Select(master => ConnectionTo(master).ExecuteAsync(RestoreProgressMarker.Read, CountTimeout, cancellationToken)));
+            return [.. marks.OfType<RestoreProgressMarker>()];
         }
         catch (RedisException)
         {
@@ -204,15 +204,15 @@ sealed class DetailObserver(
     }
 
     /// <summary>Returns the masters with the partial-restore marker; null if a master does not answer.</summary>
-    /// <param name="asksAll">Whether to query even masters that had no function library a moment ago.</param>
-    public async Task<IReadOnlyList<NodeId>?> FindHalfMarkedAsync(bool asksAll)
+    /// <param name="queriesAll">Whether to query even masters that had no function library a moment ago.</param>
+    public async Task<IReadOnlyList<NodeId>?> FindPartlyRestoredAsync(bool queriesAll)
     {
         try
         {
             var masters =
-                _members.FindAll(one => one.Server.IsMaster && (asksAll || one.Server.Info.FunctionLibraries > 0));
+                _members.FindAll(one => one.Server.IsMaster && (queriesAll || one.Server.Info.FunctionLibraries > 0));
             var marks = await Task.WhenAll(
-                masters.Select(master => Ask(master).ExecuteAsync(HalfMark.Read, CountTimeout, cancellationToken)));
+                masters.Select(master => ConnectionTo(master).ExecuteAsync(PartialRestoreMarker.Read, CountTimeout, cancellationToken)));
             return [.. masters.Where((_, index) => marks[index]).Select(master => master.Id)];
         }
         catch (RedisException)
@@ -254,7 +254,7 @@ sealed class DetailObserver(
                 .MaxBy(member => member.Server.Myself.ConfigEpoch);
             var report = owner is null
                 ? null
-                : await Ask(owner).ExecuteAsync(FollowReport.Read, CountTimeout, cancellationToken);
+                : await ConnectionTo(owner).ExecuteAsync(FollowReport.Read, CountTimeout, cancellationToken);
             return follower with { IsReportRead = owner is not null, Report = report?.Run == run ? report : null };
         }
         catch (RedisException)
@@ -263,7 +263,7 @@ sealed class DetailObserver(
         }
     }
 
-    public IRedisServer Ask(Member member) =>
+    public IRedisServer ConnectionTo(Member member) =>
         redis.Get(member.Reference.Endpoint, member.Reference.PodUid, credentials);
 
     /// <summary>Indexes the answers by node ID, omitting servers that gave none.</summary>

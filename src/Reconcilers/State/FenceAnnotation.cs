@@ -13,7 +13,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed record FenceAnnotation(NodeId Master, string? Proof = null)
 {
     public static readonly Annotation<FenceAnnotation> Annotation =
-        new("slotwise.dev/fence", Carrier.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
+        new("slotwise.dev/fence", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
     public static FenceAnnotation? Of(V1StatefulSet? set) => Annotation.Read(set);
 
@@ -23,7 +23,7 @@ public sealed record FenceAnnotation(NodeId Master, string? Proof = null)
             : null;
 
     /// <summary>Whether the spec asks for fencing, or some fences have yet to be lifted.</summary>
-    public static bool AreKept(ClusterView view) => view.GetOrDerive(nameof(FenceAnnotation), view =>
+    public static bool AreInUse(ClusterView view) => view.GetOrCompute(nameof(FenceAnnotation), view =>
         view.Spec.FencesMasters
         || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && Of(set) is not null));
 

@@ -15,11 +15,11 @@ public sealed record FollowerObservation
     public IReadOnlyList<V1Pod>? Pods { get; init; }
 
     /// <summary>Why no follower pod is running, according to Kubernetes; null if it reports no cause.</summary>
-    public string? Trouble =>
-        Pods?.Select(TroubleOf).OfType<string>().FirstOrDefault()
+    public string? Problem =>
+        Pods?.Select(ProblemOf).OfType<string>().FirstOrDefault()
         ?? Deployment?.Status?.Conditions?.FirstOrDefault(one => one.Type == "ReplicaFailure")?.Message;
 
-    public static string? TroubleOf(V1Pod pod) =>
+    public static string? ProblemOf(V1Pod pod) =>
         pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container) switch
         {
             { LastState.Terminated.Reason: "OOMKilled" } or { State.Terminated.Reason: "OOMKilled" } =>

@@ -34,11 +34,11 @@ public sealed record GatewayObservation
         && conditions.Any(condition => condition is { Type: "Ready", Status: "True" }));
 
     /// <summary>Returns the latest result of a probe; null if no probes run, as in a CLI command.</summary>
-    public RouteCheck? CheckOf(RouteQuestion question) => _checks.GetValueOrDefault(KeyOf(question));
+    public RouteCheck? CheckOf(RouteProbe probe) => _checks.GetValueOrDefault(KeyOf(probe));
 
-    static string KeyOf(RouteCheck check) => KeyOf(check.Question);
+    static string KeyOf(RouteCheck check) => KeyOf(check.Probe);
 
-    static string KeyOf(RouteQuestion question) => $"{question.Address} {question.Expected}";
+    static string KeyOf(RouteProbe probe) => $"{probe.Address} {probe.Expected}";
 }
 
 /// <summary>The settings in the Secret NAME-gateway, with the addresses given to external clients.</summary>
@@ -68,15 +68,15 @@ public sealed record PublishedRoutes(GatewaySettings Settings, string Stamp)
         _byPod.GetValueOrDefault(pod ?? "") is { Host: not null } route ? route : null;
 
     /// <summary>Builds a probe of whether a route's address leads to that route, under any settings.</summary>
-    public RouteQuestion Ask(GatewayRoute route) =>
-        new(new RedisEndpoint(route.Host!, route.Port), Settings.AnswerOf(route, stamp: "").TrimEnd());
+    public RouteProbe ProbeFor(GatewayRoute route) =>
+        new(new RedisEndpoint(route.Host!, route.Port), Settings.ProbeReplyOf(route, stamp: "").TrimEnd());
 
     /// <summary>Returns when a refresh to these settings was last requested for the pod; null if never.</summary>
-    public DateTimeOffset? ToldAt(V1Pod gateway) =>
-        FileRequest.Files.Read(gateway) is { } told && told.Stamp == Stamp ? told.At : null;
+    public DateTimeOffset? SyncRequestedAt(V1Pod gateway) =>
+        FileSyncRequest.Files.Read(gateway) is { } request && request.Stamp == Stamp ? request.At : null;
 
     /// <summary>Builds a probe of whether a gateway pod has loaded these settings.</summary>
-    public RouteQuestion Ask(V1Pod gateway) => new(
-        new RedisEndpoint(gateway.Status!.PodIP!, ExternalServices.FirstRoute.ListenPort),
-        Settings.AnswerOf(ExternalServices.FirstRoute, Stamp).TrimEnd());
+    public RouteProbe ProbeFor(V1Pod gateway) => new(
+        new RedisEndpoint(gateway.Status!.PodIP!, ExternalServices.BootstrapRoute.ListenPort),
+        Settings.ProbeReplyOf(ExternalServices.BootstrapRoute, Stamp).TrimEnd());
 }

@@ -32,14 +32,14 @@ public sealed class GatewayObserver(
         };
 
         // No address can answer before a pod is ready.
-        IReadOnlyList<RouteQuestion> questions = published is null || !gateway.ReadyPods.Any()
+        IReadOnlyList<RouteProbe> probes = published is null || !gateway.ReadyPods.Any()
             ? []
-            : [.. gateway.ReadyPods.Select(published.Ask), .. published.Reachable.Select(published.Ask)];
-        return gateway with { Checks = checks?.Follow(key, questions) ?? [] };
+            : [.. gateway.ReadyPods.Select(published.ProbeFor), .. published.Reachable.Select(published.ProbeFor)];
+        return gateway with { Checks = checks?.Track(key, probes) ?? [] };
     }
 
     /// <summary>Stops probing a cluster's addresses.</summary>
-    public void Forget(NamespacedName cluster) => checks?.Follow(cluster, []);
+    public void Forget(NamespacedName cluster) => checks?.Track(cluster, []);
 
     /// <summary>
     /// Returns the node with the published bootstrap address of a NodePort gateway. Clients are configured with that

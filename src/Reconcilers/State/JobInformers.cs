@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed class JobInformers
 {
     readonly List<IInformer> _all = [];
-    readonly List<IInformer> _ofRestores = [];
+    readonly List<IInformer> _restoreInformers = [];
     readonly CombinedCache<RedisBackup> _backups;
     readonly CombinedCache<RedisRestore> _restores;
     readonly CombinedCache<V1Job> _jobs;
@@ -40,7 +40,7 @@ public sealed class JobInformers
                 .Select(ns => new Informer<T>(api, options with { Namespace = ns }, time, random, logger))
                 .ToList();
             informers.ForEach(one => one.AddHandler((old, now) => Changed?.Invoke(one.OwnerOf((now ?? old)!)!.Value)));
-            (typeof(T) == typeof(RedisRestore) ? _ofRestores : _all).AddRange(informers);
+            (typeof(T) == typeof(RedisRestore) ? _restoreInformers : _all).AddRange(informers);
             return new CombinedCache<T>(informers);
         }
     }
@@ -53,16 +53,16 @@ public sealed class JobInformers
     public IReadOnlyList<IInformer> All => _all;
 
     /// <summary>The RedisRestore informers, kept separate so that backups work without that CRD.</summary>
-    public IReadOnlyList<IInformer> OfRestores => _ofRestores;
+    public IReadOnlyList<IInformer> RestoreInformers => _restoreInformers;
 
     /// <summary>The unfinished RedisRestores of all clusters.</summary>
-    public IEnumerable<RedisRestore> OpenRestores => _restores.List().Where(RestoreRun.IsOpen);
+    public IEnumerable<RedisRestore> UnfinishedRestores => _restores.List().Where(RestoreRun.IsUnfinished);
 
     /// <summary>Returns a cluster's backups, restores and Jobs; null until the caches have synced.</summary>
     public JobObservation? Read(NamespacedName key, RedisClusterSpec? spec)
     {
         string? image = null;
-        var restores = _ofRestores.TrueForAll(informer => informer.HasSynced) ? ReadRestores(key) : null;
+        var restores = _restoreInformers.TrueForAll(informer => informer.HasSynced) ? ReadRestores(key) : null;
         var needsImage = restores is [_, ..]
             || spec is { Backup: not null } or { RestoreFrom: not null } or { Follow: not null };
         if (!_all.TrueForAll(informer => informer.HasSynced) || (needsImage && !FindImage(key, out image)))
@@ -76,17 +76,17 @@ public sealed class JobInformers
             Pods = [.. _pods.OwnedBy(key).Where(pod => !pod.Metadata.Labels!.ContainsKey(RedisClusterLabels.Archiver))],
             Source = spec?.RestoreFrom?.Backup is { } name ? _backups.Get(new(key.Namespace, name)) : null,
             Restores = restores,
-            HeldStores = needsImage
-                ? StoreAffinity.HeldBy(_pods.List().Where(pod => pod.Metadata.NamespaceProperty == key.Namespace))
+            MountedStores = needsImage
+                ? StoreAffinity.MountedBy(_pods.List().Where(pod => pod.Metadata.NamespaceProperty == key.Namespace))
                 : [],
         };
     }
 
-    List<RestoreOrder> ReadRestores(NamespacedName key) =>
+    List<RequestedRestore> ReadRestores(NamespacedName key) =>
     [
         .. from restore in _restores.OwnedBy(key)
            orderby restore.Metadata.CreationTimestamp
            let name = restore.Spec.From.Backup
-           select new RestoreOrder(restore, name is null ? null : _backups.Get(new(key.Namespace, name))),
+           select new RequestedRestore(restore, name is null ? null : _backups.Get(new(key.Namespace, name))),
     ];
 }

@@ -13,16 +13,16 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     public RedisBackup? Source { get; init; }
 
     /// <summary>The cluster's RedisRestores, the oldest first; null while they cannot be listed.</summary>
-    public IReadOnlyList<RestoreOrder>? Restores { get; init; }
+    public IReadOnlyList<RequestedRestore>? Restores { get; init; }
 
     /// <summary>See <see cref="WriteRecord.IsRestoring"/>.</summary>
     public bool IsRestoring { get; init; }
 
-    /// <summary>The PVCs that this namespace's archivers mount: see <see cref="StoreAffinity.HeldBy"/>.</summary>
-    public IReadOnlyList<string> HeldStores { get; init; } = [];
+    /// <summary>The PVCs that this namespace's archivers mount: see <see cref="StoreAffinity.MountedBy"/>.</summary>
+    public IReadOnlyList<string> MountedStores { get; init; } = [];
 
     /// <summary>Whether another cluster may be restoring from these backups, which suspends retention.</summary>
-    public bool MayBeRead { get; init; }
+    public bool MayBeRestoredFrom { get; init; }
 
     /// <summary>When the cluster last lost keys: see <see cref="KeyLossAnnotation"/>.</summary>
     public DateTimeOffset? KeysLostAt { get; init; }
@@ -41,7 +41,7 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
         && pod.Metadata.Labels?.ContainsKey(RedisClusterLabels.Relay) != true);
 
     /// <summary>Returns the settings, defaulting the image to the operator's; null if no image is known.</summary>
-    public JobSettings? Complete(JobSettings? given) =>
+    public JobSettings? WithDefaultImage(JobSettings? given) =>
         (given?.Image ?? OperatorImage) is { } image ? (given ?? new()) with { Image = image } : null;
 }
 
@@ -57,48 +57,48 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
         Pods.Any(pod => pod.Metadata.DeletionTimestamp is null && ContainerOf(pod)?.State?.Running is not null);
 
     /// <summary>When Kubernetes marked the Job as Failed or Complete; null until then.</summary>
-    public DateTimeOffset? EndedAt => End?.LastTransitionTime;
+    public DateTimeOffset? FinishedAt => FinalCondition?.LastTransitionTime;
 
     /// <summary>When the Job was created or one of its pods last was created, scheduled or terminated.</summary>
     public DateTimeOffset? ChangedAt => Pods.Select(pod => pod.Metadata.CreationTimestamp)
         .Concat(Containers.Select(container => container?.State?.Terminated?.FinishedAt))
         .Concat(Pods.Select(pod => pod.Metadata.DeletionTimestamp))
-        .Concat(Pods.Select(NodeWait.EndOf))
+        .Concat(Pods.Select(SchedulingWait.ScheduledAt))
         .Append(Job.Metadata.CreationTimestamp)
         .Max();
 
     /// <summary>A message that explains, from the Job's and pods' statuses, why no pod is running.</summary>
-    public string Trouble => $"Job {Job.Metadata.Name}: " + Containers.LastOrDefault()?.State switch
+    public string Problem => $"Job {Job.Metadata.Name}: " + Containers.LastOrDefault()?.State switch
     {
         { Terminated.Reason: "OOMKilled" } => "its pod ran out of memory: raise job.resources.limits.memory",
         { Terminated.Message: { } log } when log.Split($"{JobObjects.NewerImageOption}=") is [_, var quoted, ..] =>
             $"its image is too old for {quoted.Split('\'')[0]}: remove job.image, or name a newer one",
         { Terminated.Message: { } log } when log.Contains($"'{JobObjects.InPlaceOption}'", StringComparison.Ordinal) =>
             "its image is too old for a RedisRestore: name a newer one in spec.from.job.image",
-        { Terminated: { } end } =>
-            $"its pod terminated with exit code {end.ExitCode} {end.Message?.Split('\n')[0]}".Trim(),
+        { Terminated: { } exit } =>
+            $"its pod terminated with exit code {exit.ExitCode} {exit.Message?.Split('\n')[0]}".Trim(),
         { Waiting: { } wait } => wait.Message ?? "its pod is still being created: check the pod's events and volumes",
-        _ => End?.Message
+        _ => FinalCondition?.Message
             ?? Pods.SelectMany(pod => pod.Status?.Conditions ?? []).LastOrDefault(one => one.Status == "False")?.Message
             ?? "it has no pod yet: check the Job's events for a quota or a missing service account",
     };
 
     /// <summary>Returns the time since a pod last made progress, less the allowance for a new node.</summary>
     public TimeSpan? IdleFor(DateTimeOffset now) =>
-        now - ChangedAt - (Pods.Any(NodeWait.NeedsNewNode) ? NodeWait.Patience : TimeSpan.Zero);
+        now - ChangedAt - (Pods.Any(SchedulingWait.NeedsNewNode) ? SchedulingWait.Timeout : TimeSpan.Zero);
 
     /// <summary>Whether the last pod is stuck terminating on a lost node, so Kubernetes starts no other.</summary>
-    public bool IsStranded(DateTimeOffset now) => End is null
+    public bool IsStuckTerminating(DateTimeOffset now) => FinalCondition is null
         && Pods.MaxBy(pod => pod.Metadata.CreationTimestamp) is { Status.Phase: not ("Succeeded" or "Failed") } last
         && last.Metadata.DeletionTimestamp < now;
 
-    /// <summary>Returns a progress message during a normal pod start, else the <see cref="Trouble"/>.</summary>
+    /// <summary>Returns a progress message during a normal pod start, else the <see cref="Problem"/>.</summary>
     public string DescribeWait(string kind, DateTimeOffset now) =>
-        UsualStart.Covers(now - Job.Metadata.CreationTimestamp) && End is null && Pods.All(UsualStart.IsUneventful)
+        NormalStartup.IsRecent(now - Job.Metadata.CreationTimestamp) && FinalCondition is null && Pods.All(NormalStartup.HasNoProblems)
             ? $"waiting for the {kind} Job's pod"
-            : Trouble;
+            : Problem;
 
-    V1Condition? End =>
+    V1Condition? FinalCondition =>
         Job.Status?.Conditions?.FirstOrDefault(one => one is { Type: "Failed" or "Complete", Status: "True" });
 
     IEnumerable<V1ContainerStatus?> Containers =>

@@ -22,8 +22,8 @@ public sealed class LoadRates
             }
         }
 
-        var isWhole = Array.TrueForAll(counters, counter => counter.Process is not null);
-        if (isWhole && _last is var (then, before) && at > then)
+        var isComplete = Array.TrueForAll(counters, counter => counter.Process is not null);
+        if (isComplete && _last is var (then, before) && at > then)
         {
             _rates.Add(new(slot =>
                 counters[slot].Process == before[slot].Process
@@ -32,11 +32,11 @@ public sealed class LoadRates
                     : _rates.LastOrDefault()?[slot] ?? 0));
         }
 
-        _rates.RemoveRange(0, isWhole ? Math.Max(0, _rates.Count - Readings) : _rates.Count);
-        _last = isWhole ? (at, counters) : null;
+        _rates.RemoveRange(0, isComplete ? Math.Max(0, _rates.Count - Readings) : _rates.Count);
+        _last = isComplete ? (at, counters) : null;
     }
 
     /// <summary>Returns each slot's second-lowest rate; null until there are this many readings.</summary>
-    public SlotWeights? Lasting(int readings) =>
+    public SlotWeights? Sustained(int readings) =>
         _rates.Count < readings ? null : new(slot => _rates.Select(rates => rates[slot]).Order().Take(2).Last());
 }

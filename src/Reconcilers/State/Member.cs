@@ -23,11 +23,11 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
     public string AnnouncedAddress => Server.Myself.Ip is { Length: > 0 } announced ? announced : Address;
 
     /// <summary>Whether the server announces this Service IP, and the operator has reached it there.</summary>
-    public bool IsSettledAt(string service) =>
+    public bool IsAnnouncedAt(string service) =>
         AnnouncedAddress == service && Server.Myself.BusPort == ClusterPorts.ServiceBus(Server.BusPort);
 
     /// <summary>Whether an entry of CLUSTER NODES has the IP and bus port that this server announces.</summary>
-    public bool IsAt(ClusterNode line) => line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
+    public bool MatchesAddress(ClusterNode line) => line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
 
     /// <summary>The reference by which steps identify this member.</summary>
     public MemberReference MemberRef => new(Reference, Id, Server.IsMaster);

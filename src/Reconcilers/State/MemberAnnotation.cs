@@ -13,14 +13,14 @@ namespace Slotwise.Reconcilers.State;
 public sealed record MemberAnnotation(string Pod, string PodUid, string NodeName, NodeId Id)
 {
     public static readonly Annotation<IReadOnlyList<MemberAnnotation>> Annotation =
-        new("slotwise.dev/members", Carrier.StatefulSet, Lasts.WithObject, Codecs.List(", ", Codecs.Of(Parse)));
+        new("slotwise.dev/members", StoredOn.StatefulSet, Lasts.WithObject, Codecs.List(", ", Codecs.Of(Parse)));
 
     const string Master = "master";
     const string InSync = "in-sync";
     const string Older = "older";
     const string Ended = "ended";
     const string RestartsPrefix = "restarts=";
-    const string StoodPrefix = "stood=";
+    const string ElectionPrefix = "stood=";
 
     /// <summary>Whether the server was the master of its shard.</summary>
     public bool IsMaster { get; init; }
@@ -38,7 +38,7 @@ public sealed record MemberAnnotation(string Pod, string PodUid, string NodeName
     /// Whether the kubelet reported that the process exited while the pod was being deleted, so that no other process
     /// can have started in that pod.
     /// </summary>
-    public bool HasEnded { get; init; }
+    public bool HasExited { get; init; }
 
     /// <summary>The restart count of the server's container in this pod.</summary>
     public int Restarts { get; init; }
@@ -54,41 +54,41 @@ public sealed record MemberAnnotation(string Pod, string PodUid, string NodeName
 
     public override string ToString()
     {
-        string?[] words =
+        string?[] fields =
         [
             Pod, PodUid, NodeName, Id.ToString(),
             IsMaster ? Master : null,
             IsInSync ? InSync : null,
             IsOlder ? Older : null,
-            HasEnded ? Ended : null,
+            HasExited ? Ended : null,
             Restarts > 0 ? $"{RestartsPrefix}{Restarts}" : null,
             LastElection is var (requests, at)
-                ? $"{StoodPrefix}{requests}@{at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"
+                ? $"{ElectionPrefix}{requests}@{at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"
                 : null,
         ];
-        return string.Join(' ', words.OfType<string>());
+        return string.Join(' ', fields.OfType<string>());
     }
 
     static MemberAnnotation? Parse(string text) =>
-        text.Split(' ') is [var pod, var uid, var nodeName, var id, .. var marks] && NodeId.TryParse(id, out var nodeId)
+        text.Split(' ') is [var pod, var uid, var nodeName, var id, .. var flags] && NodeId.TryParse(id, out var nodeId)
             ? new MemberAnnotation(pod, uid, nodeName, nodeId)
             {
-                IsMaster = marks.Contains(Master),
-                IsInSync = marks.Contains(InSync),
-                IsOlder = marks.Contains(Older),
-                HasEnded = marks.Contains(Ended),
-                Restarts = ParseRestarts(Find(marks, RestartsPrefix)),
-                LastElection = ParseStood(Find(marks, StoodPrefix)),
+                IsMaster = flags.Contains(Master),
+                IsInSync = flags.Contains(InSync),
+                IsOlder = flags.Contains(Older),
+                HasExited = flags.Contains(Ended),
+                Restarts = ParseRestarts(Find(flags, RestartsPrefix)),
+                LastElection = ParseElection(Find(flags, ElectionPrefix)),
             }
             : null;
 
-    static string? Find(string[] marks, string prefix) =>
-        Array.Find(marks, mark => mark.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+    static string? Find(string[] flags, string prefix) =>
+        Array.Find(flags, flag => flag.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
 
     static int ParseRestarts(string? text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var restarts) ? restarts : 0;
 
-    static (long VoteRequests, DateTimeOffset At)? ParseStood(string? text) =>
+    static (long VoteRequests, DateTimeOffset At)? ParseElection(string? text) =>
         text?.Split('@') is [var requests, var at]
         && long.TryParse(requests, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
         && DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, out var time)

@@ -3,8 +3,8 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>What the memory guard has done for a cluster. It is kept only in this operator's memory.</summary>
 /// <param name="Shards">The shards whose writes were recently throttled, or whose data copy was aborted.</param>
 /// <param name="Paused">How long writes were paused, summed over all shards.</param>
-/// <param name="GivenUp">How many data copies were aborted.</param>
-public sealed record MemoryReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Paused, int GivenUp)
+/// <param name="AbortedCopies">How many data copies were aborted.</param>
+public sealed record MemoryReport(IReadOnlyList<ThrottledShard> Shards, TimeSpan Paused, int AbortedCopies)
 {
     public static readonly MemoryReport None = new([], TimeSpan.Zero, 0);
 
@@ -14,24 +14,24 @@ public sealed record MemoryReport(IReadOnlyList<SlowedShard> Shards, TimeSpan Pa
     /// <summary>The interventions since the previous report.</summary>
     public IReadOnlyList<InterventionCount> Interventions { get; init; } = [];
 
-    public SlowedShard? Of(int shard) => Shards.FirstOrDefault(one => one.Shard == shard);
+    public ThrottledShard? Of(int shard) => Shards.FirstOrDefault(one => one.Shard == shard);
 
     public bool Throttles(params IEnumerable<int> shards) => shards.Any(shard => Of(shard) is not null);
 }
 
 /// <summary>A shard that the memory guard throttles. The message describes the action and the remedy.</summary>
-public sealed record SlowedShard(int Shard, SlowCause Cause, string Message);
+public sealed record ThrottledShard(int Shard, ThrottleCause Cause, string Message);
 
 /// <summary>Why the memory guard throttles a shard, from the mildest cause to the most severe.</summary>
-public enum SlowCause
+public enum ThrottleCause
 {
     Fork,
     Buffer,
     Growth,
-    CopyGivenUp,
+    CopyAborted,
     Stopped,
 
-    /// <summary>The guard has raised <see cref="CopyHold.Delay"/> on the master to postpone full syncs.</summary>
+    /// <summary>The guard has raised <see cref="CopyHold.DelayDirective"/> on the master to postpone full syncs.</summary>
     CopiesDelayed,
 }
 

@@ -7,24 +7,24 @@ public static class MissingServers
     /// Whether the unresponsive server still has a replica. If a failed master is forgotten, its replica is never
     /// elected (valkey-operator #43). Members report their own master; for other servers, CLUSTER NODES is used.
     /// </summary>
-    public static bool IsFollowed(ClusterView view, NodeId gone) =>
-        view.ReplicasOf(gone).Any()
-        || view.Tables.Any(table => table.Nodes.Any(node => node.MasterId == gone && view.Find(node.Id) is null));
+    public static bool HasReplica(ClusterView view, NodeId missing) =>
+        view.ReplicasOf(missing).Any()
+        || view.Tables.Any(table => table.Nodes.Any(node => node.MasterId == missing && view.Find(node.Id) is null));
 
     /// <summary>
     /// Whether one of our masters is migrating a slot to or from the unresponsive server. CLUSTER FORGET would close
     /// that slot, and no rule would search for the keys left behind.
     /// </summary>
-    public static bool IsPeerOfOpenSlot(ClusterView view, NodeId gone) => view.Members.Any(member =>
+    public static bool IsPeerOfOpenSlot(ClusterView view, NodeId missing) => view.Members.Any(member =>
         member.Server.IsMaster
-        && member.Server.Myself.Migrating.Concat(member.Server.Myself.Importing).Any(open => open.Peer == gone));
+        && member.Server.Myself.Migrating.Concat(member.Server.Myself.Importing).Any(open => open.Peer == missing));
 
     /// <summary>
     /// Whether the server may come back: the pod that its hostname or node ID names is unreachable, or it names none of
     /// our pods and any pod is unreachable.
     /// </summary>
-    public static bool MayReturn(ClusterView view, NodeId gone) =>
-        PodOf(view, gone) is { } pod ? view.Unreachable.Contains(pod) : view.Unreachable.Count > 0;
+    public static bool MayReturn(ClusterView view, NodeId missing) =>
+        PodOf(view, missing) is { } pod ? view.Unreachable.Contains(pod) : view.Unreachable.Count > 0;
 
     /// <summary>Returns the pod that a server's hostname or node ID names; null if it is not one of ours.</summary>
     public static string? PodOf(ClusterView view, NodeId node)

@@ -12,8 +12,8 @@ public readonly record struct MoveSize(int Slots, long Keys, long Bytes)
     {
         return new(
             slots.Count,
-            (long)Math.Round(keys * PartOf(seen.Usage.Figures?.Keys)),
-            (long)Math.Ceiling(bytes * PartOf(seen.Usage.Figures?.Bytes)));
+            (long)Math.Round(keys * PartOf(seen.Usage.Metrics?.Keys)),
+            (long)Math.Ceiling(bytes * PartOf(seen.Usage.Metrics?.Bytes)));
 
         double PartOf(SlotWeights? weights) => keys == 0 || owned.IsEmpty ? 0
             : weights?.Of(owned) is > 0 and var all ? weights.Of(slots) / all

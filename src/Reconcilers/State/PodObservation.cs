@@ -21,19 +21,19 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// this pod has the lock now (start.sh). Null if none is known. This is proof only on the same node and kernel, as
     /// network file systems may drop a lock while its holder is alive.
     /// </summary>
-    public string? EndedPredecessor { get; init; }
+    public string? ExitedPredecessor { get; init; }
 
     /// <summary>Whether the server is still loading its data, and replies LOADING to commands.</summary>
     public bool IsLoading { get; init; }
 
     /// <summary>Whether the server's port refuses connections.</summary>
-    public bool IsRefused { get; init; }
+    public bool RefusesConnections { get; init; }
 
     /// <summary>Whether the server accepts connections, but does not answer in time.</summary>
-    public bool IsMute { get; init; }
+    public bool IsUnresponsive { get; init; }
 
     /// <summary>The command that kills the script for which the server replies BUSY; otherwise null.</summary>
-    public string? ScriptKill { get; init; }
+    public string? ScriptKillCommand { get; init; }
 
     // ---- the pod
 
@@ -59,7 +59,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
         Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer)?.Image;
 
     /// <summary>Whether the pod has no PVC, which can differ from the spec while volumes are being added.</summary>
-    public bool LacksVolume => VolumeClaims.IsAbsentFrom(Pod.Spec);
+    public bool LacksVolume => VolumeClaims.UsesEmptyDir(Pod.Spec);
 
     public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 
@@ -68,7 +68,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 
     /// <summary>Whether the pod is ready, or would be if its exporter ran.</summary>
     public bool IsServerReady => IsReady
-        || (Exporter is { Ready: false } && Container is not null && Essential.All(container => container.Ready));
+        || (Exporter is { Ready: false } && Container is not null && EssentialContainers.All(container => container.Ready));
 
     /// <summary>When the pod became Ready, by its node's clock; null while it is not Ready.</summary>
     public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;
@@ -79,7 +79,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// </summary>
     public string? ReadinessBlocker =>
         IsServerReady || Container is not { Ready: true } ? null
-        : Essential.FirstOrDefault(container => !container.Ready) is { } sidecar ? $"container {sidecar.Name}"
+        : EssentialContainers.FirstOrDefault(container => !container.Ready) is { } sidecar ? $"container {sidecar.Name}"
         : Condition("Ready") is { Reason: "ReadinessGatesNotReady" } ? "a readiness gate"
         : null;
 
@@ -91,7 +91,7 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
         : null;
 
     /// <summary>The statuses of all containers but the exporter, which says nothing about the server.</summary>
-    IEnumerable<V1ContainerStatus> Essential => (Pod.Status?.InitContainerStatuses ?? [])
+    IEnumerable<V1ContainerStatus> EssentialContainers => (Pod.Status?.InitContainerStatuses ?? [])
         .Concat(Pod.Status?.ContainerStatuses ?? [])
         .Where(container => container.Name != Exporter?.Name);
 
@@ -112,14 +112,14 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     public bool IsRunning => Container?.State?.Running is not null;
 
     /// <summary>Whether the server's container has terminated, and has not been restarted yet.</summary>
-    public bool HasEnded => Container is
+    public bool HasExited => Container is
     { State.Terminated: not null } or { LastState.Terminated: not null, State.Waiting: not null };
 
     /// <summary>The last termination state of the server's container; null if it has never terminated.</summary>
-    public V1ContainerStateTerminated? LastEnd => Container?.State?.Terminated ?? Container?.LastState?.Terminated;
+    public V1ContainerStateTerminated? LastExit => Container?.State?.Terminated ?? Container?.LastState?.Terminated;
 
     /// <summary>Whether the last server process was OOM-killed, and the next one has not started yet.</summary>
-    public bool RanOutOfMemory => MemoryKill.Is(LastEnd) && (HasEnded || IsLoading || Container?.Started != true);
+    public bool RanOutOfMemory => OomKill.Is(LastExit) && (HasExited || IsLoading || Container?.Started != true);
 
     /// <summary>
     /// Whether the process that ran at this restart count has exited: no container is running, or a later one is whose
@@ -128,8 +128,8 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
     /// clocks differ. <c>lastState</c> is missing if the kubelet has removed that container.
     /// </summary>
     /// <param name="restarts">The container's restart count when the server last answered.</param>
-    public bool HasEndedSince(int restarts) =>
-        HasEnded || (Restarts > restarts && Container is { State.Running: not null, Started: not true });
+    public bool HasExitedSince(int restarts) =>
+        HasExited || (Restarts > restarts && Container is { State.Running: not null, Started: not true });
 
     /// <summary>
     /// Whether the server's container never ran, so that this pod holds no keys and wrote nothing to its volume.
@@ -147,23 +147,23 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 
     /// <summary>Whether the server is starting or loading, with no known obstacle, and should answer soon.</summary>
     public bool IsStarting => Server is null && !IsTerminating && !IsAtGate && StartProblem is null
-        && (IsLoading || IsRefused || Container is not { State.Running: not null, Started: true });
+        && (IsLoading || RefusesConnections || Container is not { State.Running: not null, Started: true });
 
     /// <summary>
     /// Why the pod is not running, as Kubernetes reports it: the pod is unschedulable, or a container other than the
     /// exporter does not start. Null if the pod is running or starting normally.
     /// </summary>
-    public PodTrouble? StartProblem =>
+    public PodProblem? StartProblem =>
         Condition("PodScheduled") is { Status: "False", Reason: "Unschedulable" } unscheduled
-            ? new PodTrouble("Unschedulable", unscheduled.Message ?? "")
+            ? new PodProblem("Unschedulable", unscheduled.Message ?? "")
             : FindStuckContainer();
 
-    PodTrouble? FindStuckContainer() => (
-        from container in Essential
+    PodProblem? FindStuckContainer() => (
+        from container in EssentialContainers
         let reason = container.State?.Waiting?.Reason
         let message = container.State?.Waiting?.Message
         where reason is { Length: > 0 } and not ("ContainerCreating" or "PodInitializing")
-        select new PodTrouble(reason, container.Name == ClusterNames.RedisContainer
+        select new PodProblem(reason, container.Name == ClusterNames.RedisContainer
             ? WhyNoAnswer ?? message ?? ""
             : $"container {container.Name}: {reason}: {message}")).FirstOrDefault();
 
@@ -174,4 +174,4 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 /// <summary>Why a pod does not run.</summary>
 /// <param name="Reason">One CamelCase word, such as <c>ErrImagePull</c>.</param>
 /// <param name="Message">The explanation from the scheduler, the kubelet or the server.</param>
-public sealed record PodTrouble(string Reason, string Message);
+public sealed record PodProblem(string Reason, string Message);

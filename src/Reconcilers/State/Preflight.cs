@@ -11,15 +11,15 @@ public static class Preflight
 
     /// <summary>The annotation by which the user accepts hazards. The follower receives it verbatim.</summary>
     public static readonly Annotation<string> Accepted =
-        new(Hazard.Annotation, Carrier.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
+        new(Hazard.Annotation, StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
     /// <summary>Hazards newer than this are shown without a time, so traffic does not change the status.</summary>
     static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
 
     /// <summary>Describes the hazards that the user has not accepted, and how to; null if there are none.</summary>
-    public static string? DescribeOpen(FollowReport? report, RedisCluster cluster)
+    public static string? DescribeHazards(FollowReport? report, RedisCluster cluster)
     {
-        if (report?.OpenHazards(AcceptedBy(cluster), ClosesSource(cluster)) is not [_, ..] open)
+        if (report?.UnacceptedHazards(AcceptedBy(cluster), MakesSourceReadOnly(cluster)) is not [_, ..] open)
         {
             return null;
         }
@@ -33,21 +33,21 @@ public static class Preflight
     public static string? AcceptedBy(RedisCluster cluster) => Accepted.Read(cluster);
 
     /// <summary>Warns of a shared source, unless it is to be made read-only, which makes that a hazard.</summary>
-    public static string? RemarkOnSharing(bool isShared, RedisCluster cluster) =>
-        isShared && !ClosesSource(cluster) ? Hazard.SharedSource.Text : null;
+    public static string? DescribeSharedSource(bool isShared, RedisCluster cluster) =>
+        isShared && !MakesSourceReadOnly(cluster) ? Hazard.SharedSource.Text : null;
 
     /// <summary>Says how many keys are not copied. They are counted once, to keep the status stable.</summary>
-    public static string? DescribeLeftBehind(FollowReport? report) => report?.LeftBehind is { } left
-        ? $"{Plural.Grouped(left, "key stays", "keys stay")} behind (counted when the key selection was set)"
+    public static string? DescribeSkippedKeys(FollowReport? report) => report?.ExcludedKeys is { } left
+        ? $"{Plural.WithSeparators(left, "key stays", "keys stay")} behind (counted when the key selection was set)"
         : null;
 
-    public static IEnumerable<string> Remark(SourceTraits? source, RedisCluster cluster) =>
+    public static IEnumerable<string> FindRemarks(SourceTraits? source, RedisCluster cluster) =>
         [.. FindDifferences(source ?? new(), cluster), .. FindUnknown(source ?? new())];
 
     /// <summary>Describes how the cluster will behave differently from the source, and what is not copied.</summary>
     public static IEnumerable<string> FindDifferences(SourceTraits source, RedisCluster cluster)
     {
-        foreach (var (problem, remedy) in FindOpenings(source, cluster.Spec))
+        foreach (var (problem, remedy) in FindSecurityGaps(source, cluster.Spec))
         {
             yield return $"{problem}: {remedy}";
         }
@@ -81,7 +81,7 @@ public static class Preflight
     }
 
     /// <summary>Returns the ways in which the new cluster is less secure than its source, with remedies.</summary>
-    public static IEnumerable<(string Problem, string Remedy)> FindOpenings(SourceTraits? source, RedisClusterSpec spec)
+    public static IEnumerable<(string Problem, string Remedy)> FindSecurityGaps(SourceTraits? source, RedisClusterSpec spec)
     {
         if (spec.Follow is not { } follow)
         {
@@ -128,7 +128,7 @@ public static class Preflight
         }
     }
 
-    static bool ClosesSource(RedisCluster cluster) => cluster.Spec.Follow?.Promote == Promotion.CloseSource;
+    static bool MakesSourceReadOnly(RedisCluster cluster) => cluster.Spec.Follow?.Promote == Promotion.CloseSource;
 
     static string FlagsOf(string events) => events.Replace("A", "g$lshzxetd", StringComparison.Ordinal);
 }

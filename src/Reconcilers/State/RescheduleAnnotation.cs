@@ -4,24 +4,24 @@ namespace Slotwise.Reconcilers.State;
 /// The annotation kept while rescheduling a replica would make the cluster safer: <c>RISK TRIES SINCE</c>.
 /// </summary>
 /// <param name="Risk">The lowest placement risk seen so far.</param>
-/// <param name="Tries">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>
+/// <param name="Attempts">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>
 /// <param name="Since">When that risk was first seen, or the time of the last such move.</param>
-public sealed record RescheduleAnnotation(int Risk, int Tries, DateTimeOffset Since)
+public sealed record RescheduleAnnotation(int Risk, int Attempts, DateTimeOffset Since)
 {
     public static readonly Annotation<RescheduleAnnotation> Annotation =
-        new("slotwise.dev/moves", Carrier.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
+        new("slotwise.dev/moves", StoredOn.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
     /// <summary>Whether a move is due: after a minute, times five for each failed move, up to a week.</summary>
     public bool IsDue(DateTimeOffset now) =>
-        (now - Since).TotalMinutes >= Math.Min(Math.Pow(5, Tries), 7 * TimeSpan.MinutesPerDay);
+        (now - Since).TotalMinutes >= Math.Min(Math.Pow(5, Attempts), 7 * TimeSpan.MinutesPerDay);
 
-    public override string ToString() => $"{Risk} {Tries} {Codecs.RoundedTime.Format(Since)}";
+    public override string ToString() => $"{Risk} {Attempts} {Codecs.RoundedTime.Format(Since)}";
 
     static RescheduleAnnotation? Parse(string text) =>
         text.Split(' ') is [var first, var second, var time]
         && Codecs.Count.Parse(first) is { } risk
-        && Codecs.Count.Parse(second) is { } tries
+        && Codecs.Count.Parse(second) is { } attempts
         && Codecs.RoundedTime.Parse(time) is { } since
-            ? new(risk, tries, since)
+            ? new(risk, attempts, since)
             : null;
 }

@@ -7,28 +7,28 @@ namespace Slotwise.Reconcilers.State;
 public sealed class RestoreState
 {
     /// <summary>Marks a PVC that may hold a partial restore. A later cluster on it locks clients out.</summary>
-    public static readonly Annotation<bool> MayHoldHalf =
-        new("slotwise.dev/restoring", Carrier.Claim, Lasts.WhileNeeded, Codecs.Mark("true"));
+    public static readonly Annotation<bool> MayBePartlyRestored =
+        new("slotwise.dev/restoring", StoredOn.Claim, Lasts.WhileNeeded, Codecs.Flag("true"));
 
     RestoreState(ClusterView view)
     {
         var seen = view.Observation;
         var users = ClientUsers.Read(seen.CredentialsSecret);
-        WasClosed = users?.AwaitRestore
-            ?? (!seen.WasFormed && (view.Spec.RestoreFrom is not null || seen.Objects.Claims.Any(MayHoldHalf.Read)));
+        WasLocked = users?.AreAwaitingRestore
+            ?? (!seen.WasFormed && (view.Spec.RestoreFrom is not null || seen.Objects.Claims.Any(MayBePartlyRestored.Read)));
         JobRun?[] runs = [Find(hasLoader: true), Find(hasLoader: false)];
         Runs = [.. runs.OfType<JobRun>().Where(run => view.IsOurs(run.Job))];
         Orphans = [.. runs.OfType<JobRun>().Where(run => run.Job.Metadata.OwnerReferences is null or [])];
-        Result = WasClosed ? FindEnd(view) : users?.RestoreResult;
+        Result = WasLocked ? FindResult(view) : users?.RestoreResult;
 
         JobRun? Find(bool hasLoader) => seen.Jobs?.Find(JobObjects.RestoreName(seen.Key.Name, hasLoader));
     }
 
     /// <summary>Whether the stored ACL file locks clients out for the restore.</summary>
-    public bool WasClosed { get; }
+    public bool WasLocked { get; }
 
     /// <summary>Whether clients must stay locked out, as the restore has not finished.</summary>
-    public bool IsClosed => WasClosed && Result is null;
+    public bool IsLocked => WasLocked && Result is null;
 
     /// <summary>The result of the restore; null while it runs, or if there was none.</summary>
     public JobReport? Result { get; }
@@ -40,9 +40,9 @@ public sealed class RestoreState
     public IReadOnlyList<JobRun> Orphans { get; }
 
     public static RestoreState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(RestoreState), view => new RestoreState(view));
+        view.GetOrCompute(nameof(RestoreState), view => new RestoreState(view));
 
-    JobReport? FindEnd(ClusterView view)
+    JobReport? FindResult(ClusterView view)
     {
         var seen = view.Observation;
         if (Runs is [{ Report: { Reason: JobReport.Restored } report }, ..])
@@ -52,14 +52,14 @@ public sealed class RestoreState
 
         // An empty start counts only for the current generation, as the user may have corrected the store since.
         if (Runs is [{ Report: { Reason: JobReport.StartedEmpty } empty } run, ..]
-            && JobAnnotations.MadeFrom.Read(run.Job)?.Split(' ')[0] == $"{seen.Cluster.Metadata.Generation}")
+            && JobAnnotations.InputHash.Read(run.Job)?.Split(' ')[0] == $"{seen.Cluster.Metadata.Generation}")
         {
             return empty;
         }
 
         // A master gets its marker before its first restored key, so no markers means no partial restore.
         var mayRun = Runs.Count > 0 || (seen.Jobs?.HasLivePod(seen.At) ?? view.Spec.RestoreFrom is not null);
-        var mayBePartial = seen.RestoreMarks is not [];
+        var mayBePartial = seen.RestoreMarkers is not [];
         if (mayBePartial || mayRun)
         {
             return null;

@@ -14,7 +14,7 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
 {
     public static readonly Annotation<V1StatefulSet> Annotation = new(
         "slotwise.dev/statefulset",
-        Carrier.ConfigMap | Carrier.Claim,
+        StoredOn.ConfigMap | StoredOn.Claim,
         Lasts.WhileNeeded,
         new(Parse, set => JsonSerializer.Serialize(set, V1StatefulSet.JsonTypeInfo)));
 

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed class ScriptState
 {
     /// <summary>How long an updated gate.sh takes to reach pods. A ready kubelet syncs them within 90 s.</summary>
-    static readonly TimeSpan GateArrivesWithin = TimeSpan.FromSeconds(100);
+    static readonly TimeSpan GateSyncDelay = TimeSpan.FromSeconds(100);
 
     readonly ClusterObservation _observation;
 
@@ -19,7 +19,7 @@ public sealed class ScriptState
         // The ConfigMap's owner is not checked: a restored one has no owner yet, and pods run its scripts.
         var name = ClusterNames.ConfigMap(_observation.Key.Name);
         Stored = objects.ConfigMaps.FirstOrDefault(map => map.Metadata.Name == name) is { } map
-            ? view.Lasting.GetOrDerive(
+            ? view.Cache.GetOrCompute(
                 nameof(ScriptState),
                 (map.Metadata.Uid, map.Metadata.ResourceVersion, own),
                 () => ScriptSet.ReadAll(map, own))
@@ -29,14 +29,14 @@ public sealed class ScriptState
             .. _observation.Pods.Select(pod => pod.Pod.Metadata),
             .. objects.StatefulSets.Select(set => set.Spec?.Template.Metadata),
         ];
-        Wanted = FindWanted();
+        Desired = FindDesired();
     }
 
     /// <summary>The script sets that the ConfigMap has now.</summary>
     public IReadOnlyList<ScriptSet> Stored { get; }
 
     /// <summary>The script sets that the ConfigMap should have: set 0, those in use, and the operator's.</summary>
-    public IReadOnlyList<ScriptSet> Wanted { get; }
+    public IReadOnlyList<ScriptSet> Desired { get; }
 
     /// <summary>The metadata of all pods and pod templates, each of which mounts a script set.</summary>
     public IReadOnlyList<V1ObjectMeta?> PodsAndTemplates { get; }
@@ -45,15 +45,15 @@ public sealed class ScriptState
     /// Whether servers must announce hostnames, as a pod may run a gate.sh that identifies servers only by them. That
     /// script would start an emptied master although a replica without a hostname still has the keys.
     /// </summary>
-    public bool NeedHostnames => Wanted.Any(set => (set.HasNewGate || !set.Scripts.KnowNodeIds)
+    public bool NeedHostnames => Desired.Any(set => (set.HasNewGate || !set.Scripts.SupportsNodeIds)
         && PodsAndTemplates.Any(user => PodTemplates.ScriptSetOf(user) == set.Number));
 
     /// <summary>Whether all pods and templates have a gate.sh that makes Service addresses safe to use.</summary>
-    public bool KnowServices => Wanted.All(set =>
-        set.Scripts.KnowServices || PodsAndTemplates.All(user => PodTemplates.ScriptSetOf(user) != set.Number));
+    public bool SupportsServices => Desired.All(set =>
+        set.Scripts.SupportsServices || PodsAndTemplates.All(user => PodTemplates.ScriptSetOf(user) != set.Number));
 
     public static ScriptState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(ScriptState), view => new ScriptState(view));
+        view.GetOrCompute(nameof(ScriptState), view => new ScriptState(view));
 
     /// <summary>
     /// Returns the number of the script set for a pod template. An existing template keeps scripts that have worked, so
@@ -70,18 +70,18 @@ public sealed class ScriptState
 
         // Scripts that can no longer start a server are abandoned. The termination message that shows this is deleted
         // with its pod, so afterwards the existence of a template with the operator's scripts keeps the decision.
-        var needsBusProtection = _observation.Pods.Any(pod => BusProtection.HasRefused(pod.Container))
-            || exists(Wanted.First(IsOwn).Number);
-        var kept = Wanted.Where(set => !needsBusProtection || set.Scripts.KnowBusProtection)
-            .Where(set => !_observation.Cluster.Spec.AnnouncesServices || set.Scripts.KnowServices)
-            .Where(set => !needsNewRoots || set.Scripts.KnowNewRoots)
-            .LastOrDefault(set => !set.IsUntried && (!needsTls || set.Scripts.KnowTls) && exists(set.Number));
-        return (kept ?? Wanted.First(IsOwn)).Number;
+        var needsBusProtection = _observation.Pods.Any(pod => BusProtection.HasRefusedToStart(pod.Container))
+            || exists(Desired.First(IsOwn).Number);
+        var kept = Desired.Where(set => !needsBusProtection || set.Scripts.SupportsBusProtection)
+            .Where(set => !_observation.Cluster.Spec.AnnouncesServices || set.Scripts.SupportsServices)
+            .Where(set => !needsNewRoots || set.Scripts.SupportsNewRoots)
+            .LastOrDefault(set => !set.IsUntried && (!needsTls || set.Scripts.SupportsTls) && exists(set.Number));
+        return (kept ?? Desired.First(IsOwn)).Number;
     }
 
     bool IsOwn(ScriptSet set) => set.Scripts.Hash == _observation.Scripts.Hash;
 
-    List<ScriptSet> FindWanted()
+    List<ScriptSet> FindDesired()
     {
         var own = _observation.Scripts;
         var used = PodsAndTemplates.Select(PodTemplates.ScriptSetOf).Append(0).Distinct().ToList();
@@ -92,7 +92,7 @@ public sealed class ScriptState
             .Select(number => new ScriptSet(number, own, IsUntried: !_observation.WasFormed));
         var sets = Stored.Concat(missing)
             .Select(set => set.IsUntried && HasReadyPod(set) ? set with { IsUntried = false } : set)
-            .Select(set => set.HasNewGate ? FollowNewGate(set) : set)
+            .Select(set => set.HasNewGate ? TrackNewGate(set) : set)
             .OrderBy(set => set.Number)
             .ToList();
         if (!sets.Exists(IsOwn))
@@ -103,11 +103,11 @@ public sealed class ScriptState
         return sets.FindAll(set => used.Contains(set.Number) || IsOwn(set));
     }
 
-    ScriptSet FollowNewGate(ScriptSet set)
+    ScriptSet TrackNewGate(ScriptSet set)
     {
         var since = set.NewGateSince ?? _observation.At;
         var areNodesReady = _observation.Pods.All(pod => _observation.FindNode(pod.NodeName) is not { IsReady: false });
-        return _observation.At - since > (areNodesReady ? GateArrivesWithin : ConfigMaps.FilesAreUpdatedWithin)
+        return _observation.At - since > (areNodesReady ? GateSyncDelay : ConfigMaps.MaxFileSyncDelay)
             ? set with { HasNewGate = false, NewGateSince = null }
             : set with { NewGateSince = since };
     }

@@ -5,14 +5,14 @@ namespace Slotwise.Reconcilers.State;
 /// operator's password is never sent in plaintext, except for a short time after the switch, when a server may still
 /// have started from the previous configuration.
 /// </summary>
-/// <param name="ways">The TLS settings to try, in order; null stands for the plaintext port.</param>
-public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisTls?> ways)
+/// <param name="tlsOptions">The TLS settings to try, in order; null stands for the plaintext port.</param>
+public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisTls?> tlsOptions)
 {
     /// <summary>Connects only to the plaintext port.</summary>
     public static readonly ServerEndpoints Plain = new(default, [null]);
 
     /// <summary>Whether servers may have TLS.</summary>
-    public bool HaveCertificates => ways.Any(way => way is not null);
+    public bool HaveCertificates => tlsOptions.Any(option => option is not null);
 
     /// <summary>Derives the endpoints to try from the ConfigMap and the credentials Secret, if they exist.</summary>
     public static ServerEndpoints Of(NamespacedName cluster, V1ConfigMap? map, V1Secret? secret, DateTimeOffset now)
@@ -33,7 +33,7 @@ public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisT
         var encrypted = certificates.Append(null).Select(certificate => tls with { Certificate = certificate });
         return new ServerEndpoints(
             cluster,
-            map is null || config?.PlainUntil + ConfigMaps.FilesAreUpdatedWithin > now ? [.. encrypted, null]
+            map is null || config?.PlainUntil + ConfigMaps.MaxFileSyncDelay > now ? [.. encrypted, null]
             : config?.Settings is null ? [null, .. encrypted]
             : [.. encrypted]);
     }
@@ -42,14 +42,14 @@ public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisT
     /// Runs a query against a pod's server, trying one endpoint after another. Only a refused connection falls back to
     /// the other port, so a certificate error never causes a plaintext attempt.
     /// </summary>
-    public async Task<T> AskAsync<T>(string address, string pod, Func<RedisEndpoint, Task<T>> ask)
+    public async Task<T> QueryAsync<T>(string address, string pod, Func<RedisEndpoint, Task<T>> query)
     {
         var endpoints = Of(address, pod);
         foreach (var (endpoint, next) in endpoints.Zip(endpoints.Skip(1)))
         {
             try
             {
-                return await ask(endpoint);
+                return await query(endpoint);
             }
             catch (RedisConnectionException e) when (e.IsRefused
                 || (e is not (RedisTimeoutException or RedisAuthenticationException) && next.Port == endpoint.Port))
@@ -58,13 +58,13 @@ public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisT
             }
         }
 
-        return await ask(endpoints[^1]);
+        return await query(endpoints[^1]);
     }
 
     /// <summary>Returns the endpoints of a pod's server, in the order in which to try them.</summary>
     public IReadOnlyList<RedisEndpoint> Of(string address, string pod) =>
     [
-        .. ways.Select(tls => new RedisEndpoint(address, tls is null ? ClusterPorts.Data : ClusterPorts.Tls)
+        .. tlsOptions.Select(tls => new RedisEndpoint(address, tls is null ? ClusterPorts.Data : ClusterPorts.Tls)
         {
             Tls = tls is null ? null : tls with { ServerName = ClusterNames.StableHost(cluster, pod) },
         }),
@@ -73,8 +73,8 @@ public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisT
     /// <summary>
     /// Returns the endpoint of a server outside our pods. CLUSTER NODES lists the port for the reader's own protocol.
     /// </summary>
-    public RedisEndpoint OfStranger(ClusterNode node) => new(node.Ip, node.Port)
+    public RedisEndpoint OfUnknownServer(ClusterNode node) => new(node.Ip, node.Port)
     {
-        Tls = ways[0] is { } tls ? tls with { ServerName = node.Hostname } : null,
+        Tls = tlsOptions[0] is { } tls ? tls with { ServerName = node.Hostname } : null,
     };
 }

@@ -7,10 +7,10 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed record ServerIdentity(string ClusterUid, string PodUid)
 {
-    const string OrdinaryFile = "redis.conf";
-    const string DecidedFile = "redis-";
+    const string DefaultFile = "redis.conf";
+    const string DecisionFilePrefix = "redis-";
     const string GateFile = "gate.conf";
-    const string FileType = ".conf";
+    const string FileExtension = ".conf";
 
     /// <summary>Reads the identity from INFO. Fails for gate.sh, and for a server that we did not start.</summary>
     public static bool TryRead(RedisInfo info, out ServerIdentity identity, out string reason)
@@ -43,10 +43,10 @@ public sealed record ServerIdentity(string ClusterUid, string PodUid)
     static bool TryReadDecision(string file, out StartDecision decision)
     {
         decision = StartDecision.Ordinary;
-        return file == OrdinaryFile
-            || (file.StartsWith(DecidedFile, StringComparison.Ordinal)
-                && file.EndsWith(FileType, StringComparison.Ordinal)
-                && Enum.TryParse(file[DecidedFile.Length..^FileType.Length], ignoreCase: true, out decision));
+        return file == DefaultFile
+            || (file.StartsWith(DecisionFilePrefix, StringComparison.Ordinal)
+                && file.EndsWith(FileExtension, StringComparison.Ordinal)
+                && Enum.TryParse(file[DecisionFilePrefix.Length..^FileExtension.Length], ignoreCase: true, out decision));
     }
 }
 

@@ -34,10 +34,10 @@ public sealed record ServerObservation(
     public IReadOnlyList<AclUser>? Users { get; init; }
 
     /// <summary>Whether ACL LIST is denied to the operator, as an earlier release started the server.</summary>
-    public bool RefusesUsers { get; init; }
+    public bool DeniesAclList { get; init; }
 
     /// <summary>The hash of the password that the server sends to its master; null if not queried.</summary>
-    public string? MasterLogin { get; init; }
+    public string? MasterAuthHash { get; init; }
 
     /// <summary>How full the server's volume is.</summary>
     public VolumeLevel Volume { get; init; }
@@ -103,5 +103,5 @@ public sealed record ServerObservation(
         || Jobs.Any(job => job.State == SlotMoveJobState.InProgress);
 
     /// <summary>The slots that the server has marked as MIGRATING or IMPORTING.</summary>
-    public SlotSet MarkedSlots => SlotSet.Of([.. Myself.Migrating.Concat(Myself.Importing).Select(open => open.Slot)]);
+    public SlotSet OpenSlots => SlotSet.Of([.. Myself.Migrating.Concat(Myself.Importing).Select(open => open.Slot)]);
 }

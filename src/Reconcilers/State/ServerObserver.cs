@@ -21,7 +21,7 @@ sealed class ServerObserver(
     CancellationToken cancellationToken)
 {
     /// <summary>A server that takes longer to answer counts as unreachable in this reconcile.</summary>
-    static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1.5);
+    static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1.5);
 
     const string CrashLoop = "CrashLoopBackOff";
 
@@ -32,10 +32,10 @@ sealed class ServerObserver(
     static readonly RedisCommand<RedisInfo> InfoWithCounters = ServerCommands.Info([.. Sections, "cpu", "stats"]);
 
     /// <summary>This query and the next are answered by gate.sh itself, while it delays the server's start.</summary>
-    static readonly RedisCommand WaitsFor = new("GET", "waits");
-    static readonly RedisCommand EndedPredecessor = new("GET", "outlived");
+    static readonly RedisCommand GetWaitReason = new("GET", "waits");
+    static readonly RedisCommand GetExitedPredecessor = new("GET", "outlived");
 
-    readonly SharedNodeLines _lines = new();
+    readonly ClusterNodesLineCache _lines = new();
 
     /// <summary>
     /// The operator's next login while its password is replaced, else null. An older gate.sh accepts only that one.
@@ -44,29 +44,29 @@ sealed class ServerObserver(
 
     public bool WantsCounters { get; init; }
 
-    public async Task<PodObservation> AskAsync(PodObservation pod)
+    public async Task<PodObservation> QueryAsync(PodObservation pod)
     {
-        if (ReasonNotToAsk(pod) is { } reason)
+        if (FindReasonToSkip(pod) is { } reason)
         {
             return pod with { WhyNoAnswer = reason };
         }
 
         try
         {
-            return await serverEndpoints.AskAsync(pod.Address!, pod.Name, endpoint =>
-                AskServerAsync(pod with { Endpoint = endpoint }, redis.Get(endpoint, pod.Uid, credentials)));
+            return await serverEndpoints.QueryAsync(pod.Address!, pod.Name, endpoint =>
+                QueryServerAsync(pod with { Endpoint = endpoint }, redis.Get(endpoint, pod.Uid, credentials)));
         }
         catch (Exception e) when (e is RedisConnectionException or RedisServerException or FormatException)
         {
             var endpoints = serverEndpoints.Of(pod.Address!, pod.Name);
-            return await AskGateAsync(pod, endpoints) ?? pod with
+            return await QueryGateAsync(pod, endpoints) ?? pod with
             {
                 Endpoint = endpoints[0],
                 WhyNoAnswer = e.Message,
                 IsLoading = e is RedisServerException { Code: "LOADING" },
-                ScriptKill = e is RedisServerException { Code: "BUSY" } busy ? ServerCommands.KillNamedIn(busy) : null,
-                IsRefused = e is RedisConnectionException { IsRefused: true },
-                IsMute = e is RedisTimeoutException and ({ WasGreeting: true } or { MayHaveBeenCarriedOut: true }),
+                ScriptKillCommand = e is RedisServerException { Code: "BUSY" } busy ? ServerCommands.SuggestedKillCommand(busy) : null,
+                RefusesConnections = e is RedisConnectionException { IsRefused: true },
+                IsUnresponsive = e is RedisTimeoutException and ({ DuringHandshake: true } or { MayHaveExecuted: true }),
             };
         }
     }
@@ -75,12 +75,12 @@ sealed class ServerObserver(
     /// Returns why a pod's server is known to be absent, so that no reconcile waits for it; null if it should be
     /// queried.
     /// </summary>
-    string? ReasonNotToAsk(PodObservation pod) => pod switch
+    string? FindReasonToSkip(PodObservation pod) => pod switch
     {
         { Address: null or "" } => WhyWaiting(pod) ?? "the pod has no address yet",
-        { HasEnded: true, RanOutOfMemory: true } => $"{MemoryKill.Words}: {MemoryKill.Remedy}",
-        { Container.State.Terminated: { } end } =>
-            $"its container terminated: {end.Reason ?? $"exit code {end.ExitCode}"}",
+        { HasExited: true, RanOutOfMemory: true } => $"{OomKill.Message}: {OomKill.Remedy}",
+        { Container.State.Terminated: { } exit } =>
+            $"its container terminated: {exit.Reason ?? $"exit code {exit.ExitCode}"}",
         { Container.State.Waiting: not null } => WhyWaiting(pod),
         _ when credentials is null => "the Secret with the operator's password does not exist yet",
         _ => null,
@@ -94,12 +94,12 @@ sealed class ServerObserver(
         }
 
         // For a crash-looping container, the termination message has the cause; the kubelet only reports the backoff.
-        var words = LastWords.Of(container.LastState?.Terminated);
-        string?[] parts = reason == CrashLoop && words.Length > 0 ? [reason, words] : [reason, waiting.Message, words];
+        var log = TerminationLog.Of(container.LastState?.Terminated);
+        string?[] parts = reason == CrashLoop && log.Length > 0 ? [reason, log] : [reason, waiting.Message, log];
         return string.Join(": ", parts.Where(part => !string.IsNullOrEmpty(part)));
     }
 
-    async Task<PodObservation> AskServerAsync(PodObservation pod, IRedisServer connection)
+    async Task<PodObservation> QueryServerAsync(PodObservation pod, IRedisServer connection)
     {
         RedisCommand[] commands =
         [
@@ -107,7 +107,7 @@ sealed class ServerObserver(
             ClusterCommands.Info, ClusterCommands.Nodes, SlotJobCommands.Method, config,
             .. listsUsers ? [ServerCommands.AclList] : Array.Empty<RedisCommand>(),
         ];
-        var replies = await connection.ExecuteAsync(commands, AnswerTimeout, cancellationToken);
+        var replies = await connection.ExecuteAsync(commands, ReplyTimeout, cancellationToken);
         var info = Info.Read(replies[0]);
         if (!ServerIdentity.TryRead(info, out var identity, out var reason))
         {
@@ -130,17 +130,17 @@ sealed class ServerObserver(
         var method = replies[3].IsError ? SlotMoveMethod.SetSlot : SlotJobCommands.Method.Read(replies[3]);
         var clusterInfo = ClusterCommands.Info.Read(replies[1]);
         var directives = config.Read(replies[4]);
-        var masterLogin = directives.GetValueOrDefault(Credentials.MasterLoginDirective);
-        var refusesUsers = listsUsers && replies[5].ErrorCode == "NOPERM";
+        var masterAuth = directives.GetValueOrDefault(Credentials.MasterAuthDirective);
+        var deniesAclList = listsUsers && replies[5].ErrorCode == "NOPERM";
         var server = new ServerObservation(identity, info, clusterInfo, nodes)
         {
-            Config = masterLogin is null ? directives : WithoutPassword(directives),
-            MasterLogin = masterLogin is null ? null : ClientUsers.Hash(masterLogin),
+            Config = masterAuth is null ? directives : WithoutPassword(directives),
+            MasterAuthHash = masterAuth is null ? null : ClientUsers.Hash(masterAuth),
             MoveMethod = method,
             Volume = VolumeReport.Read(directives, info),
-            Jobs = await AskJobsAsync(connection, method),
-            RefusesUsers = refusesUsers,
-            Users = listsUsers && !refusesUsers
+            Jobs = await QueryJobsAsync(connection, method),
+            DeniesAclList = deniesAclList,
+            Users = listsUsers && !deniesAclList
                 ? [.. ServerCommands.AclList.Read(replies[5]).Select(AclUser.Parse).OfType<AclUser>()]
                 : null,
         };
@@ -148,16 +148,16 @@ sealed class ServerObserver(
     }
 
     static SortedDictionary<string, string> WithoutPassword(IReadOnlyDictionary<string, string> directives) => new(
-        directives.Where(directive => directive.Key != Credentials.MasterLoginDirective).ToDictionary(),
+        directives.Where(directive => directive.Key != Credentials.MasterAuthDirective).ToDictionary(),
         StringComparer.Ordinal);
 
     /// <summary>Reads the slot migration jobs in a second round trip, only from servers that support them.</summary>
-    async Task<IReadOnlyList<SlotMoveJob>> AskJobsAsync(IRedisServer connection, SlotMoveMethod method) => method switch
+    async Task<IReadOnlyList<SlotMoveJob>> QueryJobsAsync(IRedisServer connection, SlotMoveMethod method) => method switch
     {
         SlotMoveMethod.ValkeyJob =>
-            await connection.ExecuteAsync(SlotJobCommands.ValkeyJobs, AnswerTimeout, cancellationToken),
+            await connection.ExecuteAsync(SlotJobCommands.ValkeyJobs, ReplyTimeout, cancellationToken),
         SlotMoveMethod.RedisTask =>
-            await connection.ExecuteAsync(SlotJobCommands.RedisTasks, AnswerTimeout, cancellationToken),
+            await connection.ExecuteAsync(SlotJobCommands.RedisTasks, ReplyTimeout, cancellationToken),
         _ => [],
     };
 
@@ -165,7 +165,7 @@ sealed class ServerObserver(
     /// Queries gate.sh for why it delays the server's start; null if it does not answer. It can only be active in a
     /// container that is running and has not passed its startup probe.
     /// </summary>
-    async Task<PodObservation?> AskGateAsync(PodObservation pod, IReadOnlyList<RedisEndpoint> endpoints)
+    async Task<PodObservation?> QueryGateAsync(PodObservation pod, IReadOnlyList<RedisEndpoint> endpoints)
     {
         if (pod.Container is not { State.Running: not null, Started: false })
         {
@@ -177,7 +177,7 @@ sealed class ServerObserver(
                        select (endpoint, login);
         foreach (var (endpoint, login) in attempts)
         {
-            if (await AskGateAsync(pod with { Endpoint = endpoint }, login) is { } answer)
+            if (await QueryGateAsync(pod with { Endpoint = endpoint }, login) is { } answer)
             {
                 return answer;
             }
@@ -186,16 +186,16 @@ sealed class ServerObserver(
         return null;
     }
 
-    async Task<PodObservation?> AskGateAsync(PodObservation pod, RedisCredentials login)
+    async Task<PodObservation?> QueryGateAsync(PodObservation pod, RedisCredentials login)
     {
         var gate = redis.Get(pod.Endpoint!.Value with { Port = ClusterPorts.Gate }, pod.Uid + "/gate", login);
         try
         {
-            RedisCommand[] questions = [Info, WaitsFor, EndedPredecessor];
-            var replies = await gate.ExecuteAsync(questions, AnswerTimeout, cancellationToken);
+            RedisCommand[] queries = [Info, GetWaitReason, GetExitedPredecessor];
+            var replies = await gate.ExecuteAsync(queries, ReplyTimeout, cancellationToken);
             var isGate = new ServerIdentity(clusterUid, pod.Uid).IsGate(Info.Read(replies[0]));
             return isGate && replies[1].AsText() is { Length: > 0 } waitsFor
-                ? pod with { WhyNoAnswer = waitsFor, IsAtGate = true, EndedPredecessor = replies[2].AsText() }
+                ? pod with { WhyNoAnswer = waitsFor, IsAtGate = true, ExitedPredecessor = replies[2].AsText() }
                 : null;
         }
         catch (Exception e) when (e is RedisConnectionException or RedisServerException or FormatException)

@@ -20,7 +20,7 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
     /// Infers the version from an image's name; null if the tag is too vague, like <c>redis:8</c>, which still gets new
     /// minor versions. Only a running server reports its version for certain.
     /// </summary>
-    public static ServerVersion? Expect(string image)
+    public static ServerVersion? FromImage(string image)
     {
         if (image.Split('@')[0].Split('/')[^1].Split(':') is not [("redis" or "valkey") and var product, var tag])
         {
@@ -29,14 +29,14 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
 
         var isValkey = product == "valkey";
         return Parse(isValkey, tag)
-            ?? (MajorAlone().Match(tag) is { Success: true } major ? LastOf(isValkey, Number(major)) : null);
+            ?? (MajorOnly().Match(tag) is { Success: true } major ? LastOf(isValkey, Number(major)) : null);
     }
 
     /// <summary>
     /// Whether this version can replicate the other, or take over its volume. An older server may be unable to read the
     /// dump of a newer one, or may not know all its commands: a replica skips those and still reports being in sync.
     /// </summary>
-    public bool CanFollow(ServerVersion other) =>
+    public bool CanReplicate(ServerVersion other) =>
         (IsValkey == other.IsValkey || (other.Major, other.Minor).CompareTo(LastShared) <= 0)
         && (Major, Minor).CompareTo((other.Major, other.Minor)) >= 0;
 
@@ -63,5 +63,5 @@ public sealed partial record ServerVersion(bool IsValkey, int Major, int Minor)
     private static partial Regex Numbers();
 
     [GeneratedRegex(@"\A\d{1,4}(?![\d.])")]
-    private static partial Regex MajorAlone();
+    private static partial Regex MajorOnly();
 }

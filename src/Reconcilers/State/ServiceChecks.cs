@@ -10,34 +10,34 @@ public sealed class ServiceChecks
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
     /// <summary>The timeout for a new Service. It often fails for a second; the next reconcile retries.</summary>
-    static readonly TimeSpan ForNew = TimeSpan.FromMilliseconds(300);
+    static readonly TimeSpan NewServiceTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>The timeout for a Service in use: longer, so that a busy operator does not withdraw it.</summary>
-    static readonly TimeSpan ForUsed = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan UsedServiceTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Consecutive failures until a Service is withdrawn, as an address change disrupts links.</summary>
-    const int MostFailures = 3;
+    const int MaxFailures = 3;
 
     readonly Lock _lock = new();
 
     /// <summary>The last probe result, by cluster and by the server's run_id.</summary>
-    readonly SortedDictionary<NamespacedName, SortedDictionary<string, Try>> _last = [];
+    readonly SortedDictionary<NamespacedName, SortedDictionary<string, ProbeResult>> _last = [];
 
     /// <summary>Returns the members that must not announce their Service, each with the reason.</summary>
-    internal async Task<IReadOnlyDictionary<NodeId, string>> FindUnreachedAsync(
+    internal async Task<IReadOnlyDictionary<NodeId, string>> FindUnreachableAsync(
         ClusterObservation seen, IReadOnlyList<V1Service> services, DetailObserver details)
     {
         var byPod = PodServices.Find(seen.Cluster, seen.Cluster.Spec.AnnouncesServices ? services : []);
         var members = Member.Of(seen.Pods.Where(pod => byPod.ContainsKey(pod.Name)));
         var before = Forget(seen.Key);
-        var now = new SortedDictionary<string, Try>(StringComparer.Ordinal);
-        var unreached = new SortedDictionary<NodeId, string>();
-        foreach (var (member, result) in members.Zip(await Task.WhenAll(members.Select(TryAsync))))
+        var now = new SortedDictionary<string, ProbeResult>(StringComparer.Ordinal);
+        var unreachable = new SortedDictionary<NodeId, string>();
+        foreach (var (member, result) in members.Zip(await Task.WhenAll(members.Select(ProbeAsync))))
         {
             now[member.Server.Info.RunId] = result;
-            if (result is { Why: { } why, Failures: >= MostFailures })
+            if (result is { Error: { } error, Failures: >= MaxFailures })
             {
-                unreached[member.Id] = why;
+                unreachable[member.Id] = error;
             }
         }
 
@@ -46,28 +46,28 @@ public sealed class ServiceChecks
             _last[seen.Key] = now;
         }
 
-        return unreached;
+        return unreachable;
 
-        async Task<Try> TryAsync(Member member)
+        async Task<ProbeResult> ProbeAsync(Member member)
         {
             var address = byPod[member.Pod.Name].Spec!.ClusterIP!;
-            var isSettled = member.IsSettledAt(address);
+            var isAnnounced = member.IsAnnouncedAt(address);
             var last = before?.GetValueOrDefault(member.Server.Info.RunId);
-            if (isSettled && last is not null && (seen.At - last.At).Duration() < Interval)
+            if (isAnnounced && last is not null && (seen.At - last.At).Duration() < Interval)
             {
                 return last;
             }
 
             // The Service is not at fault if the pod IP fails too, as when the server is at maxclients.
-            var why = await details.TryAddressAsync(member, address, isSettled ? ForUsed : ForNew);
-            var isFault = why is not null
-                && (!isSettled || await details.TryAddressAsync(member, member.Address, ForNew) is null);
-            return new Try(seen.At, why, !isFault ? 0 : isSettled ? (last?.Failures ?? 0) + 1 : MostFailures);
+            var error = await details.ProbeAddressAsync(member, address, isAnnounced ? UsedServiceTimeout : NewServiceTimeout);
+            var isFault = error is not null
+                && (!isAnnounced || await details.ProbeAddressAsync(member, member.Address, NewServiceTimeout) is null);
+            return new ProbeResult(seen.At, error, !isFault ? 0 : isAnnounced ? (last?.Failures ?? 0) + 1 : MaxFailures);
         }
     }
 
     /// <summary>Removes and returns the cluster's probe results.</summary>
-    internal SortedDictionary<string, Try>? Forget(NamespacedName cluster)
+    internal SortedDictionary<string, ProbeResult>? Forget(NamespacedName cluster)
     {
         lock (_lock)
         {
@@ -75,5 +75,5 @@ public sealed class ServiceChecks
         }
     }
 
-    internal sealed record Try(DateTimeOffset At, string? Why, int Failures);
+    internal sealed record ProbeResult(DateTimeOffset At, string? Error, int Failures);
 }

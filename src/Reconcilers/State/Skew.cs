@@ -6,40 +6,40 @@ public sealed record Skew(int Shard, double Weight, double Mean)
     public const int TolerancePercent = 10;
 
     /// <summary>The smallest memory deviation that counts, as even empty servers differ by 1 or 2 MB.</summary>
-    public const long LeastBytes = 4 << 20;
+    public const long MinBytes = 4 << 20;
 
     /// <summary>The smallest load deviation that counts: 1 % of a core, in microseconds per second.</summary>
-    public const long LeastLoad = 10_000;
+    public const long MinLoad = 10_000;
 
     public double Percent => 100 * Math.Abs(Weight - Mean) / Mean;
 
     public bool IsNotable => Percent > TolerancePercent;
 
-    public string Distance => $"{Percent:0} % {(Weight > Mean ? "above" : "below")} the mean";
+    public string DeviationText => $"{Percent:0} % {(Weight > Mean ? "above" : "below")} the mean";
 
-    public string InBytes =>
-        $"shard {Shard} holds {ByteText.Of((long)Weight)} of keys, {Distance} of {ByteText.Of((long)Mean)}";
+    public string MemoryText =>
+        $"shard {Shard} holds {ByteText.Of((long)Weight)} of keys, {DeviationText} of {ByteText.Of((long)Mean)}";
 
-    /// <summary>Returns the largest skew; null if no shard deviates by <paramref name="least"/> or more.</summary>
-    public static Skew? Find(IReadOnlyList<(int Shard, double Weight)> shards, double least)
+    /// <summary>Returns the largest skew; null if no shard deviates by <paramref name="minimum"/> or more.</summary>
+    public static Skew? Find(IReadOnlyList<(int Shard, double Weight)> shards, double minimum)
     {
         var mean = shards.Select(shard => shard.Weight).DefaultIfEmpty().Average();
-        return shards.Where(shard => Math.Abs(shard.Weight - mean) >= least)
+        return shards.Where(shard => Math.Abs(shard.Weight - mean) >= minimum)
             .Select(shard => new Skew(shard.Shard, shard.Weight, mean))
             .MaxBy(skew => (Math.Round(skew.Percent, 3), skew.Weight));
     }
 
-    /// <param name="part">A factor for <see cref="LeastBytes"/>, the smallest deviation that counts.</param>
-    public static Skew? OfMemory(IEnumerable<Member> masters, double part = 1) =>
-        Find(masters, one => one.Info.KeyMemory, part * LeastBytes);
+    /// <param name="factor">A factor for <see cref="MinBytes"/>, the smallest deviation that counts.</param>
+    public static Skew? OfMemory(IEnumerable<Member> masters, double factor = 1) =>
+        Find(masters, one => one.Info.KeyMemory, factor * MinBytes);
 
-    public static Skew? OfLoad(IEnumerable<Member> masters, SlotFigures? figures, double part = 1) =>
-        figures?.Load is { } load ? Find(masters, one => load.Of(one.Slots), part * LeastLoad) : null;
+    public static Skew? OfLoad(IEnumerable<Member> masters, SlotMetrics? figures, double factor = 1) =>
+        figures?.Load is { } load ? Find(masters, one => load.Of(one.Slots), factor * MinLoad) : null;
 
     /// <summary>Whether there is a skew to report, with hysteresis so that the status does not flap.</summary>
-    public static bool IsNotableStill(bool wasNotable, Func<double, Skew?> find) =>
+    public static bool IsStillNotable(bool wasNotable, Func<double, Skew?> find) =>
         wasNotable ? find(0.5)?.Percent > TolerancePercent - 0.5 : find(1) is { IsNotable: true };
 
-    static Skew? Find(IEnumerable<Member> masters, Func<ServerObservation, double> weigh, double least) =>
-        Find([.. from one in masters where !one.Server.Slots.IsEmpty select (one.Shard, weigh(one.Server))], least);
+    static Skew? Find(IEnumerable<Member> masters, Func<ServerObservation, double> weigh, double minimum) =>
+        Find([.. from one in masters where !one.Server.Slots.IsEmpty select (one.Shard, weigh(one.Server))], minimum);
 }

@@ -4,49 +4,49 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>Repeatedly measures the size and load of a cluster's slots, with pauses that limit the cost.</summary>
-/// <param name="samplesFor">How long one survey may spend sampling keys.</param>
-sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
+/// <param name="sampleTime">How long one survey may spend sampling keys.</param>
+sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
 {
-    public static readonly TimeSpan ShortestRest = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan MinPause = TimeSpan.FromSeconds(30);
 
     /// <summary>The pause is this many times a survey's duration, so it costs at most 1 % of a core.</summary>
-    const int RestFactor = 100;
+    const int PauseFactor = 100;
 
-    const int MastersAtOnce = 32;
-    const int MostNotable = 32;
+    const int MaxParallelMasters = 32;
+    const int MaxNotable = 32;
 
     readonly LoadRates _load = new();
     List<(DateTimeOffset At, long Microseconds)> _scripts = [];
-    DateTimeOffset _owesRestUntil;
+    DateTimeOffset _pauseOwedUntil;
 
     /// <summary>Whether to search for large keys even if the samples account for a shard's memory.</summary>
-    public bool SearchesAlways { get; set; }
+    public bool AlwaysSearches { get; set; }
 
-    public SlotFigures? Figures { get; private set; }
+    public SlotMetrics? Metrics { get; private set; }
 
     public string? Failure { get; private set; }
 
-    public DateTimeOffset RestsUntil { get; private set; }
+    public DateTimeOffset PausedUntil { get; private set; }
 
     /// <summary>Runs one survey. If a master does not answer, the previous figures are kept.</summary>
-    /// <param name="readings">The readings needed for <see cref="LoadRates.Lasting"/>; null to skip the load.</param>
+    /// <param name="readings">The readings needed for <see cref="LoadRates.Sustained"/>; null to skip the load.</param>
     public async Task RunAsync(
-        IReadOnlyList<Member> masters, Func<Member, IRedisServer> ask, int? readings, CancellationToken token)
+        IReadOnlyList<Member> masters, Func<Member, IRedisServer> connect, int? readings, CancellationToken token)
     {
         var (start, samplers) = (time.GetTimestamp(), new List<SlotSampler>());
         try
         {
-            foreach (var some in masters.Chunk(MastersAtOnce))
+            foreach (var some in masters.Chunk(MaxParallelMasters))
             {
-                var end = samplesFor * (samplers.Count + some.Length) / masters.Count;
+                var end = sampleTime * (samplers.Count + some.Length) / masters.Count;
                 samplers.AddRange(await Task.WhenAll(some.Select(master =>
-                    SampleAsync(master, new(ask(master), () => time.GetElapsedTime(start) > end, token)))));
+                    SampleAsync(master, new(connect(master), () => time.GetElapsedTime(start) > end, token)))));
             }
 
             var scripts = samplers.Where(_ => readings is not null).Select(sampler => sampler.ReadScriptTimeAsync());
             var spent = (await Task.WhenAll(scripts)).Sum();
             _scripts = [.. _scripts.TakeLast(LoadRates.Readings), (time.GetUtcNow(), spent)];
-            Figures = Combine([.. masters.Zip(samplers)], readings);
+            Metrics = Combine([.. masters.Zip(samplers)], readings);
             Failure = null;
         }
         catch (Exception error) when (error is RedisException or FormatException)
@@ -56,9 +56,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
 
         // If this survey ran early, the remainder of the previous pause is added to the next one.
         var now = time.GetUtcNow();
-        var rest = Failure is null ? RestFactor * time.GetElapsedTime(start) : TimeSpan.Zero;
-        _owesRestUntil = (_owesRestUntil > now ? _owesRestUntil : now) + rest;
-        RestsUntil = _owesRestUntil > now + ShortestRest ? _owesRestUntil : now + ShortestRest;
+        var pause = Failure is null ? PauseFactor * time.GetElapsedTime(start) : TimeSpan.Zero;
+        _pauseOwedUntil = (_pauseOwedUntil > now ? _pauseOwedUntil : now) + pause;
+        PausedUntil = _pauseOwedUntil > now + MinPause ? _pauseOwedUntil : now + MinPause;
     }
 
     /// <summary>
@@ -69,16 +69,16 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
     {
         var info = master.Server.Info;
         var missing = Math.Min(info.DatasetMemory, info.KeyMemory) - (long)sampler.Bytes;
-        return missing > Math.Max(Skew.LeastBytes, info.KeyMemory / 10) ? missing : 0;
+        return missing > Math.Max(Skew.MinBytes, info.KeyMemory / 10) ? missing : 0;
     }
 
-    static bool MayStall(Member master) => master.Server.Info.KeyMemory > SlotMove.StallingKey;
+    static bool MayStall(Member master) => master.Server.Info.KeyMemory > SlotMove.BytesPerStallSecond;
 
     async Task<SlotSampler> SampleAsync(Member master, SlotSampler sampler)
     {
         await sampler.CountAsync(master.Server.Slots, master.Server.Config.ContainsKey(SlotStats.Directive));
-        await sampler.SampleAsync(Figures?.WithKeysAbove(SlotSize.LargeKey) ?? SlotSet.Empty);
-        if ((SearchesAlways && MayStall(master)) || FindUnexplained(master, sampler) > 0)
+        await sampler.SampleAsync(Metrics?.WithKeysAbove(SlotSize.LargeKey) ?? SlotSet.Empty);
+        if ((AlwaysSearches && MayStall(master)) || FindUnexplained(master, sampler) > 0)
         {
             await sampler.SearchAsync(new Random(time.GetUtcNow().Millisecond));
         }
@@ -86,12 +86,12 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
         return sampler;
     }
 
-    SlotFigures Combine(List<(Member Master, SlotSampler Sampler)> shards, int? readings)
+    SlotMetrics Combine(List<(Member Master, SlotSampler Sampler)> shards, int? readings)
     {
         var (keys, bytes) = (new float[SlotSet.SlotCount], new float[SlotSet.SlotCount]);
         foreach (var (master, sampler) in shards)
         {
-            var (usual, scale) = (sampler.UsualKey, master.Server.Info.KeyMemory / Math.Max(1, sampler.Bytes));
+            var (usual, scale) = (sampler.TypicalKeySize, master.Server.Info.KeyMemory / Math.Max(1, sampler.Bytes));
             foreach (var slot in sampler.Slots.Where(slot => slot.Stats.Keys > 0))
             {
                 keys[slot.Stats.Slot] = slot.Stats.Keys;
@@ -104,13 +104,13 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
             time.GetUtcNow(),
             from shard in shards.Where(_ => readings is not null)
             select (shard.Master.Server.Info.RunId, shard.Sampler.Slots.Select(slot => slot.Stats)));
-        var load = readings is { } least ? _load.Lasting(least) : null;
+        var load = readings is { } least ? _load.Sustained(least) : null;
         return new(time.GetUtcNow(), new(slot => keys[slot]), new(slot => bytes[slot]))
         {
             Load = load,
             MissesScripts = load is not null && _scripts.Zip(_scripts.Skip(1), (one, next) =>
                 (next.Microseconds - one.Microseconds) / (next.At - one.At).TotalSeconds)
-                .All(rate => rate > Skew.LeastLoad + (1.5 * load.Total)),
+                .All(rate => rate > Skew.MinLoad + (1.5 * load.Total)),
             Notable =
             [
                 .. Top(slot => bytes[slot.Stats.Slot]).Union(Top(slot => load?[slot.Stats.Slot] ?? 0))
@@ -120,7 +120,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
             [
                 .. from shard in shards.Where(one => MayStall(one.Master))
                    from slot in shard.Sampler.Slots
-                   where slot.Sampled < slot.Stats.Keys && !(slot.Stats.Bytes < SlotMove.StallingKey)
+                   where slot.Sampled < slot.Stats.Keys && !(slot.Stats.Bytes < SlotMove.BytesPerStallSecond)
                    select slot.Stats.Slot,
             ]),
             Unexplained =
@@ -132,6 +132,6 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan samplesFor)
             ],
         };
 
-        IEnumerable<SlotSize> Top(Func<SlotSize, double> weigh) => slots.OrderByDescending(weigh).Take(MostNotable);
+        IEnumerable<SlotSize> Top(Func<SlotSize, double> weigh) => slots.OrderByDescending(weigh).Take(MaxNotable);
     }
 }

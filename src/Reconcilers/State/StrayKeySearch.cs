@@ -27,8 +27,8 @@ sealed class StrayKeySearch(TimeProvider time)
             return seen;
         }
 
-        var moving = masters.Aggregate(SlotSet.Empty, (slots, master) => slots.Union(MovingAt(master.Server)));
-        var before = Recall(seen.Key);
+        var moving = masters.Aggregate(SlotSet.Empty, (slots, master) => slots.Union(MovingSlotsOf(master.Server)));
+        var before = FindResults(seen.Key);
         var found = new SortedDictionary<string, Result>(StringComparer.Ordinal);
         var strays = new SortedDictionary<NodeId, SlotSet>();
         var unsearched = new List<NodeId>();
@@ -79,20 +79,20 @@ sealed class StrayKeySearch(TimeProvider time)
         }
 
         // Redis 8.4 and later count the keys of an open slot, but not those that a migration job is importing.
-        var open = MovingAt(master.Server);
+        var open = MovingSlotsOf(master.Server);
         var holds = master.Server.Jobs.Any(job => job.State == SlotMoveJobState.InProgress)
             ? null
             : await details.HoldsOtherKeysAsync(master, master.Server.Slots.Union(open));
         return holds switch { true => master.Server.Slots.Complement(), false => open, _ => null };
     }
 
-    static SlotSet MovingAt(ServerObservation server) => server.Jobs
+    static SlotSet MovingSlotsOf(ServerObservation server) => server.Jobs
         .Where(job => job.State == SlotMoveJobState.InProgress)
-        .Aggregate(server.MarkedSlots, (slots, job) => slots.Union(job.Slots));
+        .Aggregate(server.OpenSlots, (slots, job) => slots.Union(job.Slots));
 
     static string PromotionOf(Member master) => $"{master.Server.Info.ReplicationId}";
 
-    SortedDictionary<string, Result>? Recall(NamespacedName cluster)
+    SortedDictionary<string, Result>? FindResults(NamespacedName cluster)
     {
         lock (_lock)
         {

@@ -13,7 +13,7 @@ public static class UnreachablePods
     {
         // Without a volume, a pod that never ran a server has no data to come back with.
         var spec = observation.Cluster.Spec;
-        var silent = observation.Pods.Where(pod => pod.Server is null && !(spec.Storage is null && pod.NeverStarted));
+        var unresponsive = observation.Pods.Where(pod => pod.Server is null && !(spec.Storage is null && pod.NeverStarted));
         var sets = observation.Objects.StatefulSets
             .Where(set => set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid))
             .Select(set => (Name: set.Metadata.Name!, Pods: CountPods(set, spec)))
@@ -27,7 +27,7 @@ public static class UnreachablePods
             from ordinal in Enumerable.Range(0, set.Pods)
             select $"{set.Name}-{ordinal}";
         var missing = expected.Except(observation.Pods.Select(pod => pod.Name));
-        return [.. new SortedSet<string>(silent.Select(pod => pod.Name).Concat(missing), StringComparer.Ordinal)];
+        return [.. new SortedSet<string>(unresponsive.Select(pod => pod.Name).Concat(missing), StringComparer.Ordinal)];
     }
 
     /// <summary>How many pods a StatefulSet has, or should have.</summary>

@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.State;
 public sealed record UsageObservation
 {
     /// <summary>The per-slot measurements; null if no rule needs them, or the cluster has hardly any keys.</summary>
-    public SlotFigures? Figures { get; init; }
+    public SlotMetrics? Metrics { get; init; }
 
     public string? SurveyFailure { get; init; }
 

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.State;
 public enum VolumeLevel
 {
     /// <summary>Less than 80 % full, or unknown.</summary>
-    Roomy,
+    Normal,
 
     /// <summary>At least 80 %.</summary>
     NearlyFull,
@@ -36,6 +36,6 @@ public static class VolumeReport
         var title = directives.GetValueOrDefault(Directive) ?? "";
         return !info.IsAofWriteOk || title.EndsWith(" volume 95% full", StringComparison.Ordinal) ? VolumeLevel.Full
             : title.EndsWith(" volume 80% full", StringComparison.Ordinal) ? VolumeLevel.NearlyFull
-            : VolumeLevel.Roomy;
+            : VolumeLevel.Normal;
     }
 }

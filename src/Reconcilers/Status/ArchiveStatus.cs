@@ -9,28 +9,28 @@ public static class ArchiveStatus
     public const string Starting = "ArchiverStarting";
 
     /// <summary>The maximum number of ranges, and of flushes, that the status lists.</summary>
-    public const int MostListed = 10;
+    public const int MaxListed = 10;
 
-    static readonly TimeSpan NotableLag = TimeSpan.FromSeconds(15);
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan LagThreshold = TimeSpan.FromSeconds(15);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>When a base snapshot counts as overdue. One is due after a day, or two while slots move.</summary>
-    static readonly TimeSpan BaseLasts = TimeSpan.FromHours(54);
+    static readonly TimeSpan MaxBaseAge = TimeSpan.FromHours(54);
 
     /// <summary>Returns how often to poll the archiver, whose reports raise no watch event; null without one.</summary>
     public static TimeSpan? FindInterval(ClusterView view) => view.Spec.IsArchived
         ? TimeSpan.FromSeconds(Advise(view) is { Reason: Starting } ? 2 : 15)
         : null;
 
-    public static IEnumerable<Condition> Judge(ClusterView view) => !view.Spec.IsArchived ? []
-        : FindStanding(view) is { } last ? [new(Archiving, last.Status == bool.TrueString, last.Reason!, last.Message!)]
+    public static IEnumerable<Condition> Build(ClusterView view) => !view.Spec.IsArchived ? []
+        : FindPreviousCondition(view) is { } last ? [new(Archiving, last.Status == bool.TrueString, last.Reason!, last.Message!)]
         : Advise(view) is { } advice ? [new(Archiving, false, advice.Reason, $"{advice.Problem}; {advice.Remedy}")]
-        : FindInexactness(view) is { } flaw ? [new(Archiving, true, flaw.Reason, $"{flaw.Problem}; {flaw.Remedy}")]
-        : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!) + DescribeOrder(view))];
+        : FindReplayWarning(view) is { } flaw ? [new(Archiving, true, flaw.Reason, $"{flaw.Problem}; {flaw.Remedy}")]
+        : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!) + DescribeRequestedBases(view))];
 
     /// <summary>Returns a warning if some keys may be wrong at every restorable time; otherwise null.</summary>
-    public static Advice? FindInexactness(ClusterView view) =>
-        view.Observation.Archiver?.Answer?.Report?.UnreplayableCommands is { } problem
+    public static Advice? FindReplayWarning(ClusterView view) =>
+        view.Observation.Archiver?.Reply?.Report?.UnreplayableCommands is { } problem
             ? new(
                 "UnreplayableCommands",
                 problem,
@@ -39,9 +39,9 @@ public static class ArchiveStatus
 
     public static RedisClusterHistory? BuildHistory(ClusterView view)
     {
-        if (view.Observation.Archiver?.Answer is not { Report.History: var history } answer)
+        if (view.Observation.Archiver?.Reply is not { Report.History: var history } answer)
         {
-            return FindStanding(view) is null ? null : view.Observation.Cluster.Status?.History;
+            return FindPreviousCondition(view) is null ? null : view.Observation.Cluster.Status?.History;
         }
 
         var growing = KeepsUp(answer) ? history.Ranges[^1] : null;
@@ -49,14 +49,14 @@ public static class ArchiveStatus
         {
             Ranges =
             [
-                .. from range in history.Ranges.TakeLast(MostListed)
+                .. from range in history.Ranges.TakeLast(MaxListed)
                    select new RestorableRange { From = range.From, To = range == growing ? null : range.To },
             ],
 
             // Omit an empty list: kubectl wait fails on an index into an empty list, but waits for a missing one.
             Flushes = history.Flushes is [] ? null :
             [
-                .. from flush in history.Flushes.TakeLast(MostListed)
+                .. from flush in history.Flushes.TakeLast(MaxListed)
                    select new RecordedFlush { At = flush.At, Before = flush.Before },
             ],
         };
@@ -69,24 +69,24 @@ public static class ArchiveStatus
         var logs = $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}";
         return seen.Archiver switch
         {
-            { Answer: { Report: { } report } answer } =>
+            { Reply: { Report: { } report } answer } =>
                 KeepsUp(answer) ? AdviseOnFiles(report, seen.Key, logs) : AdviseOnLag(report, logs),
-            { IsStoreForOnePod: true, Claim.Metadata.Name: var claim } => new(
+            { IsReadWriteOncePod: true, Claim.Metadata.Name: var claim } => new(
                 "StoreNotShared",
                 $"spec.backup.store: PVC {claim} is ReadWriteOncePod, so an archiver would lock backups out",
                 "name a ReadWriteOnce or ReadWriteMany PVC, or a bucket"),
-            _ when seen.Jobs is { } jobs && jobs.Complete(view.Spec.Backup!.Job) is null => new(
+            _ when seen.Jobs is { } jobs && jobs.WithDefaultImage(view.Spec.Backup!.Job) is null => new(
                 "JobImageUnknown",
                 "the operator does not run in a pod",
                 "set spec.backup.job.image to an image of Slotwise"),
-            { Deployment: not null } archiver => AdviseOnSilence(archiver, seen.At, logs),
+            { Deployment: not null } archiver => AdviseOnNoReport(archiver, seen.At, logs),
             _ when seen.ArchiverSecret is null => new(Starting, "the archiver waits for the cluster", "see Ready"),
             _ => new(Starting, "the archiver is being set up", "if this lasts, see Stalled and the operator's log"),
         };
     }
 
-    public static bool KeepsUp(ArchiverAnswer answer) =>
-        answer.Lag <= NotableLag && answer.Report!.History.Ranges.Count > 0;
+    public static bool KeepsUp(ArchiverReply answer) =>
+        answer.Lag <= LagThreshold && answer.Report!.History.Ranges.Count > 0;
 
     static Advice? AdviseOnFiles(ArchiveReport report, NamespacedName cluster, string logs)
     {
@@ -98,16 +98,16 @@ public static class ArchiveStatus
                 problem,
                 $"slotwise backup list {cluster.Name} -n {cluster.Namespace} shows what can still be restored"),
             { FailingBases: { } problem } => new("BasesFailing", $"no new base is stored, {Effect}", problem),
-            { OldestBaseAt: { } at } when report.At - at > BaseLasts =>
+            { OldestBaseAt: { } at } when report.At - at > MaxBaseAge =>
                 new("BasesFailing", $"a shard has had no new base since {HistoryTime.Format(at)}, {Effect}", logs),
             _ => null,
         };
     }
 
-    static string DescribeOrder(ClusterView view)
+    static string DescribeRequestedBases(ClusterView view)
     {
         var (cluster, order) = (view.Observation.Cluster, RedisClusterAnnotations.BasesAfter);
-        var oldest = view.Observation.Archiver!.Answer!.Report!.OldestBaseAt;
+        var oldest = view.Observation.Archiver!.Reply!.Report!.OldestBaseAt;
         return order.Read(cluster) switch
         {
             null when order.IsOn(cluster) => $"; {order} is no time: write it as 2027-01-12T09:41:07Z",
@@ -123,7 +123,7 @@ public static class ArchiveStatus
         var cause = report.Problem is null ? "" : $": {report.Problem}";
         if (report.History.ArchivedUntil is { } until)
         {
-            var others = report.At - report.History.Mixed?.At <= NotableLag
+            var others = report.At - report.History.Mixed?.At <= LagThreshold
                 ? "; some shards are still archived, and the time latest has their writes"
                 : "";
             return new("ArchiveBehind", $"the history ends at {HistoryTime.Format(until)}{cause}{others}", logs);
@@ -134,15 +134,15 @@ public static class ArchiveStatus
             : new("ArchiveBehind", $"the archiver has stored no restore point{cause}", logs);
     }
 
-    static Advice AdviseOnSilence(ArchiverObservation archiver, DateTimeOffset now, string logs)
+    static Advice AdviseOnNoReport(ArchiverObservation archiver, DateTimeOffset now, string logs)
     {
         var since = archiver.Pods.Select(pod => pod.Metadata.CreationTimestamp)
             .Append(archiver.Deployment!.Metadata.CreationTimestamp)
             .Max();
         var events = $"see the events of Deployment {archiver.Deployment.Metadata.Name} and of its pod";
-        return archiver.Trouble is { } trouble ? new("ArchiverSilent", $"the archiver does not run: {trouble}", events)
-            : now - since < StartsWithin ? new(Starting, "the archiver has not reported yet", $"if this lasts, {logs}")
-            : archiver.Speaker is null ? new("ArchiverSilent", "the archiver does not run", events)
+        return archiver.Problem is { } trouble ? new("ArchiverSilent", $"the archiver does not run: {trouble}", events)
+            : now - since < StartTimeout ? new(Starting, "the archiver has not reported yet", $"if this lasts, {logs}")
+            : archiver.ReportingPod is null ? new("ArchiverSilent", "the archiver does not run", events)
             : new(
                 "ArchiverSilent",
                 $"the archiver does not answer on port {ClusterPorts.ArchiveReport}, so its lag is unknown",
@@ -151,21 +151,21 @@ public static class ArchiveStatus
 
     static string Describe(ArchiverObservation archiver)
     {
-        var history = archiver.Answer!.Report!.History;
+        var history = archiver.Reply!.Report!.History;
         var flush = history.Flushes is [.., { Before: { } before }]
             ? $"; the second before the last flush is {HistoryTime.Format(before)}"
             : "";
-        var successor = archiver.Trouble is { } trouble ? $"; the next archiver does not run: {trouble}" : "";
+        var successor = archiver.Problem is { } trouble ? $"; the next archiver does not run: {trouble}" : "";
         return $"every second since {HistoryTime.Format(history.Ranges[^1].From)} is archived{flush}{successor}";
     }
 
     /// <summary>Returns the previous Archiving condition while a restarted operator awaits its first report.</summary>
-    static V1Condition? FindStanding(ClusterView view)
+    static V1Condition? FindPreviousCondition(ClusterView view)
     {
         var seen = view.Observation;
         var isAwaited = seen.Archiver is null
-            ? view.Spec.IsArchived && (seen.At - seen.WatchedSince).Duration() < NotableLag
-            : seen.Archiver is { Speaker: not null, Answer: null };
+            ? view.Spec.IsArchived && (seen.At - seen.ObservedSince).Duration() < LagThreshold
+            : seen.Archiver is { ReportingPod: not null, Reply: null };
         return isAwaited ? seen.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == Archiving) : null;
     }
 }

@@ -14,14 +14,14 @@ public static class BackupConditions
     public static DateTimeOffset? LastTime(ClusterView view) => view.Spec.Backup is null ? null
         : new[] { LastGood(view)?.TakenAt, RememberedTime(view) }.Max();
 
-    public static IEnumerable<Condition> Judge(ClusterView view)
+    public static IEnumerable<Condition> Build(ClusterView view)
     {
         if (view.Spec.Backup is { } backup)
         {
-            yield return JudgeAge(view, backup);
+            yield return BuildOverdue(view, backup);
         }
 
-        if (JudgeHolds(view) is { } holds)
+        if (BuildHeld(view) is { } holds)
         {
             yield return holds;
         }
@@ -34,7 +34,7 @@ public static class BackupConditions
         {
             yield return new(Restoring, true, "HalfRestored", stall);
         }
-        else if (WriteState.Of(view).Now.Restore is { IsAtWork: true } run)
+        else if (WriteState.Of(view).Current.Restore is { IsActive: true } run)
         {
             yield return new(Restoring, true, "Running", RestoreInPlace.Describe(view, run));
         }
@@ -44,7 +44,7 @@ public static class BackupConditions
         }
 
         var restore = RestoreState.Of(view);
-        if (restore.WasClosed)
+        if (restore.WasLocked)
         {
             yield return new(Restored, false, "Restoring", RestoreCluster.DescribeProgress(view) ?? "see Ready");
         }
@@ -75,16 +75,16 @@ public static class BackupConditions
 
     /// <summary>Returns why the cluster's keys may not be what <c>spec.restoreFrom</c> suggests; else null.</summary>
     public static Advice? AdviseOnRestore(ClusterView view) =>
-        view.Spec.RestoreFrom is { } source && RestoreState.Of(view) is { WasClosed: false } restore
+        view.Spec.RestoreFrom is { } source && RestoreState.Of(view) is { WasLocked: false } restore
             ? new RecoveryAdvice(view, source, restore.Result).Find()
             : null;
 
-    static Condition? JudgeHolds(ClusterView view)
+    static Condition? BuildHeld(ClusterView view)
     {
         var cluster = view.Observation.Cluster;
         if (view.Spec.Backup is not { Keep: not null, Store: var store }
             || view.Observation.Jobs?.LastKept is not { Held: { } all } kept
-            || kept.Series != KeptBackups.SeriesOf(JobSecret.IdentityOf(cluster, Secret(view)), store)
+            || kept.Series != KeptBackups.SeriesIdOf(JobSecret.IdentityOf(cluster, Secret(view)), store)
             || all.ExceptBy(BackupJob.ReleasedBy(cluster), one => one.Id).ToList() is not [_, ..] held)
         {
             return null;
@@ -96,7 +96,7 @@ public static class BackupConditions
             true,
             "KeysFell",
             "keys were lost or fell sharply, so spec.backup.keep does not delete "
-            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.Grouped(one.Keys, "key")})"))}. "
+            + $"{string.Join(", ", held.Select(one => $"{one.Id} ({Plural.WithSeparators(one.Keys, "key")})"))}. "
             + "To release them, run "
             + $"kubectl annotate rediscluster.redis.slotwise.dev {name} -n {ns} --overwrite "
             + $"{RedisClusterAnnotations.ReleaseBackups}={string.Join(',', all.Select(one => one.Id))}");
@@ -106,7 +106,7 @@ public static class BackupConditions
     /// Builds the BackupOverdue condition. A backup may be late by an hour or two schedule periods, whichever is less,
     /// plus twice the time that the last backup took.
     /// </summary>
-    static Condition JudgeAge(ClusterView view, RedisClusterBackup backup)
+    static Condition BuildOverdue(ClusterView view, RedisClusterBackup backup)
     {
         var isOverdue = backup.Schedule is not null;
         if (FindDue(view, backup) is { } due)

@@ -12,15 +12,15 @@ static class CapacityConditions
 {
     const string SeeDoctor = "slotwise doctor has the figures";
 
-    public static IEnumerable<Condition> Judge(ClusterView view) =>
-        new[] { JudgeLoadSkew(view) ?? JudgeMemorySkew(view), JudgeAutoscaling(view) }.OfType<Condition>();
+    public static IEnumerable<Condition> Build(ClusterView view) =>
+        new[] { BuildLoadSkew(view) ?? BuildMemorySkew(view), BuildAutoscaled(view) }.OfType<Condition>();
 
     /// <summary>Builds the Balanced condition for a cluster that is balanced by memory or load.</summary>
-    public static Condition JudgeBalance(ClusterView view)
+    public static Condition BuildBalanced(ClusterView view)
     {
-        var byLoad = Weighing.MeasureOf(view) == RebalanceMeasure.Load;
+        var byLoad = UsageBalancing.MeasureOf(view) == RebalanceMeasure.Load;
         return SlotPlan.Of(view) is not { Kind: null } ? new(Balanced, false, "Unbalanced", "slots have to move")
-            : (byLoad ? JudgeLoadSkew(view) : JudgeMemorySkew(view)) is { } skew
+            : (byLoad ? BuildLoadSkew(view) : BuildMemorySkew(view)) is { } skew
                 ? new(Balanced, false, "Unbalanced", skew.Message)
             : new(Balanced, true, "Balanced", $"no lasting skew of {(byLoad ? "load" : "memory")} is known");
     }
@@ -28,14 +28,14 @@ static class CapacityConditions
     public static IEnumerable<Condition> FindWarnings(ClusterView view)
     {
         var (spec, seen) = (view.Spec, view.Observation);
-        if (Weighing.MeasureOf(view) != spec.Rebalance.Measure)
+        if (UsageBalancing.MeasureOf(view) != spec.Rebalance.Measure)
         {
             yield return new(SpecWarning, true, "LoadUnknown", "spec.rebalance.by is Load, but the servers do not "
                 + "report the load of a slot, so slots are spread by memory: use Valkey 8 or Redis 8.2, and leave "
                 + $"{SlotStats.Directive} out of spec.config");
         }
 
-        if (spec.Rebalance.Measure == RebalanceMeasure.Load && seen.Usage.Figures is { MissesScripts: true })
+        if (spec.Rebalance.Measure == RebalanceMeasure.Load && seen.Usage.Metrics is { MissesScripts: true })
         {
             yield return new(SpecWarning, true, "LoadUnknown", "spec.rebalance.by is Load, but much of the load is of "
                 + "scripts that servers count for no slot: begin those scripts with #!lua, or balance by Memory");
@@ -47,55 +47,55 @@ static class CapacityConditions
                 + "which has no effect beside spec.autoscaling: remove one of them");
         }
 
-        if (spec.Autoscaling is null && spec.Shards != seen.AskedShards)
+        if (spec.Autoscaling is null && spec.Shards != seen.SpecShards)
         {
-            yield return new(SpecWarning, true, "ShardsKept", $"spec.shards is {seen.AskedShards}, but the "
+            yield return new(SpecWarning, true, "ShardsKept", $"spec.shards is {seen.SpecShards}, but the "
                 + $"{Plural.Of(spec.Shards, "shard")} of autoscaling will stay until you change that field: "
                 + $"set it to {spec.Shards}");
         }
     }
 
-    static Condition? JudgeMemorySkew(ClusterView view)
+    static Condition? BuildMemorySkew(ClusterView view)
     {
-        if (!Weighing.HasLastingMemorySkew(view))
+        if (!UsageBalancing.HasLastingMemorySkew(view))
         {
             return null;
         }
 
-        var remedy = Weighing.MeasureOf(view) == RebalanceMeasure.Memory ? "" : "set spec.rebalance.by to Memory; ";
-        return Name(view.Observation.Usage.LargeSlots) is { } slots
+        var remedy = UsageBalancing.MeasureOf(view) == RebalanceMeasure.Memory ? "" : "set spec.rebalance.by to Memory; ";
+        return FormatSlots(view.Observation.Usage.LargeSlots) is { } slots
             ? new(Skewed, true, "LargeSlot", $"too large for any shard's share: slot {slots}; {SeeDoctor}")
             : new(Skewed, true, "MemorySkew", $"the shards hold unequal amounts of keys: {remedy}{SeeDoctor}");
     }
 
-    static Condition? JudgeLoadSkew(ClusterView view)
+    static Condition? BuildLoadSkew(ClusterView view)
     {
-        var figures = view.Observation.Usage.Figures;
-        var wasSkewed = Says(view, "HotSlot") || Says(view, "LoadSkew");
-        return !Skew.IsNotableStill(wasSkewed, part => Skew.OfLoad(view.Masters, figures, part)) ? null
-            : Name(figures!.Load!.FindOversized(view.Spec.Shards, Skew.LeastLoad)) is { } slots
+        var figures = view.Observation.Usage.Metrics;
+        var wasSkewed = HasReason(view, "HotSlot") || HasReason(view, "LoadSkew");
+        return !Skew.IsStillNotable(wasSkewed, part => Skew.OfLoad(view.Masters, figures, part)) ? null
+            : FormatSlots(figures!.Load!.FindOversized(view.Spec.Shards, Skew.MinLoad)) is { } slots
                 ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
             : new(Skewed, true, "LoadSkew", $"loads are unequal, and slots move only into free memory; {SeeDoctor}");
     }
 
-    static string? Name(IReadOnlyList<int> slots) => slots is [] ? null : string.Join(", ", slots);
+    static string? FormatSlots(IReadOnlyList<int> slots) => slots is [] ? null : string.Join(", ", slots);
 
-    static bool Says(ClusterView view, string reason) =>
+    static bool HasReason(ClusterView view, string reason) =>
         view.Observation.Cluster.Status?.Conditions.Any(condition => condition.Reason == reason) == true;
 
-    static Condition? JudgeAutoscaling(ClusterView view)
+    static Condition? BuildAutoscaled(ClusterView view)
     {
-        if (Demand.Of(view) is not { } demand)
+        if (ShardDemand.Of(view) is not { } demand)
         {
             return view.Spec.Autoscaling is null ? null : new(Autoscaled, false, "Pending", "see Ready and Stalled");
         }
 
         var (shards, range) = (view.Spec.Shards, demand.Range);
         var within = $"{Plural.Of(shards, "shard")} of {range.MinShards} to {range.MaxShards}";
-        var isRetrying = Says(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
+        var isRetrying = HasReason(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
 
         // Hysteresis keeps the condition from flapping when demand is right at the limit.
-        var lacks = demand.Need > shards * (Says(view, "AtMaxShards") ? 0.9 : 1);
+        var lacks = demand.FractionalShards > shards * (HasReason(view, "AtMaxShards") ? 0.9 : 1);
         return isRetrying || (lacks && shards < range.MaxShards && Autoscale.AnnotationOf(view)?.RetryAfter > 0)
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "
                     + $"nodes, or lower spec.autoscaling.maxShards; it is tried every {Autoscale.RetrySeconds} s")

@@ -59,25 +59,25 @@ public static class Conditions
         ];
 
         // kstatus uses the first of these two that is True, and a problem that needs the user must count as failed.
-        IEnumerable<Condition> work = [JudgeReconciling(view, plan, outcomes), JudgeStalled(refusals)];
+        IEnumerable<Condition> work = [BuildReconciling(view, plan, outcomes), BuildStalled(refusals)];
         List<Condition> verdicts =
         [
-            JudgeReady(view, plan.Waits, refusals, readyServers, wantedServers),
+            BuildReady(view, plan.Waits, refusals, readyServers, wantedServers),
             .. refusals.Count > 0 ? work.Reverse() : work,
-            .. TopologyConditions.Judge(view),
-            .. FencedCondition.Judge(view),
-            .. MeshedCondition.Judge(view),
-            .. SpecWarnings.Judge(view),
-            .. JudgeVolumes(view),
-            .. MemoryConditions.Judge(view),
-            .. SecurityConditions.Judge(view),
-            .. ArchiveStatus.Judge(view),
-            .. BackupConditions.Judge(view),
-            .. WriteConditions.Judge(view),
-            .. CapacityConditions.Judge(view),
-            .. ExposedCondition.Judge(view, outcomes, Find(view, Exposed)),
+            .. TopologyConditions.Build(view),
+            .. FencedCondition.Build(view),
+            .. MeshedCondition.Build(view),
+            .. SpecWarnings.Build(view),
+            .. BuildVolumes(view),
+            .. MemoryConditions.Build(view),
+            .. SecurityConditions.Build(view),
+            .. ArchiveStatus.Build(view),
+            .. BackupConditions.Build(view),
+            .. WriteConditions.Build(view),
+            .. CapacityConditions.Build(view),
+            .. ExposedCondition.Build(view, outcomes, Find(view, Exposed)),
         ];
-        var stamped = verdicts.ConvertAll(verdict => Stamp(view, verdict));
+        var stamped = verdicts.ConvertAll(verdict => ToV1Condition(view, verdict));
         return [WithCompletedGeneration(view, plan, stamped[0]), .. stamped.Skip(1)];
     }
 
@@ -95,7 +95,7 @@ public static class Conditions
             : ready with { ObservedGeneration = ready.ObservedGeneration - 1 };
     }
 
-    static Condition JudgeReady(
+    static Condition BuildReady(
         ClusterView view,
         IReadOnlyList<Wait> waits,
         List<Refusal> refusals,
@@ -106,13 +106,13 @@ public static class Conditions
         var isServing = readyServers == wantedServers
             && view is { IsFormed: true, AllAgreeOnRoles: true }
             && view.Members.All(member => member.Server.Cluster.IsOk)
-            && !RestoreState.Of(view).WasClosed
+            && !RestoreState.Of(view).WasLocked
             && !refusals.Exists(refusal => refusal.HidesKeys)
             && pause is null;
         var progress = Progress.Describe(view);
         if (isServing && progress is null)
         {
-            if (waits.FirstOrDefault(wait => wait.HoldsReady) is { } awaited)
+            if (waits.FirstOrDefault(wait => wait.BlocksReady) is { } awaited)
             {
                 return new(Ready, false, awaited.Reason, $"all slots are served; {awaited.Message}");
             }
@@ -150,7 +150,7 @@ public static class Conditions
             : new(Ready, false, view.Observation.WasFormed ? "NotReady" : "Forming", counts);
     }
 
-    static Condition JudgeReconciling(
+    static Condition BuildReconciling(
         ClusterView view,
         Plan plan,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
@@ -181,7 +181,7 @@ public static class Conditions
             return new(Reconciling, true, reason, Join(work));
         }
 
-        return view.Spec.Update.Paused && RollState.Of(view) is { Reason: { } due } roll
+        return view.Spec.Update.Paused && RolloutState.Of(view) is { Reason: { } due } roll
             ? new(
                 Reconciling,
                 false,
@@ -191,7 +191,7 @@ public static class Conditions
             : new(Reconciling, false, "Settled", "nothing is left to do");
     }
 
-    static Condition JudgeStalled(List<Refusal> refusals) => refusals.Count == 0
+    static Condition BuildStalled(List<Refusal> refusals) => refusals.Count == 0
         ? new(Stalled, false, "NotStalled", "no change or repair is rejected")
         : new(Stalled, true, refusals[0].Reason, Join(refusals.Select(refusal => refusal.Message)));
 
@@ -199,7 +199,7 @@ public static class Conditions
     /// Builds the VolumeNearlyFull condition. It names only thresholds, which have hysteresis, because the status must
     /// not change with traffic.
     /// </summary>
-    static IEnumerable<Condition> JudgeVolumes(ClusterView view)
+    static IEnumerable<Condition> BuildVolumes(ClusterView view)
     {
         if (view.Spec.Storage is not { } storage)
         {
@@ -234,7 +234,7 @@ public static class Conditions
     }
 
     /// <summary>Converts to a V1Condition, keeping the last transition time if the status has not changed.</summary>
-    static V1Condition Stamp(ClusterView view, Condition verdict)
+    static V1Condition ToV1Condition(ClusterView view, Condition verdict)
     {
         var status = verdict.IsTrue ? "True" : "False";
         var before = Find(view, verdict.Type);

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Status;
 static class ExposedCondition
 {
     /// <param name="before">The condition as it was last reported.</param>
-    public static IEnumerable<Condition> Judge(
+    public static IEnumerable<Condition> Build(
         ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes, V1Condition? before)
     {
         if (!view.Spec.IsExposed || InvalidSpec.Of(view).Count > 0)
@@ -23,7 +23,7 @@ static class ExposedCondition
             && before.ObservedGeneration == view.Observation.Cluster.Metadata.Generation
                 ? new Condition(Exposed, before.Status == "True", before.Reason, before.Message ?? "")
                 : null;
-        return [FindProblem(view, outcomes) ?? FindUndecided(view, former) ?? JudgeChecks(view)];
+        return [FindProblem(view, outcomes) ?? FindPending(view, former) ?? BuildFromChecks(view)];
     }
 
     static Condition? FindProblem(ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
@@ -44,10 +44,10 @@ static class ExposedCondition
             : null;
     }
 
-    static Condition? FindUndecided(ClusterView view, Condition? former)
+    static Condition? FindPending(ClusterView view, Condition? former)
     {
         var seen = view.Observation;
-        var ways = Routes.Of(view).Select(route => route.Way).ToList();
+        var entries = Routes.Of(view).Select(route => route.Entry).ToList();
         if (!seen.Gateway.IsRead)
         {
             var message = $"the operator has not read Deployment {ClusterNames.Gateway(seen.Key.Name)} yet; "
@@ -55,14 +55,14 @@ static class ExposedCondition
             return former ?? new(Exposed, false, "GatewayStarting", message);
         }
 
-        var isPublished = seen.Published?.Reachable.SequenceEqual(ways) == true;
+        var isPublished = seen.Published?.Reachable.SequenceEqual(entries) == true;
         if (!isPublished && view.Spec.Paused)
         {
             return new(Exposed, false, "Publishing", "addresses have changed, and spec.paused keeps them from clients");
         }
 
         if (!isPublished
-            || seen.Gateway.Checks.Any(check => check is { Result: not RouteResult.Confirmed, IsLasting: false }))
+            || seen.Gateway.Checks.Any(check => check is { Result: not RouteResult.Confirmed, IsPersistent: false }))
         {
             return former ?? new(Exposed, false, "Publishing", "the addresses are being published and checked");
         }
@@ -72,20 +72,20 @@ static class ExposedCondition
             : null;
     }
 
-    static Condition JudgeChecks(ClusterView view)
+    static Condition BuildFromChecks(ClusterView view)
     {
         var (published, gateway, routes) = (view.Observation.Published!, view.Observation.Gateway, Routes.Of(view));
-        var warning = Protection.IsMissing(view.Spec)
+        var warning = ExposureProtection.IsMissing(view.Spec)
             ? "; spec.auth is not enabled, so whoever reaches an address may do everything"
             : "";
-        var silent = routes.Where(route => gateway.CheckOf(published.Ask(route.Way))?.Result == RouteResult.NoAnswer);
-        return silent.ToList() is [var first, ..] all
+        var unresponsive = routes.Where(route => gateway.CheckOf(published.ProbeFor(route.Entry))?.Result == RouteResult.NoReply);
+        return unresponsive.ToList() is [var first, ..] all
             ? new(
                 Exposed,
                 true,
                 "Unconfirmed",
                 $"every pod has an address, but the operator gets no answer at {all.Count} of {routes.Count}, such as "
-                + $"{published.Ask(first.Way).Address} for {first.Target}: unless source ranges or a firewall keep "
+                + $"{published.ProbeFor(first.Entry).Address} for {first.Target}: unless source ranges or a firewall keep "
                 + $"pods out, check Service {first.ServiceName}{warning}")
             : new(Exposed, true, "Exposed", $"every pod has an address that leads to it{warning}");
     }

@@ -6,17 +6,17 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>Builds the Fenced condition: whether <c>nodeLoss: Fast</c> protects every shard right now.</summary>
 static class FencedCondition
 {
-    public static IEnumerable<Condition> Judge(ClusterView view) =>
-        FenceAnnotation.AreKept(view) ? [FindRefusal(view) ?? JudgeProtection(view)] : [];
+    public static IEnumerable<Condition> Build(ClusterView view) =>
+        FenceAnnotation.AreInUse(view) ? [FindBlockedWrites(view) ?? BuildProtection(view)] : [];
 
     /// <summary>
     /// Returns the requeue delay while a fence blocks writes, as no event signals a replica's return.
     /// </summary>
     public static TimeSpan? FindInterval(ClusterView view) =>
-        FenceAnnotation.AreKept(view) && FindRefusal(view) is not null ? TimeSpan.FromSeconds(2) : null;
+        FenceAnnotation.AreInUse(view) && FindBlockedWrites(view) is not null ? TimeSpan.FromSeconds(2) : null;
 
-    static Condition? FindRefusal(ClusterView view) => view.Masters.FirstOrDefault(master =>
-        IsRaised(master) && master.Server is { Info.GoodReplicas: 0, Slots.IsEmpty: false }) is { } closed
+    static Condition? FindBlockedWrites(ClusterView view) => view.Masters.FirstOrDefault(master =>
+        IsFenced(master) && master.Server is { Info.GoodReplicas: 0, Slots.IsEmpty: false }) is { } closed
         ? new(
             Fenced,
             false,
@@ -25,7 +25,7 @@ static class FencedCondition
             + "repair the network, or delete the Nodes that are off for good")
         : null;
 
-    static Condition JudgeProtection(ClusterView view)
+    static Condition BuildProtection(ClusterView view)
     {
         if (view.Spec is { Paused: true } or { FencesMasters: false })
         {
@@ -37,7 +37,7 @@ static class FencedCondition
             return new(Fenced, false, "Unprotected", "a service mesh hides lost nodes: see Meshed");
         }
 
-        if (view.Observation.Place?.Pod is { } own && ServiceMesh.Of(view.Observation.Cluster, own) is { } mesh)
+        if (view.Observation.Environment?.Pod is { } own && ServiceMesh.Of(view.Observation.Cluster, own) is { } mesh)
         {
             return new(
                 Fenced,
@@ -50,7 +50,7 @@ static class FencedCondition
         List<string> gaps =
         [
             .. from shard in Enumerable.Range(0, view.Spec.Shards)
-               let gap = FindGap(view, shard)
+               let gap = WhyUnprotected(view, shard)
                where gap is not null
                select $"shard {shard} {gap}",
         ];
@@ -59,7 +59,7 @@ static class FencedCondition
             : new(Fenced, false, "Unprotected", Join(gaps));
     }
 
-    static string? FindGap(ClusterView view, int shard)
+    static string? WhyUnprotected(ClusterView view, int shard)
     {
         if (view.MasterOf(shard) is not { } master)
         {
@@ -71,10 +71,10 @@ static class FencedCondition
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
             : replicas.Exists(replica => replica.Pod.NodeName == master.Pod.NodeName)
                 ? $"has its master and a replica on node {master.Pod.NodeName}: see spec.scheduling.hosts"
-            : Fence.HasStrangers(master.Server.Info, replicas.Count) ? $"has an extra replication client on {master}"
-            : isRecorded && IsRaised(master) ? null
+            : Fence.HasForeignReplicas(master.Server.Info, replicas.Count) ? $"has an extra replication client on {master}"
+            : isRecorded && IsFenced(master) ? null
             : "waits for its fence";
     }
 
-    static bool IsRaised(Member master) => ReadOnlyMarker.Read(master.Server.Config) == Fence.Raised;
+    static bool IsFenced(Member master) => ReadOnlyMarker.Read(master.Server.Config) == Fence.MinReplicas;
 }

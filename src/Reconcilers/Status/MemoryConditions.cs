@@ -6,8 +6,8 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>Builds the memory guard's conditions and events. Conditions omit figures, as those change.</summary>
 static class MemoryConditions
 {
-    public static IEnumerable<Condition> Judge(ClusterView view) =>
-        [.. JudgeThrottling(view.Observation.Memory), .. JudgePressure(view)];
+    public static IEnumerable<Condition> Build(ClusterView view) =>
+        [.. BuildThrottling(view.Observation.Memory), .. BuildPressure(view)];
 
     /// <summary>Returns the Warning event for an intervention of the memory safeguards.</summary>
     public static (string Reason, string Message) Describe(InterventionCount one) => one.Kind switch
@@ -36,22 +36,22 @@ static class MemoryConditions
             + "after NOSCRIPT. Pass values as arguments instead of generating a script for each call"),
     };
 
-    static IEnumerable<Condition> JudgeThrottling(MemoryReport report)
+    static IEnumerable<Condition> BuildThrottling(MemoryReport report)
     {
         var shards = report.Shards.OrderByDescending(shard => shard.Cause).ToList();
         var message = Join(shards.Select(shard => shard.Message));
         return shards.FirstOrDefault()?.Cause switch
         {
             null => [],
-            SlowCause.Fork => [new(WritesSlowed, true, "ForkNeedsRoom", message)],
-            SlowCause.Buffer => [new(WritesSlowed, true, "BufferNearlyFull", message)],
-            SlowCause.Growth => [new(WritesSlowed, true, "MemoryGrowing", message)],
-            SlowCause.Stopped => [new(WritesSlowed, true, "WritesStopped", message)],
+            ThrottleCause.Fork => [new(WritesSlowed, true, "ForkNeedsRoom", message)],
+            ThrottleCause.Buffer => [new(WritesSlowed, true, "BufferNearlyFull", message)],
+            ThrottleCause.Growth => [new(WritesSlowed, true, "MemoryGrowing", message)],
+            ThrottleCause.Stopped => [new(WritesSlowed, true, "WritesStopped", message)],
             _ => [new(WritesSlowed, true, "CopyGivenUp", message)],
         };
     }
 
-    static IEnumerable<Condition> JudgePressure(ClusterView view)
+    static IEnumerable<Condition> BuildPressure(ClusterView view)
     {
         var shards = view.Observation.Memory.Pressured.OrderByDescending(shard => shard.Pressure.IsLimiting).ToList();
         var message = Join(shards.Select(shard => Describe(view.Spec, shard)));

@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Status;
 /// </summary>
 public static class MeshedCondition
 {
-    public static IEnumerable<Condition> Judge(ClusterView view)
+    public static IEnumerable<Condition> Build(ClusterView view)
     {
         var found = Find(view).Select(mesh => $"{mesh.Problem}; {mesh.Remedy}").ToList();
         return found.Count == 0 ? [] : [new(Meshed, true, "Intercepted", string.Join("; ", found))];

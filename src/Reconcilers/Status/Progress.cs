@@ -28,7 +28,7 @@ public sealed record Progress(string Reason, string Message)
             return new Progress("FewerReplicas", $"scaling to {replicas} of each master");
         }
 
-        return !view.Spec.Update.Paused && RollState.Of(view) is { Reason: { } reason } roll
+        return !view.Spec.Update.Paused && RolloutState.Of(view) is { Reason: { } reason } roll
             ? new Progress("Updating", DescribeRoll(view, roll, reason))
             : IsRecreatingSet(view) && !WasReady(view.Observation.Cluster)
                 ? new Progress("Updating", "updating: a StatefulSet is being recreated")
@@ -41,29 +41,29 @@ public sealed record Progress(string Reason, string Message)
     /// </summary>
     static bool IsRecreatingSet(ClusterView view) =>
         SavedStatefulSet.All(view.Observation).Any()
-        || view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && RollState.Of(view).Find(pod.Shard) is null);
+        || view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && RolloutState.Of(view).Find(pod.Shard) is null);
 
     /// <summary>Whether this generation was Ready. Recreating StatefulSets for grown volumes keeps it Ready.</summary>
     static bool WasReady(RedisCluster cluster) => cluster.Status is { } status
         && status.ObservedGeneration == cluster.Metadata.Generation
         && status.Conditions.Any(condition => condition is { Type: Conditions.Ready, Status: "True" });
 
-    static string DescribeMoves(ClusterView view, SlotPlan plan, OperationKind kind)
+    static string DescribeMoves(ClusterView view, SlotPlan plan, SlotOperationKind kind)
     {
         var shards = Plural.Of(view.Spec.Shards, "shard", "shards");
         var left = $"{Plural.Of(plan.Remaining, "slot is", "slots are")} still to be moved";
         var emptied = Plural.Of(view.SurplusShards.Count, "emptied shard is", "emptied shards are");
         return kind switch
         {
-            OperationKind.ScalingIn when plan.Remaining == 0 =>
+            SlotOperationKind.ScalingIn when plan.Remaining == 0 =>
                 $"scaling in to {shards}: all slots have moved, {emptied} still to be removed",
-            OperationKind.ScalingIn => $"scaling in to {shards}: {left}",
-            OperationKind.ScalingOut => $"scaling out to {shards}: {left}",
+            SlotOperationKind.ScalingIn => $"scaling in to {shards}: {left}",
+            SlotOperationKind.ScalingOut => $"scaling out to {shards}: {left}",
             _ => $"rebalancing: {left}",
         };
     }
 
-    static string DescribeRoll(ClusterView view, RollState roll, string reason)
+    static string DescribeRoll(ClusterView view, RolloutState roll, string reason)
     {
         var left = Plural.Of(roll.PodsLeft, "pod is", "pods are");
         var now = roll.Shards.Where(shard => shard.IsRolling).Select(shard => $"shard {shard.Shard}").ToList();

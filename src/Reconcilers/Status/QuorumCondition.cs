@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>Builds QuorumSafe: whether all slots recover by themselves from the loss of any node or zone.</summary>
 static class QuorumCondition
 {
-    public static Condition Judge(ClusterView view)
+    public static Condition Build(ClusterView view)
     {
         if (view.Spec.Shards < 3)
         {
@@ -22,14 +22,14 @@ static class QuorumCondition
 
         var seen = view.Observation;
         var masters = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
-        var nodes = new Places("node", member => member.Pod.NodeName);
-        var zones = new Places("zone", member => seen.HasZones ? seen.ZoneOf(member.Pod.NodeName) : null);
-        if (FindCrowd(view, masters, nodes) is { } node)
+        var nodes = new FailureDomain("node", member => member.Pod.NodeName);
+        var zones = new FailureDomain("zone", member => seen.HasZones ? seen.ZoneOf(member.Pod.NodeName) : null);
+        if (FindMajorityInOneDomain(view, masters, nodes) is { } node)
         {
             return new(QuorumSafe, false, "OneHost", node);
         }
 
-        if (FindCrowd(view, masters, zones) is { } zone)
+        if (FindMajorityInOneDomain(view, masters, zones) is { } zone)
         {
             return new(QuorumSafe, false, "OneZone", zone);
         }
@@ -42,29 +42,29 @@ static class QuorumCondition
         }
 
         var survived = seen.HasZones ? "node or zone" : "node";
-        return (FindLoneMaster(view, masters, nodes) ?? FindLoneMaster(view, masters, zones)) is { } lone
+        return (FindUnprotectedMaster(view, masters, nodes) ?? FindUnprotectedMaster(view, masters, zones)) is { } lone
             ? new(QuorumSafe, false, "NoReplicaElsewhere", lone)
             : new(QuorumSafe, true, "Spread", $"{count}, all slots survive the loss of any {survived}");
     }
 
-    static string? FindCrowd(ClusterView view, List<Member> masters, Places places) => (
+    static string? FindMajorityInOneDomain(ClusterView view, List<Member> masters, FailureDomain domain) => (
         from master in masters
-        where places.Of(master) is { Length: > 0 }
-        group master by places.Of(master) into place
+        where domain.Of(master) is { Length: > 0 }
+        group master by domain.Of(master) into place
         let count = place.Count()
         where count * 2 > masters.Count
-            || (count * 2 == masters.Count && count > 1 && !LostHalf.Covers(view.Spec, count, masters.Count))
-        select $"{places.Kind} {place.Key} runs "
+            || (count * 2 == masters.Count && count > 1 && !EvenSplitProof.Covers(view.Spec, count, masters.Count))
+        select $"{domain.Kind} {place.Key} runs "
             + (masters.Count == 1 ? "the only master: " : $"{count} of {masters.Count} masters: ")
             + "if it fails, no majority is left to elect replicas"
             + (count * 2 == masters.Count ? ", and recovery.quorumLoss is Manual" : "")).FirstOrDefault();
 
-    static string? FindLoneMaster(ClusterView view, List<Member> masters, Places places) => (
+    static string? FindUnprotectedMaster(ClusterView view, List<Member> masters, FailureDomain domain) => (
         from master in masters
-        let place = places.Of(master)
+        let place = domain.Of(master)
         where place is { Length: > 0 }
-        where !view.ReplicasOf(master.Id).Any(replica => places.Of(replica) != place && CanTakeOver(view, replica))
-        select $"shard {master.Shard} has no replica that could take over if {places.Kind} {place} fails")
+        where !view.ReplicasOf(master.Id).Any(replica => domain.Of(replica) != place && CanTakeOver(view, replica))
+        select $"shard {master.Shard} has no replica that could take over if {domain.Kind} {place} fails")
         .FirstOrDefault();
 
     static bool CanTakeOver(ClusterView view, Member replica) =>
@@ -74,5 +74,5 @@ static class QuorumCondition
 
     /// <summary>A kind of failure domain: "node" or "zone".</summary>
     /// <param name="Of">Returns a server's node or zone; null or empty if none counts.</param>
-    sealed record Places(string Kind, Func<Member, string?> Of);
+    sealed record FailureDomain(string Kind, Func<Member, string?> Of);
 }

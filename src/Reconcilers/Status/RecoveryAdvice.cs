@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Status;
 public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source, JobReport? result)
 {
     const string Latest = "latest";
-    const string Keep = "To keep the present keys, remove spec.restoreFrom";
+    const string KeepKeysHint = "To keep the present keys, remove spec.restoreFrom";
 
     NamespacedName Cluster => view.Observation.Key;
 
@@ -21,18 +21,18 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
         null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
         not { Reason: JobReport.Restored } => AdviseOnSkip(),
         { SuccessorWrites: { } writes } when !WantsLatest => new(
-            "NewerHistory", writes, $"{Keep}, or give it a store and time: latest. {Redo()}, {DescribeNaming()}"),
-        { Fuller: { } fuller } when source.Backup is not null || (WantsLatest && result.WasNamed != true) => new(
+            "NewerHistory", writes, $"{KeepKeysHint}, or give it a store and time: latest. {DescribeRetry()}, {DescribeNaming()}"),
+        { LargerBackup: { } fuller } when source.Backup is not null || (WantsLatest && result.WasExplicit != true) => new(
             "FullerBackup",
             result.NewerHistory is { } newer ? $"{fuller}; {newer}" : fuller,
-            $"{Keep}. {Redo()}, {DescribeNaming()}"),
+            $"{KeepKeysHint}. {DescribeRetry()}, {DescribeNaming()}"),
         { NewerHistory: { } newer } when source.Id == Latest => new(
             "NewerHistory",
             newer,
-            $"{Keep}. {Redo()}, with time: latest in place of the id. If clients have written since, do so "
+            $"{KeepKeysHint}. {DescribeRetry()}, with time: latest in place of the id. If clients have written since, do so "
             + DescribeNaming()),
         { NewerHistory: { } newer } when source.Time == Latest =>
-            new("NewerHistory", newer, $"{Keep}. {Redo()}, {DescribeNaming()}"),
+            new("NewerHistory", newer, $"{KeepKeysHint}. {DescribeRetry()}, {DescribeNaming()}"),
         _ => null,
     };
 
@@ -43,20 +43,20 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
             && (jobs.Source is null || JobReport.Of(jobs.Source)?.Backup is null);
         var verify = source.Backup is { } backup ? $"slotwise backup verify redisbackup/{backup} -n {Cluster.Namespace}"
             : (source.Cluster ?? Cluster.Name) != Cluster.Name && IsOwnStore ? null
-            : FindVerify(source.Time is { } time ? $"--time '{time}'" : source.Id);
+            : FindVerifyCommand(source.Time is { } time ? $"--time '{time}'" : source.Id);
         var remedy = lacksFiles
             ? $"RedisBackup {source.Backup} has no files, so a restore needs a store and an id"
-            : Redo(source.Id == Latest ? null : source.Id, verify);
-        return new("RestoreSkipped", $"the cluster was not restored, as {why}", $"{Keep}. {remedy}");
+            : DescribeRetry(source.Id == Latest ? null : source.Id, verify);
+        return new("RestoreSkipped", $"the cluster was not restored, as {why}", $"{KeepKeysHint}. {remedy}");
     }
 
-    string Redo() => Redo(result!.SuggestedId, FindVerify(result.SuggestedId));
+    string DescribeRetry() => DescribeRetry(result!.SuggestedId, FindVerifyCommand(result.SuggestedId));
 
-    string Redo(string? id, string? verify)
+    string DescribeRetry(string? id, string? verify)
     {
         var (ns, name) = Cluster;
         var inPlace = id is not null && IsOwnStore && source.Keys is null
-            ? $"run {RestoreCommands.Exact(Cluster, id, choice: "")}"
+            ? $"run {RestoreCommands.Exact(Cluster, id, keyOptions: "")}"
             : "name the source in a RedisRestore";
         var check = verify is null ? "make sure that the source can be read" : $"check the source with {verify}";
         var claims = view.Spec.Storage is null
@@ -71,7 +71,7 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
     /// <summary>
     /// Returns the verify command, or null if it would read another store: that of <c>spec.backup</c>.
     /// </summary>
-    string? FindVerify(string? what) =>
+    string? FindVerifyCommand(string? what) =>
         what is not null && source.Store is not null && (IsOwnStore || view.Spec.Backup is null)
             ? $"slotwise backup verify rediscluster/{Cluster.Name} {what} -n {Cluster.Namespace}"
             : null;

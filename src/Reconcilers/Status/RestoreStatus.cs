@@ -7,29 +7,29 @@ public static class RestoreStatus
 {
     public const string Failed = "Failed";
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
     /// <param name="run">The state of the restore; null before it has begun.</param>
-    public static RedisRestoreStatus Of(RestoreOrder order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
+    public static RedisRestoreStatus Of(RequestedRestore order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
     {
         var restore = order.Resource;
-        var asks = run is { Stage: RestoreStage.AwaitingApproval } && !run.IsApprovedBy(restore);
+        var needsApproval = run is { Stage: RestoreStage.AwaitingApproval } && !run.IsApprovedBy(restore);
         var verdict = run switch
         {
-            null => new Outlook("Pending", DescribeWait(order, cluster))
+            null => new Summary("Pending", DescribeWait(order, cluster))
             {
-                Stall = now - restore.Metadata.CreationTimestamp > StartsWithin ? "Pending" : null,
+                StallReason = now - restore.Metadata.CreationTimestamp > StartTimeout ? "Pending" : null,
             },
-            { Stage: RestoreStage.Ended } => JudgeEnd(restore, run),
-            _ when asks => new Outlook(
+            { Stage: RestoreStage.Ended } => SummarizeFinished(restore, run),
+            _ when needsApproval => new Summary(
                 "AwaitingApproval",
                 run.Preview!.Describe() + (run.ApprovalReason is null ? "" : $". It may be a repetition, as {run.ApprovalReason}")
-                + $". To go on, run {RestoreCommands.Approve(NamespacedName.Of(restore), run.Approval)}"),
-            _ => JudgeWork(run, cluster!),
+                + $". To go on, run {RestoreCommands.Approve(NamespacedName.Of(restore), run.ApprovalToken)}"),
+            _ => SummarizeRunning(run, cluster!),
         };
-        List<V1Condition> conditions = [Stamp(Conditions.Ready, verdict.State == JobReport.Completed)];
-        conditions.AddRange(verdict.Stall is null ? [] : [Stamp(Conditions.Stalled, true)]);
-        conditions.AddRange(run?.Stage == RestoreStage.Ended ? [] : [Stamp(Conditions.Reconciling, true)]);
+        List<V1Condition> conditions = [ToV1Condition(Conditions.Ready, verdict.State == JobReport.Completed)];
+        conditions.AddRange(verdict.StallReason is null ? [] : [ToV1Condition(Conditions.Stalled, true)]);
+        conditions.AddRange(run?.Stage == RestoreStage.Ended ? [] : [ToV1Condition(Conditions.Reconciling, true)]);
         return new RedisRestoreStatus
         {
             ObservedGeneration = restore.Metadata.Generation,
@@ -41,26 +41,26 @@ public static class RestoreStatus
             Changed = run?.Preview?.Changed,
             Deleted = run?.Preview?.Deleted,
             Kept = run?.Preview?.Kept,
-            Approval = asks ? run!.Approval : null,
+            Approval = needsApproval ? run!.ApprovalToken : null,
             UndoBackup = run?.UndoBackup,
         };
 
-        V1Condition Stamp(string type, bool isTrue) => new()
+        V1Condition ToV1Condition(string type, bool isTrue) => new()
         {
             Type = type,
             Status = $"{isTrue}",
             ObservedGeneration = restore.Metadata.Generation,
-            Reason = verdict.Stall ?? verdict.State,
+            Reason = verdict.StallReason ?? verdict.State,
             Message = verdict.Message,
             LastTransitionTime = restore.Status?.Conditions
                 .FirstOrDefault(old => old.Type == type && old.Status == $"{isTrue}")?.LastTransitionTime ?? now,
         };
     }
 
-    static string DescribeWait(RestoreOrder order, RedisCluster? cluster) =>
+    static string DescribeWait(RequestedRestore order, RedisCluster? cluster) =>
         cluster is null ? $"spec.cluster: there is no RedisCluster {order.Spec.Cluster} in this namespace"
         : order.AwaitsBackup ? $"RedisBackup {order.Spec.From.Backup} is not complete yet"
-        : FindStandstill(cluster)?.Message
+        : FindBlockingCondition(cluster)?.Message
             ?? (Find(cluster, Conditions.Ready) is { Status: "False" } unready
                 ? $"waiting for the cluster ({unready.Reason})"
                 : "waiting for the cluster");
@@ -68,35 +68,35 @@ public static class RestoreStatus
     /// <summary>
     /// Copies the cluster's Restoring message, as only the cluster's reconcile sees the Job's progress.
     /// </summary>
-    static Outlook JudgeWork(RestoreRun run, RedisCluster cluster)
+    static Summary SummarizeRunning(RestoreRun run, RedisCluster cluster)
     {
         var shown = Find(cluster, Conditions.Restoring);
         var isHalf = shown?.Reason == "HalfRestored";
-        var stall = run.IsResting ? FindStandstill(cluster)
+        var stall = run.IsSuspended ? FindBlockingCondition(cluster)
             : shown?.Reason == "Paused" || (isHalf && run.Stage == RestoreStage.Writing) ? shown
             : null;
         var message = (stall ?? (isHalf ? null : shown))?.Message ?? "waiting for the cluster";
-        return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message) { Stall = stall?.Reason };
+        return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message) { StallReason = stall?.Reason };
     }
 
-    static Outlook JudgeEnd(RedisRestore restore, RestoreRun run)
+    static Summary SummarizeFinished(RedisRestore restore, RestoreRun run)
     {
         var cluster = new NamespacedName(restore.Metadata.NamespaceProperty!, restore.Spec.Cluster);
         var result = run.Result!;
         var undo = run.UndoBackup is { } id
             ? ". For the keys from before, run "
-                + RestoreCommands.Exact(cluster, id, RestoreCommands.ChoiceOf(restore.Spec))
+                + RestoreCommands.Exact(cluster, id, RestoreCommands.KeyOptionsOf(restore.Spec))
             : "";
         return result.Reason switch
         {
             JobReport.Completed => new(JobReport.Completed, result.Message),
             JobReport.Restored => new(JobReport.Completed, $"{run.Preview?.Source}: {result.Message}{undo}"),
-            _ => new(Failed, result.Message) { Stall = result.Reason },
+            _ => new(Failed, result.Message) { StallReason = result.Reason },
         };
     }
 
     /// <summary>Returns the cluster's Paused or InvalidSpec condition, which keeps a restore from starting.</summary>
-    static V1Condition? FindStandstill(RedisCluster cluster) =>
+    static V1Condition? FindBlockingCondition(RedisCluster cluster) =>
         cluster.Status?.Conditions.FirstOrDefault(one => one.Reason is "Paused" or "InvalidSpec") is { } found
             ? found with { Message = $"RedisCluster {cluster.Metadata.Name}: {found.Message}" }
             : null;
@@ -104,9 +104,9 @@ public static class RestoreStatus
     static V1Condition? Find(RedisCluster cluster, string type) =>
         cluster.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);
 
-    sealed record Outlook(string State, string Message)
+    sealed record Summary(string State, string Message)
     {
         /// <summary>The reason of the Stalled condition; null if the user need not act.</summary>
-        public string? Stall { get; init; }
+        public string? StallReason { get; init; }
     }
 }

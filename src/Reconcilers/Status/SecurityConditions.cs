@@ -8,10 +8,10 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>The conditions about passwords and TLS.</summary>
 static class SecurityConditions
 {
-    public static IEnumerable<Condition> Judge(ClusterView view) => JudgePassword(view).Concat(JudgeTls(view));
+    public static IEnumerable<Condition> Build(ClusterView view) => BuildPassword(view).Concat(BuildTls(view));
 
     /// <summary>Builds PasswordRequired, which also says until when clients can do without the new password.</summary>
-    static IEnumerable<Condition> JudgePassword(ClusterView view)
+    static IEnumerable<Condition> BuildPassword(ClusterView view)
     {
         if (view.Spec.Auth is not { } auth)
         {
@@ -21,10 +21,10 @@ static class SecurityConditions
         var access = UserState.Of(view);
         var wanted = access.Users.FirstOrDefault(user => user.Name == AclUser.Default);
         var old = access.OldLoginOf(AclUser.Default);
-        var end = old is null ? "" : $"{access.EndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
+        var end = old is null ? "" : $"{access.GraceEndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
         yield return !auth.Enabled
-                ? new(PasswordRequired, false, "Disabled", OpenAuth.Explain(view.Spec) ?? OpenAuth.Plain)
-            : wanted is null || access.Lacking(wanted).Count > 0
+                ? new(PasswordRequired, false, "Disabled", DisabledAuth.Explain(view.Spec) ?? DisabledAuth.DefaultMessage)
+            : wanted is null || access.ServersLacking(wanted).Count > 0
                 ? new(PasswordRequired, false, "Pending", "not every server has the password yet")
             : wanted.Login == AclUser.NoPassword && old is not null
                 ? new(PasswordRequired, false, "GracePeriod", $"clients are served without a password until {end}")
@@ -36,7 +36,7 @@ static class SecurityConditions
     }
 
     /// <summary>Builds the Encrypted and CertificateExpiring conditions.</summary>
-    static IEnumerable<Condition> JudgeTls(ClusterView view)
+    static IEnumerable<Condition> BuildTls(ClusterView view)
     {
         if (view.Spec.Tls is not { } spec)
         {
@@ -44,7 +44,7 @@ static class SecurityConditions
         }
 
         var tls = TlsState.Of(view);
-        var plain = view.Members.Count(member => !TlsState.IsEncrypted(member) || TlsState.CopiesFromWrongPort(member));
+        var plain = view.Members.Count(member => !TlsState.IsEncrypted(member) || TlsState.ReplicatesFromWrongPort(member));
         var clear = view.Members.Count(member => !TlsState.HasOnlyTls(member));
         yield return view.Members.Count == 0
                 ? new(Encrypted, false, "Pending", "no server answers")

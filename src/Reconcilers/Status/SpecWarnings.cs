@@ -49,7 +49,7 @@ public static class SpecWarnings
                 "servers go on announcing hostnames, as a client seems to be Lettuce. StackExchange.Redis with its "
                 + $"defaults then loses replaced pods: {Remedy}");
         }
-        else if (KeepHostnames.AreEnding(view))
+        else if (KeepHostnames.AreBeingDropped(view))
         {
             yield return new(
                 SpecWarning,
@@ -61,7 +61,7 @@ public static class SpecWarnings
     }
 
     /// <summary>Builds the SpecWarning condition, which is present only while there is a warning.</summary>
-    public static IEnumerable<Condition> Judge(ClusterView view) =>
+    public static IEnumerable<Condition> Build(ClusterView view) =>
         Find(view).Concat(FindAboutHostnames(view)).ToList() is [var first, ..] all
             ? [first with { Message = Join(all.Select(warning => warning.Message)) }]
             : [];

@@ -17,45 +17,45 @@ public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
     public static StartPhase Of(ClusterView view, IReadOnlyList<Wait> waits)
     {
         var seen = view.Observation;
-        var isNew = !seen.WasFormed && UsualStart.Covers(seen.At - seen.Cluster.Metadata.CreationTimestamp);
-        var isJoining = (isNew || seen.Pods.Any(pod => StartsAsUsual(view, pod)))
-            && seen.Pods.All(pod => pod.Server is { Cluster.IsOk: true } || StartsAsUsual(view, pod));
-        var byUsual = waits.ToLookup(wait => IsUsual(wait.Cause ?? wait));
+        var isNew = !seen.WasFormed && NormalStartup.IsRecent(seen.At - seen.Cluster.Metadata.CreationTimestamp);
+        var isJoining = (isNew || seen.Pods.Any(pod => StartsNormally(view, pod)))
+            && seen.Pods.All(pod => pod.Server is { Cluster.IsOk: true } || StartsNormally(view, pod));
+        var byUsual = waits.ToLookup(wait => IsNormal(wait.Cause ?? wait));
         var phase = isNew && seen.Pods.Count == 0 && !waits.Any(wait => wait.Pod is not null)
             ? "creating objects"
-            : Name(view, [.. byUsual[true].Select(wait => wait.Cause ?? wait)]);
+            : DescribePhase(view, [.. byUsual[true].Select(wait => wait.Cause ?? wait)]);
         return new([.. byUsual[false].Select(wait => wait.Message)], phase);
 
-        bool IsUsual(Wait wait) => wait.Pod is { } pod
-            ? StartsAsUsual(view, pod.Shard, pod.Ordinal)
+        bool IsNormal(Wait wait) => wait.Pod is { } pod
+            ? StartsNormally(view, pod.Shard, pod.Ordinal)
             : isJoining && wait.Reason is "Meeting" or "Agreeing" or "Starting" or "AwaitingService";
     }
 
-    static string? Name(ClusterView view, List<Wait> usual)
+    static string? DescribePhase(ClusterView view, List<Wait> usual)
     {
-        var silent = usual.Select(wait => wait.Pod).Distinct().Count(place =>
+        var unresponsive = usual.Select(wait => wait.Pod).Distinct().Count(place =>
             place is { } pod && view.Observation.Pod(pod.Shard, pod.Ordinal)?.Server is null);
-        return silent > 0 ? $"starting {Plural.Of(silent, "pod")}"
+        return unresponsive > 0 ? $"starting {Plural.Of(unresponsive, "pod")}"
             : usual.Exists(wait => wait.Pod is null) ? "joining the cluster"
             : usual.Exists(wait => wait.Reason == "Synchronizing") ? "copying to replicas"
             : usual.Count > 0 ? "checking readiness"
             : null;
     }
 
-    static bool StartsAsUsual(ClusterView view, int shard, int ordinal) =>
+    static bool StartsNormally(ClusterView view, int shard, int ordinal) =>
         view.Observation.Pod(shard, ordinal) is { } pod
-            ? StartsAsUsual(view, pod)
-            : UsualStart.Covers(view.Observation.At
+            ? StartsNormally(view, pod)
+            : NormalStartup.IsRecent(view.Observation.At
                 - (view.StatefulSet(shard)?.Metadata ?? view.Observation.Cluster.Metadata).CreationTimestamp);
 
-    static bool StartsAsUsual(ClusterView view, PodObservation pod) =>
-        UsualStart.Covers(view.Observation.At - pod.Pod.Metadata.CreationTimestamp)
-        && pod is { IsTerminating: false, HasRestarted: false, HasEnded: false }
+    static bool StartsNormally(ClusterView view, PodObservation pod) =>
+        NormalStartup.IsRecent(view.Observation.At - pod.Pod.Metadata.CreationTimestamp)
+        && pod is { IsTerminating: false, HasRestarted: false, HasExited: false }
         && view.Observation.FindNode(pod.NodeName) is not { IsReady: false }
         && !UnreadyPods.FaultsOf(pod).Any()
         && (pod.StartProblem is null
             ? pod.Server is not null || (pod.IsStarting && !HasServed(view, pod))
-            : UsualStart.AwaitsVolume(pod));
+            : NormalStartup.AwaitsVolume(pod));
 
     static bool HasServed(ClusterView view, PodObservation pod) =>
         pod.IsReady || view.MemberAnnotations.Any(recorded => recorded.PodUid == pod.Uid);

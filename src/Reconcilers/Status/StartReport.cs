@@ -8,24 +8,24 @@ namespace Slotwise.Reconcilers.Status;
 public static class StartReport
 {
     /// <summary>The maximum age of a reported start or kill. An older one was reported already or is stale.</summary>
-    static readonly TimeSpan Young = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
 
     public static IEnumerable<(EventType Type, string Reason, string Message)> Of(ClusterObservation observation)
     {
         var killed = observation.Pods
-            .Where(pod => MemoryKill.Is(pod.LastEnd) && observation.At - pod.LastEnd!.FinishedAt < Young);
+            .Where(pod => OomKill.Is(pod.LastExit) && observation.At - pod.LastExit!.FinishedAt < MaxAge);
         foreach (var pod in killed)
         {
-            yield return (EventType.Warning, "OutOfMemory", $"{pod.Name} {MemoryKill.Words}: {MemoryKill.Remedy}");
+            yield return (EventType.Warning, "OutOfMemory", $"{pod.Name} {OomKill.Message}: {OomKill.Remedy}");
         }
 
-        var young = observation.Members.Where(pod => pod.Server!.Info.Uptime < Young).ToList();
-        if (observation.Cluster.Spec.Modules is null && UnloadedModules.Describe(observation, young) is { } unloaded)
+        var recent = observation.Members.Where(pod => pod.Server!.Info.Uptime < MaxAge).ToList();
+        if (observation.Cluster.Spec.Modules is null && UnloadedModules.Describe(observation, recent) is { } unloaded)
         {
             yield return (EventType.Normal, "ModulesNotLoaded", $"{unloaded}: {UnloadedModules.Remedy}");
         }
 
-        foreach (var pod in young)
+        foreach (var pod in recent)
         {
             var lost = $"{pod.Name} (server {pod.Server!.Id}) lost what it had in memory and started";
             switch (pod.Server.Start)

@@ -21,9 +21,9 @@ public static class StatusBuilder
         Plan plan,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
     {
-        var unreported = outcomes.Where(tried => tried.Outcome.IsOnlyEvent).Select(tried => tried.Step).ToList();
+        var unreported = outcomes.Where(tried => tried.Outcome.IsEventOnly).Select(tried => tried.Step).ToList();
         plan = plan with { Steps = [.. plan.Steps.Where(step => !unreported.Contains(step))] };
-        outcomes = [.. outcomes.Where(tried => !tried.Outcome.IsOnlyEvent)];
+        outcomes = [.. outcomes.Where(tried => !tried.Outcome.IsEventOnly)];
 
         var cluster = view.Observation.Cluster;
         var wanted = cluster.Spec.Shards * cluster.Spec.NodesPerShard;
@@ -37,7 +37,7 @@ public static class StatusBuilder
             ObservedGeneration = cluster.Metadata.Generation,
             Conditions = Conditions.Build(view, plan, outcomes, ready, wanted),
             ShardCount = view.Observation.Objects.StatefulSets.Count(view.IsOurs),
-            DesiredShards = cluster.Spec.Shards == view.Observation.AskedShards ? null : cluster.Spec.Shards,
+            DesiredShards = cluster.Spec.Shards == view.Observation.SpecShards ? null : cluster.Spec.Shards,
             Selector = RedisClusterLabels.ScaleSelector(cluster.Metadata.Name!),
             SlotsAssigned = view.ServedSlots.Count,
             ReadyNodes = ready,
@@ -82,7 +82,7 @@ public static class StatusBuilder
         }
 
         // There is no slot plan while some slots are unserved, so the number left to move is unknown then.
-        var recorded = Operation.Annotation.Read(view.StatefulSet(0));
+        var recorded = SlotOperation.Annotation.Read(view.StatefulSet(0));
         var plan = SlotPlan.Of(view);
         if ((plan?.Kind ?? recorded?.Kind) is { } kind)
         {
@@ -94,7 +94,7 @@ public static class StatusBuilder
             };
         }
 
-        if (view.Spec.Update.Paused || RollState.Of(view).Reason is null)
+        if (view.Spec.Update.Paused || RolloutState.Of(view).Reason is null)
         {
             return null;
         }
@@ -104,7 +104,7 @@ public static class StatusBuilder
         return new RedisClusterOperation
         {
             Kind = Updating,
-            PodsRemaining = RollState.Of(view).PodsLeft,
+            PodsRemaining = RolloutState.Of(view).PodsLeft,
             StartTime = before?.Kind == Updating ? before.StartTime : view.Observation.At,
         };
     }

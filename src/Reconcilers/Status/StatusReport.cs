@@ -65,16 +65,16 @@ public static class StatusReport
         }
 
         var (followed, follows) = (Find(before, Conditions.Following), Find(after, Conditions.Following));
-        var record = WriteState.Of(view).Now;
-        var promotion = ReleasedWords.ResultOf(record);
+        var record = WriteState.Of(view).Current;
+        var promotion = StablePhrases.ResultOf(record);
         if (IsPromoted(follows) && followed?.Reason != follows!.Reason)
         {
             yield return (promotion.IsClean ? EventType.Normal : EventType.Warning, "SwitchedOver", follows.Message!);
         }
 
-        if (IsPromoted(follows) && record.FoundOpen is not null && followed?.Message != follows!.Message)
+        if (IsPromoted(follows) && record.WritableSourceWarning is not null && followed?.Message != follows!.Message)
         {
-            var found = record.FoundOpen + ReportFollower.DescribeTrouble(view);
+            var found = record.WritableSourceWarning + ReportFollower.DescribeTrouble(view);
             yield return (EventType.Warning, "SourceWasOpen", $"{found}; check that no client still writes there");
         }
 
@@ -89,9 +89,9 @@ public static class StatusReport
         var password = Find(before, Conditions.PasswordRequired);
         if (Find(after, Conditions.PasswordRequired) is { Reason: "Disabled" } open
             && password?.Message != open.Message
-            && (OpenAuth.Explain(view.Spec) is not null || password is { Reason: not "Disabled" }))
+            && (DisabledAuth.Explain(view.Spec) is not null || password is { Reason: not "Disabled" }))
         {
-            yield return (EventType.Warning, "PasswordSwitchedOff", $"{open.Message}; {OpenAuth.Remedy}");
+            yield return (EventType.Warning, "PasswordSwitchedOff", $"{open.Message}; {DisabledAuth.Remedy}");
         }
 
         // These two reasons do not make the cluster Stalled, but they misdirect external clients.

@@ -9,10 +9,10 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>The conditions about slots, replicas and where the masters run.</summary>
 static class TopologyConditions
 {
-    public static IEnumerable<Condition> Judge(ClusterView view) =>
-        [JudgeSlots(view), JudgeReplicas(view), JudgeBalance(view), QuorumCondition.Judge(view)];
+    public static IEnumerable<Condition> Build(ClusterView view) =>
+        [BuildSlots(view), BuildReplicas(view), BuildBalanced(view), QuorumCondition.Build(view)];
 
-    static Condition JudgeSlots(ClusterView view)
+    static Condition BuildSlots(ClusterView view)
     {
         if (view.IsFormed)
         {
@@ -25,7 +25,7 @@ static class TopologyConditions
             : new(SlotsCovered, false, "Uncovered", $"no reachable master serves slots {missing}");
     }
 
-    static Condition JudgeReplicas(ClusterView view)
+    static Condition BuildReplicas(ClusterView view)
     {
         var wanted = view.Spec.Shards * view.Spec.ReplicasPerShard;
         var inSync = view.Members.Count(member =>
@@ -39,7 +39,7 @@ static class TopologyConditions
             : new(ReplicasInSync, true, wanted == 0 ? "NoReplicas" : "InSync", counts);
     }
 
-    static Condition JudgeBalance(ClusterView view)
+    static Condition BuildBalanced(ClusterView view)
     {
         if (SlotPlan.Of(view) is { Proposal: { } proposal } plan)
         {
@@ -61,7 +61,7 @@ static class TopologyConditions
 
         if (view.Spec.Rebalance.Measure != RebalanceMeasure.Slots)
         {
-            return CapacityConditions.JudgeBalance(view);
+            return CapacityConditions.BuildBalanced(view);
         }
 
         // Judge the slots that shards own now, not those they will own after the running moves.

@@ -8,20 +8,20 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>Builds the Following, Promotable and ReadOnly conditions, for standbys and blocked writes.</summary>
 static class WriteConditions
 {
-    public static IEnumerable<Condition> Judge(ClusterView view)
+    public static IEnumerable<Condition> Build(ClusterView view)
     {
-        if (ReportFollower.Judge(view) is { } verdict)
+        if (ReportFollower.Evaluate(view) is { } verdict)
         {
             yield return new(Conditions.Following, verdict.KeepsUp, verdict.Reason, verdict.Message);
         }
 
         var state = WriteState.Of(view);
-        if (state.Now.Stage == FollowStage.Following)
+        if (state.Current.Stage == FollowStage.Following)
         {
-            yield return JudgePreflight(view.Observation.Cluster, state);
+            yield return BuildPromotable(view.Observation.Cluster, state);
         }
 
-        if (view.Members.FirstOrDefault(state.NeedsMarker) is { } blocked && !state.Now.IsReadOnly)
+        if (view.Members.FirstOrDefault(state.NeedsMarker) is { } blocked && !state.Current.IsReadOnly)
         {
             yield return new(
                 ReadOnly, true, "SwitchingOver",
@@ -29,7 +29,7 @@ static class WriteConditions
                 + "run CONFIG "
                 + $"SET {ReadOnlyMarker.Directive} 0 on every server");
         }
-        else if ((state.Now.IsClosedByRestore ? state.Now : state.Next) is { IsReadOnly: true } record)
+        else if ((state.Current.IsBlockedByRestore ? state.Current : state.Next) is { IsReadOnly: true } record)
         {
             var writers = string.Join(", ", state.Writers);
             var (reason, message) = record switch
@@ -37,8 +37,8 @@ static class WriteConditions
                 _ when writers != "" =>
                     ("Pending", $"these users can still write: {writers}; delete those made by hand"),
                 _ when !view.ServedSlots.IsFull => ("Pending", "not every master answers"),
-                { HidesKeys: true } => ("Restoring", "clients can neither read nor write until the restore finishes"),
-                { Restore.ClosesWrites: true } => ("Restoring", "clients may only read, as a restore begins"),
+                { DeniesReads: true } => ("Restoring", "clients can neither read nor write until the restore finishes"),
+                { Restore.BlocksWrites: true } => ("Restoring", "clients may only read, as a restore begins"),
                 { Stage: FollowStage.Following } => ("Standby", "clients may only read until the promotion"),
                 { IsHandedOver: true } => ("HandedOver", "a follower was promoted and takes the writes now; to open "
                     + $"this cluster even so, annotate it with {RedisClusterAnnotations.Reopen}=yes-{record.OwnToken}"),
@@ -52,7 +52,7 @@ static class WriteConditions
     /// Builds the Promotable condition. Any reason but Checking also proves that no switchover requested by an earlier
     /// spec can still succeed.
     /// </summary>
-    static Condition JudgePreflight(RedisCluster cluster, WriteState state)
+    static Condition BuildPromotable(RedisCluster cluster, WriteState state)
     {
         var pending = state.Report switch
         {
@@ -69,7 +69,7 @@ static class WriteConditions
             return new(Promotable, false, Preflight.Checking, pending);
         }
 
-        var open = Preflight.DescribeOpen(state.Report, cluster);
+        var open = Preflight.DescribeHazards(state.Report, cluster);
         string?[] lines =
         [
             open ?? "no finding stops a switchover so far",
@@ -77,9 +77,9 @@ static class WriteConditions
                 ? "a failed switchover could not make every server of the source writable: "
                     + $"check {ReadOnlyMarker.Directive} there"
                 : null,
-            Preflight.DescribeLeftBehind(state.Report),
-            Preflight.RemarkOnSharing(state.Report.IsShared, cluster),
-            .. Preflight.Remark(state.Report.Traits, cluster),
+            Preflight.DescribeSkippedKeys(state.Report),
+            Preflight.DescribeSharedSource(state.Report.IsShared, cluster),
+            .. Preflight.FindRemarks(state.Report.Traits, cluster),
         ];
         var message = string.Join("; ", lines.OfType<string>());
         return open is not null ? new(Promotable, false, Preflight.FindingsOpen, message)

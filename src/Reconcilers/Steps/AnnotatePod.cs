@@ -9,7 +9,7 @@ public sealed record AnnotatePod(ObjectReference Pod, AnnotationChange Change, s
 {
     /// <summary>The annotations whose changes are too routine for <c>slotwise plan</c> to list.</summary>
     static readonly StoredValue[] Routine =
-        [FileRequest.Files, FileRequest.Credentials, FailedStart.Annotation, PodAnnotations.UnreadySince];
+        [FileSyncRequest.Files, FileSyncRequest.Credentials, FailedStart.Annotation, PodAnnotations.UnreadySince];
 
     public StepLabel Label => new("annotate-pod", Pod.Name);
 
@@ -26,10 +26,10 @@ public sealed record AnnotatePod(ObjectReference Pod, AnnotationChange Change, s
             cluster.Change(Pod.Name, server => server.Pod = server.Pod with { Metadata = server.Pod.Metadata.With(Change) });
         }
 
-        if (Change.Name == FileRequest.Credentials.Name)
+        if (Change.Name == FileSyncRequest.Credentials.Name)
         {
             // Simulate that the kubelet updates the files, and that the probe reports their stamp.
-            var stamp = FileRequest.Credentials.Codec.Read(Change.Text)?.Stamp;
+            var stamp = FileSyncRequest.Credentials.Codec.Read(Change.Text)?.Stamp;
             var title = $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}";
             cluster.Change(Pod.Name, server =>
                 server.Config = ProjectedObjects.With(server.Config, [new(VolumeReport.Directive, title)]));
@@ -37,5 +37,5 @@ public sealed record AnnotatePod(ObjectReference Pod, AnnotationChange Change, s
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        Array.Exists(Routine, routine => routine.Name == Change.Name) ? [] : [this.Repairs()];
+        Array.Exists(Routine, routine => routine.Name == Change.Name) ? [] : [this.AsRepair()];
 }

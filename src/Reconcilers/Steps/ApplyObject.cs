@@ -13,7 +13,7 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
     /// <summary>The outcome to report if the kind's CRD is not installed; null for a built-in kind.</summary>
-    public StepOutcome? IfKindIsUnknown { get; init; }
+    public StepOutcome? OutcomeIfCrdMissing { get; init; }
 
     /// <summary>The ephemeral storage to request for the pods of a StatefulSet or a Deployment.</summary>
     public DiskRequest? Disk { get; init; }
@@ -30,14 +30,14 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
         var live = await LiveObjects.FindAsync<T>(api, Desired.Metadata, cancellationToken);
         if (live is not null && !live.Metadata.IsControlledBy(ClusterUid))
         {
-            return await LiveObjects.TakeOverOrRefuseAsync(api, live, Desired.Metadata, cancellationToken);
+            return await LiveObjects.AdoptOrRefuseAsync(api, live, Desired.Metadata, cancellationToken);
         }
 
         try
         {
             return await LiveObjects.ApplyAsync(api, Desired, live, cancellationToken, Disk);
         }
-        catch (KubernetesApiException e) when (e.IsNotFound && IfKindIsUnknown is { } outcome)
+        catch (KubernetesApiException e) when (e.IsNotFound && OutcomeIfCrdMissing is { } outcome)
         {
             return outcome;
         }
@@ -56,14 +56,14 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
         }
 
         // How other controllers react to these kinds is unknown, so the forecast treats the results as not yet read.
-        var secrets = seen.NamedSecrets.Where(secret => secret.Key != name || secret.Value is not null);
+        var secrets = seen.ReferencedSecrets.Where(secret => secret.Key != name || secret.Value is not null);
         cluster.Change(Desired switch
         {
             V1Deployment => seen with { Gateway = GatewayObservation.Unread },
             V1Certificate => seen with
             {
                 Certificates = new SortedDictionary<string, V1Certificate?>(StringComparer.Ordinal),
-                NamedSecrets = new SortedDictionary<string, V1Secret?>(secrets.ToDictionary(), StringComparer.Ordinal),
+                ReferencedSecrets = new SortedDictionary<string, V1Secret?>(secrets.ToDictionary(), StringComparer.Ordinal),
             },
             _ => seen,
         });
@@ -71,13 +71,13 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
 
     public IEnumerable<ForecastAction> Explain(ClusterView view)
     {
-        var action = this.Applies(view, Desired);
+        var action = this.AsApply(view, Desired);
         yield return Desired switch
         {
             V1StatefulSet set => action.WithPods($"{action.Text} with", set.Metadata.Name!, 0, set.Spec!.Replicas ?? 1),
-            V1ConfigMap => this.Applies(view, Desired, "pods read their settings from it"),
+            V1ConfigMap => this.AsApply(view, Desired, "pods read their settings from it"),
             V1PodDisruptionBudget when ClusterMetadata.ShardOf(Desired.Metadata) is not null =>
-                this.Applies(view, Desired, Phrases.ShapeOf(view, Desired)),
+                this.AsApply(view, Desired, ForecastText.SizeReasonOf(view, Desired)),
             V1Secret when Desired.Metadata.Name == JobSecret.NameOf(view.Observation.Key.Name) =>
                 action with { Reason = "spec.backup" },
             _ when Desired.Metadata.Name == FollowerObjects.NameOf(view.Observation.Key.Name) =>

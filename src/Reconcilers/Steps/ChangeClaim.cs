@@ -9,13 +9,13 @@ public sealed record ChangeClaim(
     string Description) : IObjectStep, IQuietRepair
 {
     /// <summary>Labels to remove.</summary>
-    public IReadOnlyList<string> Unlabel { get; init; } = [];
+    public IReadOnlyList<string> LabelsToRemove { get; init; } = [];
 
     public StepLabel Label => new("annotate-pvc", Claim.Name);
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var labels = Unlabel.Select(label => KeyValuePair.Create<string, JsonNode?>(label, null));
+        var labels = LabelsToRemove.Select(label => KeyValuePair.Create<string, JsonNode?>(label, null));
         var metadata = AnnotationChanges.Patch(Annotations);
         metadata["labels"] = new JsonObject(labels);
         try
@@ -25,7 +25,7 @@ public sealed record ChangeClaim(
         }
         catch (KubernetesApiException e)
         {
-            return LiveObjects.Explain(e, Description);
+            return LiveObjects.ToOutcome(e, Description);
         }
     }
 }

@@ -29,13 +29,13 @@ public sealed record ChangeOwners<T>(
 
     public void Project(ProjectedCluster cluster)
     {
-        cluster.Objects.Change<T>(Observed.Name!, live => live with { Metadata = Own(live.Metadata) });
-        cluster.Change(Observed.Name!, server => server.Pod = server.Pod with { Metadata = Own(server.Pod.Metadata) });
+        cluster.Objects.Change<T>(Observed.Name!, live => live with { Metadata = WithOwners(live.Metadata) });
+        cluster.Change(Observed.Name!, server => server.Pod = server.Pod with { Metadata = WithOwners(server.Pod.Metadata) });
 
-        V1ObjectMeta Own(V1ObjectMeta metadata) => metadata with { OwnerReferences = Owners };
+        V1ObjectMeta WithOwners(V1ObjectMeta metadata) => metadata with { OwnerReferences = Owners };
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => typeof(T) == typeof(V1Pod)
-        ? [this.Repairs()]
-        : [this.Changes<T>(Observed.Name!, "the owner", "spec.storage.whenDeleted")];
+        ? [this.AsRepair()]
+        : [this.AsChange<T>(Observed.Name!, "the owner", "spec.storage.whenDeleted")];
 }

@@ -46,7 +46,7 @@ public sealed record ChangeStatefulSet(
         }
         catch (KubernetesApiException e)
         {
-            return LiveObjects.Explain(e, Description);
+            return LiveObjects.ToOutcome(e, Description);
         }
     }
 
@@ -63,7 +63,7 @@ public sealed record ChangeStatefulSet(
         {
             var set = view.Observation.Objects.StatefulSets.First(set => set.Metadata.Name == Set.Name);
             var before = set.Spec!.Replicas ?? 1;
-            var action = this.Changes<V1StatefulSet>(Set.Name, "the size", Phrases.ShapeOf(view, set));
+            var action = this.AsChange<V1StatefulSet>(Set.Name, "the size", ForecastText.SizeReasonOf(view, set));
             yield return after > before
                 ? action.WithPods("add", Set.Name, before, after) with { Kind = ActionKind.AddPods }
                 : action.WithPods("remove", Set.Name, after, before) with { Kind = ActionKind.RemovePods };

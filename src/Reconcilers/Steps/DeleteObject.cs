@@ -44,7 +44,7 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
             V1NetworkPolicy => "spec.networkPolicy.enabled is false",
             V1PersistentVolumeClaim when view.Spec.Storage is null => "spec.storage was removed",
             V1PersistentVolumeClaim => "spec.storage.whenScaled is Delete",
-            var live => Phrases.ShapeOf(view, live),
+            var live => ForecastText.SizeReasonOf(view, live),
         };
         return [new(this, ActionKind.Delete, Description, reason) { Target = ProjectedObjects.KeyOf<T>(Name) }];
     }

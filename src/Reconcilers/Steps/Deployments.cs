@@ -10,10 +10,10 @@ static class Deployments
     /// Returns a step that applies the Deployment, unless it was already applied from this definition. Resources or
     /// images that admission has changed are tolerated, as no apply would undo that.
     /// </summary>
-    public static IStep[] Keep(
+    public static IStep[] EnsureApplied(
         ClusterObservation seen, V1Deployment desired, V1Deployment? live, DiskRequest? disk = null) =>
         live is not null
-        && ObjectApplier.IsMadeFrom(desired, live)
+        && ObjectApplier.WasAppliedFrom(desired, live)
         && live.Metadata.IsControlledBy(seen.Cluster.Metadata.Uid)
         && live.Spec?.Replicas == desired.Spec!.Replicas
             ? []

@@ -13,12 +13,12 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record DiskRequest(string Container, long Bytes)
 {
     const string Resource = "ephemeral-storage";
-    const long ForLogs = 128 << 20;
+    const long LogBytes = 128 << 20;
 
     /// <summary>The multiple of the dataset with AOF: one copy from the master, three more for a rewrite.</summary>
-    const int WithAppendOnlyFile = 4;
+    const int AofFactor = 4;
     /// <summary>The cap on a request. A node may have only 20 GiB of disk, so more might fit on no node.</summary>
-    const long LargestRequest = 4L << 30;
+    const long MaxRequest = 4L << 30;
 
     /// <summary>The request for the writes that the archiver and follower spool while their target is slow.</summary>
     public static DiskRequest Spool { get; } = new(JobObjects.Container, 1L << 30);
@@ -29,11 +29,11 @@ public sealed record DiskRequest(string Container, long Bytes)
     /// </summary>
     public static DiskRequest? OfServer(RedisClusterSpec spec) =>
         spec.Storage is null && RedisConfig.MaxMemory(spec, RedisConfig.MemoryLimit(spec.Resources)) is { } keys
-            ? new(ClusterNames.RedisContainer, keys * (RedisConfig.IsAppendOnly(spec) ? WithAppendOnlyFile : 1))
+            ? new(ClusterNames.RedisContainer, keys * (RedisConfig.IsAppendOnly(spec) ? AofFactor : 1))
             : null;
 
     /// <summary>Whether the pod's ephemeral storage limit is too low. Only a new pod can get another one.</summary>
-    public static bool IsOutgrown(V1Pod pod, RedisClusterSpec spec) => !Names(spec.Resources)
+    public static bool IsLimitTooLow(V1Pod pod, RedisClusterSpec spec) => !SetsStorage(spec.Resources)
         && pod.Spec?.Containers.FirstOrDefault(one => one.Name == ClusterNames.RedisContainer)?.Resources?.Limits
             is { } limits
         && limits.TryGetValue(Resource, out var limit)
@@ -42,14 +42,14 @@ public sealed record DiskRequest(string Container, long Bytes)
     /// <summary>Returns the live template without the added storage, to compare it with the desired one.</summary>
     public static V1PodTemplateSpec Without(V1PodTemplateSpec live, V1PodTemplateSpec wanted)
     {
-        if (PodTemplates.RedisOf(live) is not { Resources: { } had } redis
-            || !Names(had)
-            || Names(PodTemplates.RedisOf(wanted)?.Resources))
+        if (PodTemplates.RedisOf(live) is not { Resources: { } current } redis
+            || !SetsStorage(current)
+            || SetsStorage(PodTemplates.RedisOf(wanted)?.Resources))
         {
             return live;
         }
 
-        var plain = had with { Limits = Others(had.Limits), Requests = Others(had.Requests) };
+        var plain = current with { Limits = WithoutStorage(current.Limits), Requests = WithoutStorage(current.Requests) };
         var containers = live.Spec!.Containers.Select(one => one == redis ? one with { Resources = plain } : one);
         return live with { Spec = live.Spec with { Containers = [.. containers] }, Whole = null };
     }
@@ -62,7 +62,7 @@ public sealed record DiskRequest(string Container, long Bytes)
         var template = json["spec"]!["template"]!;
         var container = template["spec"]!["containers"]!.AsArray().First(one => (string?)one!["name"] == Container)!;
         var resources = container["resources"] ??= new JsonObject();
-        if (Names(resources.Deserialize(KubernetesJson.Default.V1ResourceRequirements)))
+        if (SetsStorage(resources.Deserialize(KubernetesJson.Default.V1ResourceRequirements)))
         {
             return workload;
         }
@@ -71,9 +71,9 @@ public sealed record DiskRequest(string Container, long Bytes)
         // so the first limit tried has headroom for an append-only file that is enabled later.
         (string, long)[] choices =
         [
-            ("requests", Math.Min(Bytes + ForLogs, LargestRequest)),
-            ("limits", (Bytes * WithAppendOnlyFile) + ForLogs),
-            ("limits", Bytes + ForLogs),
+            ("requests", Math.Min(Bytes + LogBytes, MaxRequest)),
+            ("limits", (Bytes * AofFactor) + LogBytes),
+            ("limits", Bytes + LogBytes),
         ];
         foreach (var (kind, bytes) in choices)
         {
@@ -113,10 +113,10 @@ public sealed record DiskRequest(string Container, long Bytes)
         }
     }
 
-    static bool Names(V1ResourceRequirements? resources) =>
+    static bool SetsStorage(V1ResourceRequirements? resources) =>
         resources?.Requests?.ContainsKey(Resource) == true || resources?.Limits?.ContainsKey(Resource) == true;
 
-    static SortedDictionary<string, Quantity>? Others(IReadOnlyDictionary<string, Quantity>? amounts) =>
+    static SortedDictionary<string, Quantity>? WithoutStorage(IReadOnlyDictionary<string, Quantity>? amounts) =>
         amounts?.Where(amount => amount.Key != Resource).ToList() is [_, ..] others
             ? new(others.ToDictionary(), StringComparer.Ordinal)
             : null;

@@ -34,10 +34,10 @@ public enum ActionKind
 }
 
 /// <summary>A forecast migration of slots from one shard to another.</summary>
-/// <param name="Room">The receiving shard's headroom in bytes before this move; null without a memory limit.</param>
-public sealed record ForecastMove(int From, int To, SlotSet Slots, MoveSize Size, long? Room)
+/// <param name="Headroom">The receiving shard's headroom in bytes before this move; null without a memory limit.</param>
+public sealed record ForecastMove(int From, int To, SlotSet Slots, MoveSize Size, long? Headroom)
 {
-    public bool Fits => Room is null || Size.Bytes <= Room;
+    public bool Fits => Headroom is null || Size.Bytes <= Headroom;
 
     public string Text => FormattableString.Invariant(
         $"move {Size.Slots:N0} slot{(Size.Slots == 1 ? "" : "s")} from shard {From} to shard {To}");

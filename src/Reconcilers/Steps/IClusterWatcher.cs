@@ -40,7 +40,7 @@ public interface IClusterWatcher
     void Forget(NamespacedName key);
 
     /// <summary>Wraps <paramref name="work"/> so that the watcher's own loop runs for as long as it does.</summary>
-    Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) => work;
+    Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) => work;
 
     /// <summary>The operator is shutting down, and waits for this task before it exits.</summary>
     Task FinishAsync() => Task.CompletedTask;

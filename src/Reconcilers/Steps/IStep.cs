@@ -64,7 +64,7 @@ public interface IRepair : IStep
     {
     }
 
-    IEnumerable<ForecastAction> IStep.Explain(ClusterView view) => [this.Repairs()];
+    IEnumerable<ForecastAction> IStep.Explain(ClusterView view) => [this.AsRepair()];
 }
 
 /// <summary>A repair of the operator's own annotations, which <c>slotwise plan</c> does not mention.</summary>

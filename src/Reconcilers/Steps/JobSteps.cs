@@ -23,7 +23,7 @@ public sealed record CreateOnce<T>(T Desired) : IObjectStep, IRepair
 }
 
 /// <summary>Deletes a Job with its pods, which Kubernetes would leave running by default.</summary>
-public sealed record RemoveJob(ObjectReference Job) : IObjectStep, IRepair
+public sealed record DeleteJob(ObjectReference Job) : IObjectStep, IRepair
 {
     public StepLabel Label => new("delete-job");
 

@@ -53,11 +53,11 @@ static class LiveObjects
     }
 
     /// <summary>Handles an object that has a name we need: adopts it if it is our orphan, else refuses.</summary>
-    public static async Task<StepOutcome> TakeOverOrRefuseAsync<T>(
+    public static async Task<StepOutcome> AdoptOrRefuseAsync<T>(
         IKubernetesApi api, T live, V1ObjectMeta desired, CancellationToken cancellationToken)
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
         ControllerOf(desired) is { } cluster && live.Metadata.IsOrphanOf(cluster.Name)
-            ? await new TakeOverObject<T>(live.Metadata, cluster, [.. desired.Annotations?.Keys ?? []])
+            ? await new AdoptObject<T>(live.Metadata, cluster, [.. desired.Annotations?.Keys ?? []])
                 .ExecuteAsync(api, cancellationToken)
             : RefuseForeignObject(live, desired);
 
@@ -73,7 +73,7 @@ static class LiveObjects
         var owner = ControllerOf(live.Metadata);
         var cluster = ControllerOf(desired);
         if (live.Metadata.DeletionTimestamp is not null
-            || (owner is not null && cluster is not null && owner.IsNamesakeOf(cluster)))
+            || (owner is not null && cluster is not null && owner.HasSameKindAndName(cluster)))
         {
             return StepOutcome.Failed($"{name} of an earlier cluster is still being deleted");
         }
@@ -95,11 +95,11 @@ static class LiveObjects
     /// changes something. Conflicts and missing objects are normal and transient. So is a terminating namespace, which
     /// may lose our objects before the RedisCluster itself.
     /// </summary>
-    public static StepOutcome Explain(KubernetesApiException e, string description)
+    public static StepOutcome ToOutcome(KubernetesApiException e, string description)
     {
         var message = $"could not {description}: {e.Message}";
         return e.IsInvalid || (e.IsForbidden && !e.IsNamespaceTerminating)
-            ? StepOutcome.Refused(message) with { MayChange = true }
+            ? StepOutcome.Refused(message) with { RetriesEveryReconcile = true }
             : StepOutcome.Failed(message);
     }
 }

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Steps;
 sealed class RefusedSteps(TimeProvider time)
 {
     /// <summary>The retry interval for a refused step, as no event signals that a server would now accept it.</summary>
-    static readonly TimeSpan AskAgainAfter = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
 
     readonly Lock _lock = new();
     readonly SortedDictionary<NamespacedName, IReadOnlyList<Attempt>> _last = [];
@@ -24,23 +24,23 @@ sealed class RefusedSteps(TimeProvider time)
     [
         .. from step in steps
            let refusal = Find(cluster, step)
-           where refusal is { Outcome.MayChange: false }
-               && (step.Servers.Count > 0 || refusal.Outcome.StandsFor is not null)
+           where refusal is { Outcome.RetriesEveryReconcile: false }
+               && (step.Servers.Count > 0 || refusal.Outcome.RetryAfter is not null)
                && refusal.Request == RequestOf(cluster)
-               && time.GetElapsedTime(refusal.At) < (refusal.Outcome.StandsFor ?? AskAgainAfter)
+               && time.GetElapsedTime(refusal.At) < (refusal.Outcome.RetryAfter ?? RetryInterval)
            select (step, refusal.Outcome),
     ];
 
     /// <summary>Stores the refusals of a reconcile, and returns those that are new.</summary>
-    /// <param name="standing">The steps that were skipped because <see cref="StillRefused"/> returned them.</param>
+    /// <param name="stillRefused">The steps that were skipped because <see cref="StillRefused"/> returned them.</param>
     /// <param name="outcomes">The outcomes of the steps that were executed.</param>
     public IReadOnlyList<StepOutcome> Remember(
         RedisCluster cluster,
-        IReadOnlyList<(IStep Step, StepOutcome Outcome)> standing,
+        IReadOnlyList<(IStep Step, StepOutcome Outcome)> stillRefused,
         IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes)
     {
         var refused = outcomes.Where(tried => tried.Outcome.Result == StepResult.Refused).ToList();
-        var news = refused
+        var newRefusals = refused
             .Where(tried => Find(cluster, tried.Step)?.Outcome.Message != tried.Outcome.Message)
             .Select(tried => tried.Outcome)
             .ToList();
@@ -48,7 +48,7 @@ sealed class RefusedSteps(TimeProvider time)
         var now = time.GetTimestamp();
         IReadOnlyList<Attempt> last =
         [
-            .. standing.Select(known => Find(cluster, known.Step)!),
+            .. stillRefused.Select(known => Find(cluster, known.Step)!),
             .. refused.Select(tried => new Attempt(tried.Step.Description, tried.Outcome, request, now)),
         ];
         lock (_lock)
@@ -56,7 +56,7 @@ sealed class RefusedSteps(TimeProvider time)
             _last[NamespacedName.Of(cluster)] = last;
         }
 
-        return news;
+        return newRefusals;
     }
 
     public void Forget(NamespacedName cluster)

@@ -12,17 +12,17 @@ public sealed class StepContext(
     TimeProvider time)
 {
     /// <summary>The timeout for one round trip, with a margin for a busy server.</summary>
-    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// The timeout for probing an address that is usually dead. It is short, as clients cannot write meanwhile.
     /// </summary>
-    static readonly TimeSpan FindTimeout = TimeSpan.FromMilliseconds(300);
+    static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(300);
 
-    static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
+    static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
     readonly RedisCredentials? _credentials = Credentials.ForOperator(observation.CredentialsSecret);
-    readonly SortedDictionary<string, Task<string?>> _proofs = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, Task<string?>> _verifications = new(StringComparer.Ordinal);
     int _timeoutClaims;
 
     public IKubernetesApi Kubernetes => kubernetes;
@@ -36,7 +36,7 @@ public sealed class StepContext(
 
     public TimeProvider Time => time;
 
-    public SharedServers Sharing { get; } = new();
+    public ServerLocks Locks { get; } = new();
 
     /// <summary>
     /// Lets the masters of these servers' shards accept writes without a replica for a while. A step calls this before
@@ -69,22 +69,22 @@ public sealed class StepContext(
     /// <summary>Sends commands to a verified server if a precondition holds for the replies to queries.</summary>
     public async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> ExecuteAsync(
         ServerReference server,
-        IReadOnlyList<RedisCommand> questions,
+        IReadOnlyList<RedisCommand> queries,
         Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> precondition,
         IReadOnlyList<RedisCommand> commands,
         CancellationToken cancellationToken)
     {
         string? reason = null;
         var replies = await redis.Get(server.Endpoint, server.PodUid, _credentials).ExecuteIfAsync(
-            [WhoAreYou, ClusterCommands.Nodes, .. questions],
+            [ServerInfo, ClusterCommands.Nodes, .. queries],
             answers =>
             {
-                reason = WhyNotThatPod(server, WhoAreYou.Read(answers[0]))
+                reason = FindIdentityMismatch(server, ServerInfo.Read(answers[0]))
                     ?? precondition(ClusterCommands.Nodes.Read(answers[1]), [.. answers.Skip(2)]);
                 return reason is null;
             },
             commands,
-            AnswerTimeout,
+            ReplyTimeout,
             cancellationToken);
         return (replies, reason ?? "");
     }
@@ -92,19 +92,19 @@ public sealed class StepContext(
     /// <summary>Checks a precondition, and changes nothing. Returns why it does not hold; null if it holds.</summary>
     public async Task<string?> CheckAsync(
         ServerReference server,
-        IReadOnlyList<RedisCommand> questions,
+        IReadOnlyList<RedisCommand> queries,
         Func<ClusterNodesTable, IReadOnlyList<RespValue>, string?> precondition,
         CancellationToken cancellationToken)
     {
         var (replies, reason) =
-            await ExecuteAsync(server, questions, precondition, [ServerCommands.Ping], cancellationToken);
+            await ExecuteAsync(server, queries, precondition, [ServerCommands.Ping], cancellationToken);
         return replies is null ? reason : null;
     }
 
     /// <summary>Reads CLUSTER NODES without verifying the server, so no change may be based on the result.</summary>
     public Task<ClusterNodesTable> ReadNodesAsync(ServerReference server, CancellationToken cancellationToken) => redis
         .Get(server.Endpoint, server.PodUid, _credentials)
-        .ExecuteAsync(ClusterCommands.Nodes, AnswerTimeout, cancellationToken);
+        .ExecuteAsync(ClusterCommands.Nodes, ReplyTimeout, cancellationToken);
 
     /// <summary>
     /// Opens a separate connection, and verifies that it reaches that pod's server. The caller must dispose it.
@@ -118,9 +118,9 @@ public sealed class StepContext(
     /// Opens a separate, verified connection, trying each of the cluster's certificates in turn, as a reconcile does
     /// when it has no open connection. The server may no longer trust the certificate with which it was last reached.
     /// </summary>
-    public Task<(IRedisSession? Session, string Reason)> OpenAnewAsync(
+    public Task<(IRedisSession? Session, string Reason)> ReopenAsync(
         ServerReference server,
-        CancellationToken cancellationToken) => observation.Endpoints.AskAsync(
+        CancellationToken cancellationToken) => observation.Endpoints.QueryAsync(
             server.Endpoint.Host,
             server.Pod,
             endpoint => OpenAsync(server with { Endpoint = endpoint }, cancellationToken));
@@ -135,12 +135,12 @@ public sealed class StepContext(
         RedisCredentials? login,
         CancellationToken cancellationToken)
     {
-        var session = await redis.OpenAsync(server.Endpoint, login, AnswerTimeout, cancellationToken);
+        var session = await redis.OpenAsync(server.Endpoint, login, ReplyTimeout, cancellationToken);
         string? objection = null;
         try
         {
-            var answers = await session.ExecuteAsync([WhoAreYou], AnswerTimeout, cancellationToken);
-            objection = WhyNotThatPod(server, WhoAreYou.Read(answers[0]));
+            var answers = await session.ExecuteAsync([ServerInfo], ReplyTimeout, cancellationToken);
+            objection = FindIdentityMismatch(server, ServerInfo.Read(answers[0]));
             return objection is null ? (session, "") : (null, objection);
         }
         catch (RedisException e)
@@ -164,20 +164,20 @@ public sealed class StepContext(
     public Task<string?> VerifyAsync(ServerReference server, CancellationToken cancellationToken)
     {
         // No lock is needed: steps start one after the other, and call this before their first await.
-        if (!_proofs.TryGetValue(server.PodUid, out var proof))
+        if (!_verifications.TryGetValue(server.PodUid, out var verification))
         {
-            proof = AskAsync();
-            _proofs[server.PodUid] = proof;
+            verification = QueryAsync();
+            _verifications[server.PodUid] = verification;
         }
 
-        return proof;
+        return verification;
 
-        async Task<string?> AskAsync()
+        async Task<string?> QueryAsync()
         {
             try
             {
                 var connection = redis.Get(server.Endpoint, server.PodUid, _credentials);
-                return WhyNotThatPod(server, await connection.ExecuteAsync(WhoAreYou, AnswerTimeout, cancellationToken));
+                return FindIdentityMismatch(server, await connection.ExecuteAsync(ServerInfo, ReplyTimeout, cancellationToken));
             }
             catch (Exception e) when (e is RedisConnectionException or RedisServerException)
             {
@@ -194,8 +194,8 @@ public sealed class StepContext(
     {
         try
         {
-            await using var session = await redis.OpenAsync(endpoint, _credentials, FindTimeout, cancellationToken);
-            var reply = (await session.ExecuteAsync([ClusterCommands.MyId], FindTimeout, cancellationToken))[0];
+            await using var session = await redis.OpenAsync(endpoint, _credentials, ProbeTimeout, cancellationToken);
+            var reply = (await session.ExecuteAsync([ClusterCommands.MyId], ProbeTimeout, cancellationToken))[0];
             return reply.IsError ? $"a server at {endpoint} answers {reply.ErrorText}"
                 : ClusterCommands.MyId.Read(reply) == nodeId ? $"{endpoint} answers as server {nodeId} again"
                 : null;
@@ -206,7 +206,7 @@ public sealed class StepContext(
         }
     }
 
-    string? WhyNotThatPod(ServerReference server, RedisInfo info) =>
+    string? FindIdentityMismatch(ServerReference server, RedisInfo info) =>
         !ServerIdentity.TryRead(info, out var identity, out var reason) ? reason
         : identity != new ServerIdentity(observation.ServersUid, server.PodUid)
             ? $"{server.Endpoint} is no longer {server.Pod}"

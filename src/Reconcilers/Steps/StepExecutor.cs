@@ -38,7 +38,7 @@ public static class StepExecutor
             }
             catch (KubernetesApiException e)
             {
-                return LiveObjects.Explain(e, step.Description);
+                return LiveObjects.ToOutcome(e, step.Description);
             }
             catch (Exception e) when (e is
                 RedisConnectionException or RedisServerException or KubernetesUnreachableException or FormatException)

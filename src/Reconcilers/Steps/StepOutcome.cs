@@ -9,13 +9,13 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     public bool IsWarning { get; init; }
 
     /// <summary>Whether the refusal can clear without any watch event, so every reconcile retries it.</summary>
-    public bool MayChange { get; init; }
+    public bool RetriesEveryReconcile { get; init; }
 
     /// <summary>How long to wait before retrying a refused step that is costly; null for the default.</summary>
-    public TimeSpan? StandsFor { get; init; }
+    public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>Whether only an event, not the status, reports the refusal, as the spec is still met.</summary>
-    public bool IsOnlyEvent { get; init; }
+    public bool IsEventOnly { get; init; }
 
     /// <summary>The data that the step sent to another shard; null if it migrates no keys itself.</summary>
     public MovedData? Moved { get; init; }
@@ -29,7 +29,7 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     public static StepOutcome Failed(string message) => new(StepResult.Failed, message);
 
     /// <summary>The outcome of a planned step that must wait, as a fenced master would refuse writes.</summary>
-    public static StepOutcome FenceStands(IStep step) =>
+    public static StepOutcome BlockedByFence(IStep step) =>
         Failed($"cannot {step.Description} yet, as a master's fence could not be lifted: see the cluster's events");
 
     /// <summary>The API server or the Redis server refused, and will until the user changes something.</summary>
@@ -42,14 +42,14 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// <param name="answer">The replies, or why nothing was sent.</param>
     /// <param name="failure">The start of the message if a command failed.</param>
     /// <param name="done">The outcome if all commands succeeded.</param>
-    /// <param name="isNeedless">Whether an error reply only means that its command had nothing left to do.</param>
+    /// <param name="isHarmless">Whether an error reply only means that its command had nothing left to do.</param>
     public static StepOutcome Of(
         (IReadOnlyList<RespValue>? Replies, string Reason) answer,
         string failure,
         StepOutcome done,
-        Func<RespValue, bool>? isNeedless = null) =>
+        Func<RespValue, bool>? isHarmless = null) =>
         answer.Replies is not { } replies ? Skipped(answer.Reason)
-        : replies.FirstOrDefault(reply => reply.IsError && isNeedless?.Invoke(reply) != true) is { IsError: true } error
+        : replies.FirstOrDefault(reply => reply.IsError && isHarmless?.Invoke(reply) != true) is { IsError: true } error
             ? Failed($"{failure}: {error.ErrorText}")
         : done;
 }

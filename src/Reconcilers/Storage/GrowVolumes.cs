@@ -14,13 +14,13 @@ namespace Slotwise.Reconcilers.Storage;
 public static class GrowVolumes
 {
     /// <summary>The requeue delay in case a watch event about the progress of an expansion is lost.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// How long a volume must be reported as full before it grows. Servers check their volumes every 10 s, so a newer
     /// report may still refer to the previous size.
     /// </summary>
-    static readonly TimeSpan FullFor = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan FullBeforeGrowing = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -36,21 +36,21 @@ public static class GrowVolumes
         var claims = view.Observation.Objects.Claims
             .Where(claim => claim.Metadata.DeletionTimestamp is null)
             .OrderBy(claim => claim.Metadata.Name, StringComparer.Ordinal);
-        var users = FindUsers(view);
+        var podsByClaim = FindPodsByClaim(view);
         foreach (var claim in claims)
         {
-            var isUsed = users.Contains(claim.Metadata.Name!);
+            var isUsed = podsByClaim.Contains(claim.Metadata.Name!);
             if (ChangeOwner(view, claim, isUsed) is { } change)
             {
                 steps.Add(change);
             }
 
-            if (Unlabel(view, claim) is { } unlabel)
+            if (RemoveInstanceLabel(view, claim) is { } unlabel)
             {
                 steps.Add(unlabel);
             }
 
-            if (!isUsed || claim.Status?.Phase != "Bound" || IsGivenUp(view, users[claim.Metadata.Name!].First()))
+            if (!isUsed || claim.Status?.Phase != "Bound" || WillBeReplaced(view, podsByClaim[claim.Metadata.Name!].First()))
             {
                 continue;
             }
@@ -63,7 +63,7 @@ public static class GrowVolumes
             {
                 var size = $"{VolumeClaims.CapacityOf(claim)} of {wanted}";
                 var why = $"PVC {claim.Metadata.Name} has {size}{Progress(claim)}";
-                waits.Add(new Wait("GrowingVolumes", why, Slow) { IsLocal = true });
+                waits.Add(new Wait("GrowingVolumes", why, RequeueDelay) { IsLocal = true });
             }
         }
 
@@ -81,9 +81,9 @@ public static class GrowVolumes
     }
 
     /// <summary>Whether to skip a volume that is about to be replaced. One that is filling up grows anyway.</summary>
-    static bool IsGivenUp(ClusterView view, PodObservation pod) =>
-        pod is { Server.Volume: VolumeLevel.Roomy } or { IsTerminating: true } or { NeverStarted: true }
-        && RollState.Of(view).Find(pod.Shard)?.VolumeReplacementOf(pod) is not null;
+    static bool WillBeReplaced(ClusterView view, PodObservation pod) =>
+        pod is { Server.Volume: VolumeLevel.Normal } or { IsTerminating: true } or { NeverStarted: true }
+        && RolloutState.Of(view).Find(pod.Shard)?.VolumeReplacementOf(pod) is not null;
 
     /// <summary>
     /// Returns the size for all PVCs. With <c>maxSize</c>, it is that of the largest, plus 50% once that one is full.
@@ -91,20 +91,20 @@ public static class GrowVolumes
     static Quantity FindSize(ClusterView view, RedisClusterStorage storage)
     {
         var (seen, size) = (view.Observation, view.LargestVolume ?? storage.Size);
-        if (seen.At - seen.Usage.VolumesFullSince >= FullFor && VolumeReport.FindLargestFull(seen) is { } full
+        if (seen.At - seen.Usage.VolumesFullSince >= FullBeforeGrowing && VolumeReport.FindLargestFull(seen) is { } full
             && full >= size)
         {
             size = $"{Math.Ceiling(full.Amount * 1.5m / (1 << 20))}Mi";
         }
 
-        return storage.MaxSize is not { } most || size <= storage.Size ? storage.Size : size < most ? size : most;
+        return storage.MaxSize is not { } max || size <= storage.Size ? storage.Size : size < max ? size : max;
     }
 
     /// <summary>
     /// Returns the existing, desired pods by PVC name. Other PVCs are left alone: they may belong to an earlier cluster
     /// of this name, whose data must not be deleted with this one.
     /// </summary>
-    static ILookup<string, PodObservation> FindUsers(ClusterView view) => view.Observation.Pods
+    static ILookup<string, PodObservation> FindPodsByClaim(ClusterView view) => view.Observation.Pods
         .Where(pod => pod.Shard < view.Spec.Shards && pod.Ordinal < view.Spec.NodesPerShard)
         .ToLookup(pod => ClusterNames.Claim(view.Observation.Key.Name, pod.Shard, pod.Ordinal));
 
@@ -135,7 +135,7 @@ public static class GrowVolumes
     /// <summary>
     /// Removes release 1's <c>app.kubernetes.io/instance</c> label, by which other tools delete PVCs.
     /// </summary>
-    static ChangeClaim? Unlabel(ClusterView view, V1PersistentVolumeClaim claim)
+    static ChangeClaim? RemoveInstanceLabel(ClusterView view, V1PersistentVolumeClaim claim)
     {
         if (claim.Metadata.Labels?.GetValueOrDefault(RedisClusterLabels.Instance) != view.Observation.Key.Name)
         {
@@ -144,7 +144,7 @@ public static class GrowVolumes
 
         var label = RedisClusterLabels.Instance;
         var purpose = $"remove the label {label} from PVC {claim.Metadata.Name}, as other tools delete by it";
-        return new ChangeClaim(ObjectReference.Of(claim), Annotations: [], purpose) { Unlabel = [label] };
+        return new ChangeClaim(ObjectReference.Of(claim), Annotations: [], purpose) { LabelsToRemove = [label] };
     }
 
     /// <summary>Formats the PVC's true conditions, such as a file system resize that awaits a pod restart.</summary>
@@ -208,16 +208,16 @@ public sealed record GrowClaims(IReadOnlyList<ObjectReference> Claims, Quantity 
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => Claims.Select(claim =>
-        this.Changes<V1PersistentVolumeClaim>(claim.Name, "the size", IsAutomatic ? Field : $"{Field} is {Size}"));
+        this.AsChange<V1PersistentVolumeClaim>(claim.Name, "the size", IsAutomatic ? Field : $"{Field} is {Size}"));
 
     string Explain(ObjectReference claim, string refusal)
     {
-        var wayBack = IsAutomatic
+        var alternative = IsAutomatic
             ? ", or remove that field"
             : $", or set spec.storage.size back to {Before}, or give each pod a new volume with slotwise replace";
         return $"{Field} {(IsAutomatic ? "allows " : "")}{Size}: "
             + $"PVC {claim} stays at {Before}: {refusal}. The cluster keeps running. "
             + "Allow it in the StorageClass (allowVolumeExpansion: true) and in the namespace (ResourceQuota)"
-            + wayBack;
+            + alternative;
     }
 }

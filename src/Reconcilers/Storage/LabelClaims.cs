@@ -44,7 +44,7 @@ public sealed record LabelClaim(ObjectReference Claim, JsonObject Patch) : IObje
         });
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Changes<V1PersistentVolumeClaim>(Claim.Name, What, "spec.commonLabels or spec.commonAnnotations")];
+        [this.AsChange<V1PersistentVolumeClaim>(Claim.Name, What, "spec.commonLabels or spec.commonAnnotations")];
 
     IEnumerable<KeyValuePair<string, string?>> ChangesOf(string map) =>
         Patch[map]!.AsObject().Select(entry => KeyValuePair.Create(entry.Key, (string?)entry.Value));

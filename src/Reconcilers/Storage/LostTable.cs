@@ -9,8 +9,8 @@ namespace Slotwise.Reconcilers.Storage;
 static class LostTable
 {
     /// <summary>Returns <c>ID,EPOCH,SLOTS</c> for dataset.sh; null while a pod that may know them is down.</summary>
-    /// <param name="spare">The node ID to use if no peer and no annotation remembers the old one.</param>
-    public static string? Describe(ClusterView view, PodObservation pod, NodeId spare)
+    /// <param name="fallbackId">The node ID to use if no peer and no annotation remembers the old one.</param>
+    public static string? Describe(ClusterView view, PodObservation pod, NodeId fallbackId)
     {
         var names = new NodeNames(view.Observation.Key);
         var owner = view.EntriesWithoutMember()
@@ -23,7 +23,7 @@ static class LostTable
             return Format(owner.Id, owner.ConfigEpoch, owner.Slots.Except(view.Owners.Claimed));
         }
 
-        var id = view.MemberAnnotations.FirstOrDefault(annotation => annotation.Pod == pod.Name)?.Id ?? spare;
+        var id = view.MemberAnnotations.FirstOrDefault(annotation => annotation.Pod == pod.Name)?.Id ?? fallbackId;
         var epoch = view.Members.Select(member => member.Server.Cluster.CurrentEpoch).DefaultIfEmpty().Max() + 1;
         if (owner is not null)
         {
@@ -32,7 +32,7 @@ static class LostTable
 
         // If no peer's CLUSTER NODES lists the shard's slots, the server claims the slots of its keys.
         var isOnlyShard = view.Observation.Pods.All(other => other.Shard == pod.Shard) && view.Spec.Shards == 1;
-        return view.Observation.Pods.All(other => other.Server is not null || ReleasedWords.DamageOf(other) is not null)
+        return view.Observation.Pods.All(other => other.Server is not null || StablePhrases.DamageOf(other) is not null)
             ? Format(id, epoch, isOnlyShard ? SlotSet.Full : SlotSet.Empty)
             : null;
     }

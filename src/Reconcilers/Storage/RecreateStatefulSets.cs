@@ -13,12 +13,12 @@ namespace Slotwise.Reconcilers.Storage;
 public static class RecreateStatefulSets
 {
     /// <summary>The requeue delay in case the watch event for the old StatefulSet's deletion is lost.</summary>
-    static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>Begins to recreate the next StatefulSet. It is called only for an otherwise settled cluster.</summary>
     public static RuleResult Plan(ClusterView view) => (
-        from shard in RollState.Of(view).Shards
-        where view is { Spec.Storage: not null, IsFormed: true } && !shard.IsDue
+        from shard in RolloutState.Of(view).Shards
+        where view is { Spec.Storage: not null, IsFormed: true } && !shard.NeedsUpdate
         where VolumeClaims.TemplateOf(shard.Set) is { } template
             && (VolumeClaims.RequestOf(template) < view.Spec.Storage!.Size
                 || CommonMetadata.PatchFor(template, view.Spec) is not null)
@@ -31,12 +31,12 @@ public static class RecreateStatefulSets
     public static RuleResult Finish(ClusterView view) => RuleResult.Join(
         from holder in SavedStatefulSet.HoldersIn(view.Observation)
         let saved = SavedStatefulSet.All(view.Observation).FirstOrDefault(saved => saved.Holder == holder)
-        select (saved is null ? null : Finish(view, saved)) ?? RuleResult.Of([new ForgetSavedSet(holder, Set: null)]));
+        select (saved is null ? null : Finish(view, saved)) ?? RuleResult.Of([new RemoveSavedStatefulSet(holder, Set: null)]));
 
     /// <summary>Returns the next step or wait for one saved StatefulSet; null once the copy is not needed.</summary>
     static RuleResult? Finish(ClusterView view, SavedStatefulSet saved)
     {
-        var wait = RuleResult.Of(new Wait(ReplaceStatefulSet.Reason, ReplaceStatefulSet.Describe(saved.Set), Slow));
+        var wait = RuleResult.Of(new Wait(ReplaceStatefulSet.Reason, ReplaceStatefulSet.Describe(saved.Set), RequeueDelay));
         switch (ClusterMetadata.ShardOf(saved.Set.Metadata) is { } shard ? view.StatefulSet(shard) : null)
         {
             case null:
@@ -51,7 +51,7 @@ public static class RecreateStatefulSets
 
             // The old StatefulSet was never deleted. If it still needs recreating, it will be saved again.
             case var live when live.Metadata.Uid == saved.Set.Metadata.Uid:
-                return RuleResult.Of([new ForgetSavedSet(saved.Holder, ObjectReference.Of(live))]);
+                return RuleResult.Of([new RemoveSavedStatefulSet(saved.Holder, ObjectReference.Of(live))]);
 
             case var live when FindMissingAnnotations(saved, live) is { Count: > 0 } annotations:
                 var purpose = $"restore the annotations of StatefulSet {live.Metadata.Name}";
@@ -69,7 +69,7 @@ public static class RecreateStatefulSets
 /// <summary>Removes the saved copy of a StatefulSet, unless another one has been saved meanwhile.</summary>
 /// <param name="Holder">The ConfigMap or PVC whose annotation holds the copy.</param>
 /// <param name="Set">If set, the undeleted StatefulSet, which an uncached read must confirm still exists.</param>
-public sealed record ForgetSavedSet(IKubernetesObject Holder, ObjectReference? Set) : IObjectStep, IQuietRepair
+public sealed record RemoveSavedStatefulSet(IKubernetesObject Holder, ObjectReference? Set) : IObjectStep, IQuietRepair
 {
     public StepLabel Label => new("forget-saved-statefulset", Set?.Name);
 

@@ -16,33 +16,33 @@ public static class ReportDamagedFiles
     [
         .. from pod in view.Observation.Pods
            where pod is { Server: null, IsTerminating: false }
-           let advice = ReleasedWords.DamageOf(pod) is { } damage ? AdviseAtGate(view, pod, damage)
+           let advice = StablePhrases.DamageOf(pod) is { } damage ? AdviseOnDetectedDamage(view, pod, damage)
                : AdviseOnCrash(view, pod)
            where advice is not null
            select new Refusal("DamagedFiles", advice),
     ]);
 
-    static string? AdviseAtGate(ClusterView view, PodObservation pod, FileDamage damage)
+    static string? AdviseOnDetectedDamage(ClusterView view, PodObservation pod, FileDamage damage)
     {
         var problem = $"{damage.File} of {pod.Name} is damaged";
-        if (damage.LacksRoom)
+        if (damage.LacksDiskSpace)
         {
             return $"{problem}, and its volume has no room for a repair: raise spec.storage.size";
         }
 
-        var value = damage.IsOfTable ? LostTable.Describe(view, pod, damage.NodeId) : damage.NodeId.ToString();
+        var value = damage.IsNodesConf ? LostTable.Describe(view, pod, damage.NodeId) : damage.NodeId.ToString();
         if (value is null || !IsBestCopy(view, pod))
         {
             return null;
         }
 
-        var silent = Siblings(view, pod)
-            .Where(other => other.Server is null && ReleasedWords.DamageOf(other) is null)
+        var unreachable = Siblings(view, pod)
+            .Where(other => other.Server is null && StablePhrases.DamageOf(other) is null)
             .Select(other => $"Bring {other.Name} back if you can, as it may have an intact copy. ");
-        var effect = damage.IsOfTable ? "with all its keys"
+        var effect = damage.IsNodesConf ? "with all its keys"
             : IsSnapshot(damage) ? "with what can be read, which may be few keys, so that a backup may have more"
             : "with every write that can still be read";
-        return $"{problem}, and no other server has the keys of shard {pod.Shard}. {string.Concat(silent)}"
+        return $"{problem}, and no other server has the keys of shard {pod.Shard}. {string.Concat(unreachable)}"
             + $"To start it {effect}, run: kubectl annotate pod {pod.Name} -n {view.Observation.Key.Namespace} "
             + $"--overwrite {PodAnnotations.StartEmpty}={value}";
     }
@@ -56,7 +56,7 @@ public static class ReportDamagedFiles
     static bool IsBestCopy(ClusterView view, PodObservation pod) => Siblings(view, pod).All(other => other switch
     {
         { Server: { } server } => !server.HoldsKeys && server.Slots.IsEmpty,
-        _ when ReleasedWords.DamageOf(other) is not null =>
+        _ when StablePhrases.DamageOf(other) is not null =>
             (WasMaster(view, pod), -pod.Ordinal).CompareTo((WasMaster(view, other), -other.Ordinal)) > 0,
         _ => !other.IsStarting,
     });
@@ -64,7 +64,7 @@ public static class ReportDamagedFiles
     static string? AdviseOnCrash(ClusterView view, PodObservation pod)
     {
         if (pod is not { Restarts: >= RestartsToHeal, IsAtGate: false, Container.Started: not true }
-            || LastWords.FindDamagedFile(pod.LastEnd) is not { } file)
+            || TerminationLog.FindDamagedFile(pod.LastExit) is not { } file)
         {
             return null;
         }

@@ -21,10 +21,10 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
     {
         await Pod.AnnotateAsync<V1Pod>(context.Kubernetes, AofRepair.Annotation.To(Annotation), cancellationToken);
         var answer = await context.ExecuteAsync(
-            Server, [Info], FindObstacle, BorrowedRights.Around(ServerCommands.RewriteAof), cancellationToken);
+            Server, [Info], FindObstacle, TemporaryPermissions.Wrap(ServerCommands.RewriteAof), cancellationToken);
         if (answer.Replies is [{ ErrorCode: "NOPERM" }, ..])
         {
-            answer = await AskAsClientAsync(context, cancellationToken);
+            answer = await SendAsClientAsync(context, cancellationToken);
         }
 
         var done = StepOutcome.Done("RewritingAof", $"{Server} rewrites its append-only file, as its volume was full");
@@ -33,14 +33,14 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
 
     string? FindObstacle(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers) => Info.Read(answers[0]) switch
     {
-        var info when info.RunId != Annotation.Process => $"{Server} has restarted",
+        var info when info.RunId != Annotation.RunId => $"{Server} has restarted",
         { IsAofWriteOk: false } => $"the volume of {Server} is full again",
         { IsAofBehind: true } => $"{Server} has begun a rewrite by itself",
         _ => null,
     };
 
     /// <summary>Sends the command as a client. On release 1's servers, only clients have the ACL permission.</summary>
-    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> AskAsClientAsync(
+    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsClientAsync(
         StepContext context, CancellationToken cancellationToken)
     {
         var (session, reason) = await context.OpenAsClientAsync(Server, cancellationToken);
@@ -52,7 +52,7 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
         await using (session)
         {
             RedisCommand[] commands = [ServerCommands.RewriteAof];
-            return (await session.ExecuteAsync(commands, StepContext.AnswerTimeout, cancellationToken), "");
+            return (await session.ExecuteAsync(commands, StepContext.ReplyTimeout, cancellationToken), "");
         }
     }
 }

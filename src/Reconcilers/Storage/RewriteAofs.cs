@@ -11,10 +11,10 @@ namespace Slotwise.Reconcilers.Storage;
 public static class RewriteAofs
 {
     /// <summary>The requeue delay. Servers check their volumes every 10 s, which raises no watch event.</summary>
-    static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The delay between rewrites. Each one forks the server, and may briefly fill the volume.</summary>
-    static readonly TimeSpan BetweenAttempts = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
         from member in view.Members
@@ -26,10 +26,10 @@ public static class RewriteAofs
         var (info, recorded, now) = (member.Server.Info, AofRepair.Of(member), view.Observation.At);
         if (member.Server.Volume == VolumeLevel.Full)
         {
-            var annotation = AofRepair.Annotation.To(new(info.RunId, recorded?.AskedAt, Counts: null));
+            var annotation = AofRepair.Annotation.To(new(info.RunId, recorded?.RequestedAt, Counts: null));
             var what = $"record that the volume of {member} is full";
             var record = new AnnotateObject<V1Pod>(ObjectReference.Of(member.Pod.Pod), annotation, what);
-            return Await(member, "it is rewritten once there is free space: raise spec.storage.size") with
+            return WaitFor(member, "it is rewritten once there is free space: raise spec.storage.size") with
             {
                 Steps = annotation.Changes(member.Pod.Pod) ? [record] : [],
             };
@@ -37,27 +37,27 @@ public static class RewriteAofs
 
         if (info.IsAofBehind)
         {
-            return Await(member, "it is being rewritten");
+            return WaitFor(member, "it is being rewritten");
         }
 
-        if (!HasRoom(view, member))
+        if (!HasDiskSpace(view, member))
         {
-            return Await(member, "a new one may not fit beside it: raise spec.storage.size");
+            return WaitFor(member, "a new one may not fit beside it: raise spec.storage.size");
         }
 
-        if (ForkRoom.FindLack(member) is { } lack)
+        if (ForkHeadroom.DescribeShortage(member) is { } lack)
         {
-            return Await(member, $"a rewrite needs a fork. {lack}");
+            return WaitFor(member, $"a rewrite needs a fork. {lack}");
         }
 
-        if (now - recorded?.AskedAt < BetweenAttempts)
+        if (now - recorded?.RequestedAt < RetryInterval)
         {
             var logs = $"kubectl logs {member} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
-            return Await(member, $"the last rewrite did not repair it, and is repeated within a minute: see {logs}");
+            return WaitFor(member, $"the last rewrite did not repair it, and is repeated within a minute: see {logs}");
         }
 
-        var repair = new AofRepair(info.RunId, now, (info.DiskRefusals, info.AofRewrites, info.AofBaseSize));
-        return Await(member, "it is being rewritten") with
+        var repair = new AofRepair(info.RunId, now, (info.DiskErrorRejections, info.AofRewrites, info.AofBaseSize));
+        return WaitFor(member, "it is being rewritten") with
         {
             Steps = [new RewriteAof(member.Reference, ObjectReference.Of(member.Pod.Pod), repair)],
         };
@@ -67,7 +67,7 @@ public static class RewriteAofs
     /// Whether the volume has space for a rewrite. Filling it makes a master reject writes and a replica exit. The new
     /// file is hardly larger than the old one, or than the keys in memory.
     /// </summary>
-    static bool HasRoom(ClusterView view, Member member)
+    static bool HasDiskSpace(ClusterView view, Member member)
     {
         var info = member.Server.Info;
         var capacity = VolumeClaims.CapacityOf(view.Observation.ClaimOf(member.Pod.Name))?.Amount;
@@ -82,9 +82,9 @@ public static class RewriteAofs
         return used + Math.Min(info.AofSize, info.KeyMemory) <= size * 0.95m;
     }
 
-    static RuleResult Await(Member member, string next)
+    static RuleResult WaitFor(Member member, string next)
     {
         var message = $"do not delete {member}: a full volume may have damaged its append-only file, and {next}";
-        return RuleResult.Of(new Wait("RewritingAof", message, LookAgain) { IsLocal = true });
+        return RuleResult.Of(new Wait("RewritingAof", message, RequeueDelay) { IsLocal = true });
     }
 }

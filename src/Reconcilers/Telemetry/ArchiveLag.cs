@@ -9,10 +9,10 @@ public sealed record ArchiveLag(TimeSpan Length, DateTimeOffset At)
 {
     /// <summary>Computes the new lag. Without a report it keeps growing, also across a change of leader.</summary>
     /// <returns>Null while there is nothing to archive.</returns>
-    public static ArchiveLag? After(ArchiveLag? before, ClusterView view, RedisClusterStatus status)
+    public static ArchiveLag? Next(ArchiveLag? before, ClusterView view, RedisClusterStatus status)
     {
         var seen = view.Observation;
-        if (!view.Spec.IsArchived || !seen.WasFormed || RestoreState.Of(view).WasClosed)
+        if (!view.Spec.IsArchived || !seen.WasFormed || RestoreState.Of(view).WasLocked)
         {
             return null;
         }
@@ -20,7 +20,7 @@ public sealed record ArchiveLag(TimeSpan Length, DateTimeOffset At)
         var condition = status.Conditions.First(one => one.Type == Conditions.Archiving);
         var failsSince = condition.Status == bool.TrueString ? null : condition.LastTransitionTime;
         var until = before?.At - before?.Length ?? failsSince ?? seen.At;
-        var length = seen.Archiver?.Answer?.Lag ?? seen.At - until;
+        var length = seen.Archiver?.Reply?.Lag ?? seen.At - until;
         return new ArchiveLag(length > TimeSpan.Zero ? length : TimeSpan.Zero, seen.At);
     }
 }

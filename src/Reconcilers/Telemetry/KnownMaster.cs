@@ -9,17 +9,17 @@ namespace Slotwise.Reconcilers.Telemetry;
 public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId Id)
 {
     /// <summary>Whether a reconcile found this master gone or restarted before the shard had another one.</summary>
-    public bool WasMissed { get; init; }
+    public bool WasSeenDown { get; init; }
 
-    internal static KnownMaster? After(KnownMaster? before, ClusterView view, int shard)
+    internal static KnownMaster? Next(KnownMaster? before, ClusterView view, int shard)
     {
         // A master that restarted still claims its slots until a replica replaces it.
-        if (view.MasterOf(shard) is { } master && !(before?.IsRestartedAs(master) == true && IsJustBack(master)))
+        if (view.MasterOf(shard) is { } master && !(before?.IsRestartedAs(master) == true && HasJustStarted(master)))
         {
             return new KnownMaster(master.Pod.Name, master.Pod.Uid, master.Pod.Restarts, master.Id);
         }
 
-        return before is null ? null : before with { WasMissed = before.IsMissedIn(view) };
+        return before is null ? null : before with { WasSeenDown = before.IsDownIn(view) };
     }
 
     /// <summary>Returns why another pod has become the shard's master; null if none has.</summary>
@@ -30,25 +30,25 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
             return null;
         }
 
-        var isFailed = WasMissed || successor.Server.NodeTable.Find(Id) is { HasFailed: true };
+        var isFailed = WasSeenDown || successor.Server.NodeTable.Find(Id) is { HasFailed: true };
         return FindPod(view) switch
         {
             // A preStop hook hands over, and its pod may be gone before the next reconcile.
             null or { IsTerminating: true } => isFailed ? MasterChange.PodDeleted : MasterChange.Handover,
-            var pod when pod.IsRefused || pod.Restarts > Restarts || pod.HasEnded => MasterChange.ProcessEnded,
+            var pod when pod.RefusesConnections || pod.Restarts > Restarts || pod.HasExited => MasterChange.ProcessExited,
             _ => isFailed ? MasterChange.Unreachable : MasterChange.Handover,
         };
     }
 
-    static bool IsJustBack(Member master) => master.Server.Info.Uptime < TimeSpan.FromSeconds(30);
+    static bool HasJustStarted(Member master) => master.Server.Info.Uptime < TimeSpan.FromSeconds(30);
 
     bool IsRestartedAs(Member master) =>
         master.Pod.Name == Pod && (master.Pod.Uid != PodUid || master.Pod.Restarts > Restarts);
 
     PodObservation? FindPod(ClusterView view) => view.Observation.Pods.FirstOrDefault(pod => pod.Uid == PodUid);
 
-    bool IsMissedIn(ClusterView view) =>
-        WasMissed || FindPod(view) is not { Server: not null } pod || pod.Restarts > Restarts;
+    bool IsDownIn(ClusterView view) =>
+        WasSeenDown || FindPod(view) is not { Server: not null } pod || pod.Restarts > Restarts;
 }
 
 /// <summary>Why a shard has another master. All but the first are failovers.</summary>
@@ -58,7 +58,7 @@ public enum MasterChange
     Handover,
 
     /// <summary>The master's process exited, and its pod was not deleted.</summary>
-    ProcessEnded,
+    ProcessExited,
 
     /// <summary>The master's pod was deleted without a handover.</summary>
     PodDeleted,

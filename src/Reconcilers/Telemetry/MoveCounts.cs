@@ -14,9 +14,9 @@ public sealed record MoveCounts(long Slots, long Keys, long Bytes)
     /// <summary>Slots whose keys a step has counted, and whose new owner no reconcile has seen yet.</summary>
     SlotSet Counted { get; init; } = SlotSet.Empty;
 
-    internal MoveCounts After(IReadOnlyList<ShardFigures> before, ClusterView view, IEnumerable<StepOutcome> outcomes)
+    internal MoveCounts Next(IReadOnlyList<ShardMetricValues> before, ClusterView view, IEnumerable<StepOutcome> outcomes)
     {
-        var observed = before.Aggregate(this, (counts, shard) => counts.Add(shard, shard.SlotsGoneIn(view)));
+        var observed = before.Aggregate(this, (counts, shard) => counts.Add(shard, shard.SlotsMovedAway(view)));
         return outcomes.Select(outcome => outcome.Moved).OfType<MovedData>().Aggregate(observed, Add);
     }
 
@@ -26,7 +26,7 @@ public sealed record MoveCounts(long Slots, long Keys, long Bytes)
             Counted = counts.Counted.Union(moved.Slots),
         };
 
-    MoveCounts Add(ShardFigures source, SlotSet gone)
+    MoveCounts Add(ShardMetricValues source, SlotSet gone)
     {
         if (gone.IsEmpty)
         {

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Telemetry;
 
-/// <summary>Times and traces one reconcile. Its outcome is "failed" unless <see cref="Conclude"/> is called.</summary>
+/// <summary>Times and traces one reconcile. Its outcome is "failed" unless <see cref="SetOutcome"/> is called.</summary>
 sealed class ReconcileTelemetry(NamespacedName cluster, TimeProvider time) : IDisposable
 {
     const string Failed = "failed";
@@ -29,7 +29,7 @@ sealed class ReconcileTelemetry(NamespacedName cluster, TimeProvider time) : IDi
     /// <summary>Starts the trace span for the observation phase; null if tracing is off.</summary>
     public static Activity? StartObserving() => Traces.StartActivity("observe");
 
-    public void Conclude(Plan plan, IReadOnlyList<StepOutcome> outcomes)
+    public void SetOutcome(Plan plan, IReadOnlyList<StepOutcome> outcomes)
     {
         bool Any(StepResult result) => outcomes.Any(outcome => outcome.Result == result);
         _outcome = Any(StepResult.Failed) ? Failed

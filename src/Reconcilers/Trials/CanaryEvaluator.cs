@@ -6,25 +6,25 @@ namespace Slotwise.Reconcilers.Trials;
 
 /// <summary>
 /// Evaluates the running canary test. The value passes only if the same process that got it has worked without
-/// interruption for <see cref="NewValue.Watch"/>. It fails if that process exits or stays unresponsive. If the pod or
+/// interruption for <see cref="NewValue.ObservationPeriod"/>. It fails if that process exits or stays unresponsive. If the pod or
 /// its node goes away, the test is inconclusive and is repeated.
 /// </summary>
 sealed class CanaryEvaluator(ClusterView view, NewValue value)
 {
     /// <summary>The interruptions after which a test fails. A busy machine causes some, but not in every try.</summary>
-    const int MaxLapses = 5;
+    const int MaxInterruptions = 5;
 
     /// <summary>
     /// How long a canary may be unresponsive. Kubernetes needs most of a minute to detect a lost node, which has the
     /// same symptoms.
     /// </summary>
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan UnresponsiveTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>The longest that a value may block the canary, as it would then block all servers at once.</summary>
-    static readonly TimeSpan LongestBlock = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan MaxBlockTime = TimeSpan.FromSeconds(10);
 
     /// <summary>How long to keep trying to set a value on the canary before other values get their turn.</summary>
-    static readonly TimeSpan LongestGiving = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan SetValueTimeout = TimeSpan.FromSeconds(30);
 
     readonly CanaryTest _canary = value.FindCanary(view)!;
 
@@ -32,129 +32,129 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
 
     /// <summary>How long this operator process has been observing the test.</summary>
     TimeSpan Age =>
-        view.Observation.At - (Run.Since > view.Observation.WatchedSince ? Run.Since : view.Observation.WatchedSince);
+        view.Observation.At - (Run.Since > view.Observation.ObservedSince ? Run.Since : view.Observation.ObservedSince);
 
-    public RuleResult Judge()
+    public RuleResult Evaluate()
     {
         var pod = view.Observation.Pods.FirstOrDefault(pod => pod.Uid == Run.PodUid);
         var member = view.Members.FirstOrDefault(member =>
-            member.Pod.Uid == Run.PodUid && member.Server.Info.RunId == Run.Process);
-        return pod is null ? Interrupt($"{Run.Pod} is gone")
-            : member is null ? JudgeSilent(pod)
-            : pod.IsTerminating ? Interrupt($"{Run.Pod} is being deleted")
-            : value.Lacking.Contains(member) ? GiveAgain(member)
-            : JudgeAnswering(member);
+            member.Pod.Uid == Run.PodUid && member.Server.Info.RunId == Run.RunId);
+        return pod is null ? Abandon($"{Run.Pod} is gone")
+            : member is null ? EvaluateUnresponsive(pod)
+            : pod.IsTerminating ? Abandon($"{Run.Pod} is being deleted")
+            : value.Lacking.Contains(member) ? SetAgain(member)
+            : EvaluateResponsive(member);
     }
 
     /// <summary>Evaluates a canary that does not respond: it hangs, it has exited, or its node is lost.</summary>
-    RuleResult JudgeSilent(PodObservation pod)
+    RuleResult EvaluateUnresponsive(PodObservation pod)
     {
         var hasRestarted = pod.Restarts > Run.Restarts;
-        var end = hasRestarted || pod.HasEnded ? pod.LastEnd : null;
+        var exit = hasRestarted || pod.HasExited ? pod.LastExit : null;
         if (pod.Pod.Status?.Phase is "Failed" or "Succeeded" || (pod.IsTerminating && !hasRestarted))
         {
-            return Interrupt($"{Run.Pod} was deleted or evicted");
+            return Abandon($"{Run.Pod} was deleted or evicted");
         }
 
         // After a node reboot, the kubelet does not know why the earlier containers terminated.
         if (view.Observation.FindNode(pod.NodeName)?.ReadySince != Run.NodeReadySince
-            || end?.Reason is "Unknown" or "ContainerStatusUnknown")
+            || exit?.Reason is "Unknown" or "ContainerStatusUnknown")
         {
-            return Interrupt($"the node of {Run.Pod} was lost");
+            return Abandon($"the node of {Run.Pod} was lost");
         }
 
-        if (MemoryKill.Is(end))
+        if (OomKill.Is(exit))
         {
-            return Fail(MemoryKill.Words, $"If the value needs more memory, {MemoryKill.Remedy}");
+            return Fail(OomKill.Message, $"If the value needs more memory, {OomKill.Remedy}");
         }
 
-        if (end is not null)
+        if (exit is not null)
         {
-            var words = LastWords.Of(end) is { Length: > 0 } said ? $"Its last words: \"{said}\"" : "It said nothing";
-            return Fail($"ended ({end.Reason}, exit code {end.ExitCode})", $"{words}; {Logs} --previous shows more");
+            var output = TerminationLog.Of(exit) is { Length: > 0 } text ? $"Its last words: \"{text}\"" : "It said nothing";
+            return Fail($"ended ({exit.Reason}, exit code {exit.ExitCode})", $"{output}; {Logs} --previous shows more");
         }
 
         if (pod.IsLoading)
         {
             // After an unresponsive period, this may be a restarted process that the kubelet has not reported yet.
-            return Age > Patience && !Run.IsUnanswered ? Interrupt($"{Run.Pod} is loading its data") : GoOn();
+            return Age > UnresponsiveTimeout && !Run.IsUnresponsive ? Abandon($"{Run.Pod} is loading its data") : Continue();
         }
 
         // If no server responds, the operator itself may be cut off. The liveness probe kills a server that hangs.
-        return Age > Patience && view.Members.Count > 0
+        return Age > UnresponsiveTimeout && view.Members.Count > 0
             ? Fail("stopped answering", $"The last try: {pod.WhyNoAnswer ?? "another process answers"}; see {Logs}")
-            : Run is { WatchedFrom: null, Lapses: 0 } ? GoOn(Run with { IsUnanswered = true })
-            : GoOn(AfterLapse);
+            : Run is { HealthyFromUptime: null, Lapses: 0 } ? Continue(Run with { IsUnresponsive = true })
+            : Continue(AfterInterruption);
     }
 
     /// <summary>Evaluates a canary that responds and has the value.</summary>
-    RuleResult JudgeAnswering(Member member)
+    RuleResult EvaluateResponsive(Member member)
     {
-        if (Run.IsUnanswered && Age > LongestBlock)
+        if (Run.IsUnresponsive && Age > MaxBlockTime)
         {
             return Fail($"did not answer for {Age.TotalSeconds:0} s", $"See {Logs}");
         }
 
-        if (Run.Lapses >= MaxLapses)
+        if (Run.Lapses >= MaxInterruptions)
         {
             return Fail("lost or refused connections again and again", $"See {Logs}");
         }
 
-        if (Run.WasInSync && !member.Server.IsInSync && CanarySelector.IsSpare(view, member))
+        if (Run.WasInSync && !member.Server.IsInSync && CanarySelector.IsExpendable(view, member))
         {
-            return Age <= Patience ? GoOn(AfterLapse)
-                : member.Server.Info.IsMasterSyncInProgress ? Interrupt($"{Run.Pod} is copying its master")
+            return Age <= UnresponsiveTimeout ? Continue(AfterInterruption)
+                : member.Server.Info.IsMasterSyncInProgress ? Abandon($"{Run.Pod} is copying its master")
                 : Fail("lost the link to its master", $"See {Logs}");
         }
 
         if (value.FindHarm(member) is { } harm)
         {
-            return Age <= Patience ? GoOn(AfterLapse) : Fail(harm, $"See {Logs}");
+            return Age <= UnresponsiveTimeout ? Continue(AfterInterruption) : Fail(harm, $"See {Logs}");
         }
 
         var uptime = (long)member.Server.Info.Uptime.TotalSeconds;
-        var from = Math.Min(Run.WatchedFrom ?? uptime, uptime);
-        return uptime - from < value.Watch.TotalSeconds
-            ? GoOn(Run with { WatchedFrom = from, IsUnanswered = false })
+        var from = Math.Min(Run.HealthyFromUptime ?? uptime, uptime);
+        return uptime - from < value.ObservationPeriod.TotalSeconds
+            ? Continue(Run with { HealthyFromUptime = from, IsUnresponsive = false })
             : Pass(member);
     }
 
     /// <summary>The run with its observation period reset. A continuing interruption is counted only once.</summary>
-    CanaryTestRun AfterLapse => Run.WatchedFrom is null ? Run : Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 };
+    CanaryTestRun AfterInterruption => Run.HealthyFromUptime is null ? Run : Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 };
 
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
 
     /// <summary>
     /// Sets the value again, as the operator died before setting it or the server could not take it yet.
     /// </summary>
-    RuleResult GiveAgain(Member member)
+    RuleResult SetAgain(Member member)
     {
-        if (!value.IsDue || !IsAsSafe(member))
+        if (!value.IsDue || !IsStillSafe(member))
         {
-            return Interrupt($"{Run.Pod} has not taken the value");
+            return Abandon($"{Run.Pod} has not taken the value");
         }
 
-        if (Age.Duration() > LongestGiving)
+        if (Age.Duration() > SetValueTimeout)
         {
-            var untaken = _canary with { Run = null, UntakenSince = _canary.UntakenSince ?? Run.Since };
-            return With(RecordCanaries.Of(view, RecordsWith(untaken), $"record that {Run.Pod} has not taken {value.Field}"));
+            var unaccepted = _canary with { Run = null, UnappliedSince = _canary.UnappliedSince ?? Run.Since };
+            return WaitWith(RecordCanaries.Of(view, RecordsWith(unaccepted), $"record that {Run.Pod} has not taken {value.Field}"));
         }
 
-        return With(StartCanary.Of(view, RecordsWith(_canary with { Run = Run with { IsUnanswered = false } }), value, member));
+        return WaitWith(StartCanary.Of(view, RecordsWith(_canary with { Run = Run with { IsUnresponsive = false } }), value, member));
     }
 
     /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
-    bool IsAsSafe(Member member) => CanarySelector.IsSpare(view, member) || CanarySelector.For(view, value) == member;
+    bool IsStillSafe(Member member) => CanarySelector.IsExpendable(view, member) || CanarySelector.For(view, value) == member;
 
     RuleResult Pass(Member member)
     {
         var passed = new CanaryTest(_canary.Field, _canary.Fingerprint, [.. _canary.PassedOn, NewValue.VersionOf(member)]);
-        var lapsed = _canary with { Run = Run with { WatchedFrom = null, Lapses = Run.Lapses + 1 } };
-        return With(new PassCanary(
+        var interrupted = _canary with { Run = Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 } };
+        return WaitWith(new PassCanary(
             member.Reference,
-            Run.Process,
+            Run.RunId,
             RecordCanaries.Of(view, RecordsWith(passed), $"record that {Run.Pod} works with {value.Field}"),
-            RecordCanaries.Of(view, RecordsWith(lapsed), $"record that {Run.Pod} takes no new connection")));
+            RecordCanaries.Of(view, RecordsWith(interrupted), $"record that {Run.Pod} takes no new connection")));
     }
 
     RuleResult Fail(string harm, string evidence)
@@ -166,17 +166,17 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
             + "Correct the value or take it back. If the value was not the cause, try it again with "
             + $"kubectl annotate configmap {map} -n {ns} {CanaryAnnotation.Annotation}-");
         var records = RecordsWith(_canary with { Run = null, Failure = failure });
-        return With(RecordCanaries.Of(view, records, $"record that {value.Field} has harmed {Run.Pod}"));
+        return WaitWith(RecordCanaries.Of(view, records, $"record that {value.Field} has harmed {Run.Pod}"));
     }
 
-    RuleResult Interrupt(string why) =>
-        With(RecordCanaries.Of(view, RecordsWith(_canary with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
+    RuleResult Abandon(string why) =>
+        WaitWith(RecordCanaries.Of(view, RecordsWith(_canary with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
 
-    RuleResult GoOn(CanaryTestRun? run = null) => run is null || run == Run
+    RuleResult Continue(CanaryTestRun? run = null) => run is null || run == Run
         ? RuleResult.Of(RunCanaries.WaitFor(view, value, Run))
-        : With(RecordCanaries.Of(view, RecordsWith(_canary with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
+        : WaitWith(RecordCanaries.Of(view, RecordsWith(_canary with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
 
-    RuleResult With(IStep step) => new([step], [RunCanaries.WaitFor(view, value, Run)], []);
+    RuleResult WaitWith(IStep step) => new([step], [RunCanaries.WaitFor(view, value, Run)], []);
 
     CanaryAnnotation RecordsWith(CanaryTest canary) => CanaryAnnotation.Of(view).With(canary);
 }

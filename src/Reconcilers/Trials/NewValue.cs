@@ -12,19 +12,19 @@ namespace Slotwise.Reconcilers.Trials;
 /// <param name="Fingerprint">A string that changes whenever the value does.</param>
 /// <param name="Servers">The servers that should have the value.</param>
 /// <param name="Lacking">The servers that do not have the value yet.</param>
-/// <param name="GiveTo">Creates the step that sets the value on one server.</param>
+/// <param name="SetOn">Creates the step that sets the value on one server.</param>
 public sealed record NewValue(
     string Field,
     string Fingerprint,
     IReadOnlyList<Member> Servers,
     IReadOnlyList<Member> Lacking,
-    Func<Member, IStep> GiveTo)
+    Func<Member, IStep> SetOn)
 {
     /// <summary>
     /// How long the canary must run with the value. A server runs each of its periodic jobs at least once a second, and
     /// counts its uptime in whole seconds.
     /// </summary>
-    public TimeSpan Watch { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan ObservationPeriod { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Detects harm that only peers show. Returns a phrase to follow the canary's name, or null.</summary>
     public Func<Member, string?> FindHarm { get; init; } = _ => null;
@@ -36,7 +36,7 @@ public sealed record NewValue(
     public bool IsDue { get; init; } = true;
 
     /// <summary>Whether the Ready condition stays False until servers have the value, as users wait for that.</summary>
-    public bool HoldsReady { get; init; } = true;
+    public bool BlocksReady { get; init; } = true;
 
     /// <summary>Returns the server's version. A value may crash only some versions, so each is tested.</summary>
     public static string VersionOf(Member member) => $"{ServerVersion.Of(member.Server.Info)}";
@@ -46,7 +46,7 @@ public sealed record NewValue(
 
     /// <summary>Returns a refusal if the value has failed its test or is known to be fatal; otherwise null.</summary>
     public Refusal? Refuse(ClusterView view) =>
-        FindCanary(view)?.Failure is { } failure && failure.Stands(view.Observation)
+        FindCanary(view)?.Failure is { } failure && failure.StillApplies(view.Observation)
             ? new Refusal(failure.Reason, failure.Message)
             : IsProven(view) ? null : Objection;
 

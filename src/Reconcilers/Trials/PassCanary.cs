@@ -8,12 +8,12 @@ namespace Slotwise.Reconcilers.Trials;
 /// Marks a canary test as passed if the server also accepts a new connection. The operator's existing connection
 /// predates the value, and may be the last one that works.
 /// </summary>
-/// <param name="Process">The <c>run_id</c> of the process that got the value.</param>
+/// <param name="RunId">The <c>run_id</c> of the process that got the value.</param>
 /// <param name="Passed">The record to write if that process responds on a new connection.</param>
-/// <param name="Lapsed">The record to write if it does not.</param>
-public sealed record PassCanary(ServerReference Server, string Process, RecordCanaries Passed, RecordCanaries Lapsed) : IStep
+/// <param name="Interrupted">The record to write if it does not.</param>
+public sealed record PassCanary(ServerReference Server, string RunId, RecordCanaries Passed, RecordCanaries Interrupted) : IStep
 {
-    static readonly RedisCommand<RedisInfo> WhoAreYou = ServerCommands.Info("server");
+    static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
     /// <summary>Empty, as this step changes no server.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
@@ -25,21 +25,21 @@ public sealed record PassCanary(ServerReference Server, string Process, RecordCa
     public string Description => Passed.Description;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
-        await (await AnswersAnewAsync(context, cancellationToken) ? Passed : Lapsed)
+        await (await AcceptsNewConnectionAsync(context, cancellationToken) ? Passed : Interrupted)
             .ExecuteAsync(context.Kubernetes, cancellationToken);
 
     public void Project(ProjectedCluster cluster) => Passed.Project(cluster);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 
-    async Task<bool> AnswersAnewAsync(StepContext context, CancellationToken cancellationToken)
+    async Task<bool> AcceptsNewConnectionAsync(StepContext context, CancellationToken cancellationToken)
     {
         try
         {
-            await using var session = (await context.OpenAnewAsync(Server, cancellationToken)).Session;
+            await using var session = (await context.ReopenAsync(Server, cancellationToken)).Session;
             return session is not null
-                && await session.ExecuteAsync([WhoAreYou], StepContext.AnswerTimeout, cancellationToken) is [var reply]
-                && WhoAreYou.Read(reply).RunId == Process;
+                && await session.ExecuteAsync([ServerInfo], StepContext.ReplyTimeout, cancellationToken) is [var reply]
+                && ServerInfo.Read(reply).RunId == RunId;
         }
         catch (RedisException)
         {

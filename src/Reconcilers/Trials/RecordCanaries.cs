@@ -10,13 +10,13 @@ namespace Slotwise.Reconcilers.Trials;
 /// </summary>
 /// <param name="Before">The records that the plan saw.</param>
 /// <param name="After">The records to write.</param>
-public sealed record RecordCanaries(ObjectReference Map, CanaryAnnotation Before, CanaryAnnotation After, string Description)
+public sealed record RecordCanaries(ObjectReference ConfigMap, CanaryAnnotation Before, CanaryAnnotation After, string Description)
     : IObjectStep
 {
     /// <summary>The planned RedisCluster. It is rechecked before dropping a record, as its spec may be stale.</summary>
     public required V1ObjectMeta Resource { get; init; }
 
-    bool ForgetsValue => Before.Tests.Any(canary => After.Find(canary.Field, canary.Fingerprint) is null);
+    bool DropsRecord => Before.Tests.Any(canary => After.Find(canary.Field, canary.Fingerprint) is null);
 
     public static RecordCanaries Of(ClusterView view, CanaryAnnotation after, string description) =>
         new(ObjectReference.Of(view.ConfigMap!), CanaryAnnotation.Of(view), after, description)
@@ -28,13 +28,13 @@ public sealed record RecordCanaries(ObjectReference Map, CanaryAnnotation Before
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)
     {
-        var live = await api.GetAsync<V1ConfigMap>(Map.Namespace, Map.Name, cancellationToken);
+        var live = await api.GetAsync<V1ConfigMap>(ConfigMap.Namespace, ConfigMap.Name, cancellationToken);
         if (CanaryAnnotation.Of(live).Text != Before.Text)
         {
-            return StepOutcome.Skipped($"the canary tests on ConfigMap {Map} have changed meanwhile");
+            return StepOutcome.Skipped($"the canary tests on ConfigMap {ConfigMap} have changed meanwhile");
         }
 
-        if (ForgetsValue
+        if (DropsRecord
             && await LiveObjects.FindAsync<RedisCluster>(api, Resource, cancellationToken) is var cluster
             && cluster?.Metadata.Generation != Resource.Generation)
         {
@@ -44,14 +44,14 @@ public sealed record RecordCanaries(ObjectReference Map, CanaryAnnotation Before
         if (After.Text != Before.Text)
         {
             var metadata = AnnotationChanges.Patch([CanaryAnnotation.Annotation.To(After)], live.Metadata.ResourceVersion);
-            await Map.PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
+            await ConfigMap.PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         }
 
         return new StepOutcome(StepResult.Done, Description);
     }
 
     public void Project(ProjectedCluster cluster) =>
-        cluster.Objects.Annotate<V1ConfigMap>(Map.Name, CanaryAnnotation.Annotation.To(After));
+        cluster.Objects.Annotate<V1ConfigMap>(ConfigMap.Name, CanaryAnnotation.Annotation.To(After));
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [];
 }

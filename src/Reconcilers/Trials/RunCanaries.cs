@@ -15,7 +15,7 @@ public static class RunCanaries
     /// <summary>
     /// How long until an unaccepted value is reported. Kubelets mostly sync certificates in 2 minutes.
     /// </summary>
-    static readonly TimeSpan TakenWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan AcceptTimeout = TimeSpan.FromMinutes(5);
 
     /// <param name="findValues">Returns the new values of all kinds, in the order in which they are tested.</param>
     public static RuleResult Plan(ClusterView view, Func<ClusterView, IEnumerable<NewValue>> findValues)
@@ -28,9 +28,9 @@ public static class RunCanaries
 
         var values = findValues(view).ToList();
         var result = values.Find(value => value.FindCanary(view)?.Run is not null) is { } running
-            ? new CanaryEvaluator(view, running).Judge()
+            ? new CanaryEvaluator(view, running).Evaluate()
             : BeginNext(view, values);
-        var refusals = values.Select(value => value.Refuse(view) ?? ReportUntaken(view, value));
+        var refusals = values.Select(value => value.Refuse(view) ?? ReportUnaccepted(view, value));
         return result with { Refusals = [.. refusals.OfType<Refusal>()] };
     }
 
@@ -38,11 +38,11 @@ public static class RunCanaries
     /// Reports a value that no server has accepted in time. Retries continue, because a server gives the same error for
     /// a file that has not arrived yet as for an unusable one.
     /// </summary>
-    static Refusal? ReportUntaken(ClusterView view, NewValue value) =>
-        view.Observation.At - value.FindCanary(view)?.UntakenSince > TakenWithin
+    static Refusal? ReportUnaccepted(ClusterView view, NewValue value) =>
+        view.Observation.At - value.FindCanary(view)?.UnappliedSince > AcceptTimeout
             ? new Refusal(
                 "ChangeNotTaken",
-                $"{value.Field}: no server has taken this value within {TakenWithin.TotalMinutes} minutes. "
+                $"{value.Field}: no server has taken this value within {AcceptTimeout.TotalMinutes} minutes. "
                 + "Servers keep the former value, and the operator keeps trying. The log of the server that tries it "
                 + "says why: correct the value, or take it back")
             : null;
@@ -51,12 +51,12 @@ public static class RunCanaries
     internal static Wait WaitFor(ClusterView view, NewValue value, CanaryTestRun run)
     {
         var age = (view.Observation.At - run.Since).Duration();
-        var lookAgain = view.IntervalAfter(age + value.Watch);
-        return CanaryWait(value, $"{run.Pod} tries {value.Field} before other servers get it", lookAgain);
+        var requeueAfter = view.IntervalAfter(age + value.ObservationPeriod);
+        return CanaryWait(value, $"{run.Pod} tries {value.Field} before other servers get it", requeueAfter);
     }
 
-    static Wait CanaryWait(NewValue value, string message, TimeSpan lookAgain) =>
-        new Wait("TryingChange", message, lookAgain) { HoldsReady = value.HoldsReady };
+    static Wait CanaryWait(NewValue value, string message, TimeSpan requeueAfter) =>
+        new Wait("TryingChange", message, requeueAfter) { BlocksReady = value.BlocksReady };
 
     static RuleResult BeginNext(ClusterView view, List<NewValue> values)
     {
@@ -71,9 +71,9 @@ public static class RunCanaries
         var due = values.FindAll(value => value.IsDue && value.Refuse(view) is null && !value.IsProven(view));
         foreach (var value in due)
         {
-            if (CanarySelector.For(view, value) is { } first)
+            if (CanarySelector.For(view, value) is { } server)
             {
-                return Begin(view, kept, value, first);
+                return Begin(view, kept, value, server);
             }
         }
 
@@ -83,16 +83,16 @@ public static class RunCanaries
             []);
     }
 
-    static RuleResult Begin(ClusterView view, CanaryAnnotation records, NewValue value, Member first)
+    static RuleResult Begin(ClusterView view, CanaryAnnotation records, NewValue value, Member server)
     {
-        var (pod, info) = (first.Pod, first.Server.Info);
-        var run = new CanaryTestRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, first.Server.IsInSync, view.Observation.At)
+        var (pod, info) = (server.Pod, server.Server.Info);
+        var run = new CanaryTestRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, server.Server.IsInSync, view.Observation.At)
         {
             NodeReadySince = view.Observation.FindNode(pod.NodeName)?.ReadySince,
         };
         var earlier = value.FindCanary(view) ?? new CanaryTest(value.Field, value.Fingerprint, PassedOn: []);
         var canary = earlier with { Run = run, Failure = null };
-        var step = StartCanary.Of(view, records.With(canary), value, first);
+        var step = StartCanary.Of(view, records.With(canary), value, server);
         return new RuleResult([step], [WaitFor(view, value, run)], []);
     }
 

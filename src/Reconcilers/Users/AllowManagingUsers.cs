@@ -31,8 +31,8 @@ public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator
 
             await using (session)
             {
-                var set = ServerCommands.AclSetUser(Operator.Name, Operator.Words);
-                var replies = await session.ExecuteAsync([set], StepContext.AnswerTimeout, cancellationToken);
+                var set = ServerCommands.AclSetUser(Operator.Name, Operator.SetUserArguments);
+                var replies = await session.ExecuteAsync([set], StepContext.ReplyTimeout, cancellationToken);
                 replies[0].ThrowIfError();
                 return StepOutcome.Done("RightsChanged", $"the operator may manage the users of {Server} now");
             }
@@ -47,5 +47,5 @@ public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("spec.auth, spec.users, spec.metrics or spec.access")];
+        [this.AsConfigure("spec.auth, spec.users, spec.metrics or spec.access")];
 }

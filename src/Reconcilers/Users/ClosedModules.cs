@@ -10,13 +10,13 @@ namespace Slotwise.Reconcilers.Users;
 public static class ClosedModules
 {
     /// <summary>The prefix of an ACL selector that allows nothing, and only marks a module as denied.</summary>
-    const string Mark = "(~slotwise-closed:";
+    const string MarkerPrefix = "(~slotwise-closed:";
 
     /// <summary>The commands that can create a value of any type, and so are denied too.</summary>
-    static readonly string[] Restoring = ["restore", "restore-asking"];
+    static readonly string[] RestoreCommandNames = ["restore", "restore-asking"];
 
     /// <summary>Returns the file names of the server's loaded modules that clients may not use.</summary>
-    public static IReadOnlyList<string> On(ClusterView view, Member member) =>
+    public static IReadOnlyList<string> OnServer(ClusterView view, Member member) =>
     [
         .. from file in PodModules.Of(member).Loaded
            where ModuleStages.Read(view.Observation.CredentialsSecret)[file] != ModuleStage.Open
@@ -25,35 +25,35 @@ public static class ClosedModules
 
     /// <summary>Returns, for all servers, the loaded modules that clients may not use.</summary>
     public static IReadOnlyList<(ServerReference Server, string File)> Of(ClusterView view) =>
-        [.. from member in view.Members from file in On(view, member) select (member.Reference, file)];
+        [.. from member in view.Members from file in OnServer(view, member) select (member.Reference, file)];
 
     /// <summary>Returns the file names of the modules that are marked as denied in a reported ACL user.</summary>
-    public static IEnumerable<string> For(AclUser reported) =>
-        from word in reported.RuleWords
-        where word.StartsWith(Mark, StringComparison.Ordinal)
-        select word[Mark.Length..].TrimEnd(')');
+    public static IEnumerable<string> ForUser(AclUser reported) =>
+        from word in reported.RuleTokens
+        where word.StartsWith(MarkerPrefix, StringComparison.Ordinal)
+        select word[MarkerPrefix.Length..].TrimEnd(')');
 
     /// <summary>Whether exactly these modules are denied to the user. The operator's users are exempt.</summary>
-    public static bool Fit(AclUser reported, IReadOnlyList<string> files) => Credentials.IsOwn(reported)
-        || For(reported).Order(StringComparer.Ordinal).SequenceEqual(files.Order(StringComparer.Ordinal));
+    public static bool Match(AclUser reported, IReadOnlyList<string> files) => Credentials.IsSystemUser(reported)
+        || ForUser(reported).Order(StringComparer.Ordinal).SequenceEqual(files.Order(StringComparer.Ordinal));
 
     /// <summary>Returns the user with these modules' commands denied, also in each of its selectors.</summary>
-    public static AclUser Close(AclUser user, IReadOnlyList<string> files, IEnumerable<string> commands)
+    public static AclUser Deny(AclUser user, IReadOnlyList<string> files, IEnumerable<string> commands)
     {
-        if (files.Count == 0 || Credentials.IsOwn(user))
+        if (files.Count == 0 || Credentials.IsSystemUser(user))
         {
             return user;
         }
 
-        var denied = string.Join(' ', commands.Concat(Restoring).Order(StringComparer.Ordinal).Select(c => $"-{c}"));
-        return user.Deny(denied, files.Select(file => $"{Mark}{file})"));
+        var denied = string.Join(' ', commands.Concat(RestoreCommandNames).Order(StringComparer.Ordinal).Select(c => $"-{c}"));
+        return user.Deny(denied, files.Select(file => $"{MarkerPrefix}{file})"));
     }
 
     /// <summary>Queries a server for the names and the commands of the modules in these files.</summary>
     public static async Task<(string[] Names, string[] Commands)> DescribeAsync(
         IRedisSession server, IReadOnlyList<string> files, CancellationToken cancellationToken)
     {
-        var modules = await server.AskAsync(ModuleCommands.List, cancellationToken);
+        var modules = await server.QueryAsync(ModuleCommands.List, cancellationToken);
         string[] names = [.. modules.Where(one => files.Contains(Path.GetFileName(one.Path))).Select(one => one.Name)];
         return (names, await ListNamesAsync(server, names, cancellationToken));
     }
@@ -62,12 +62,12 @@ public static class ClosedModules
     public static async Task<IReadOnlyList<CommandInfo>> ListCommandsAsync(
         IRedisSession server, CancellationToken cancellationToken)
     {
-        var borrow = BorrowedRights.Borrow("+module|list +command|list");
-        await server.ExecuteAsync([borrow], StepContext.AnswerTimeout, cancellationToken);
-        var modules = await server.AskAsync(ModuleCommands.List, cancellationToken);
+        var borrow = TemporaryPermissions.Grant("+module|list +command|list");
+        await server.ExecuteAsync([borrow], StepContext.ReplyTimeout, cancellationToken);
+        var modules = await server.QueryAsync(ModuleCommands.List, cancellationToken);
         var names = await ListNamesAsync(server, modules.Select(module => module.Name), cancellationToken);
-        await server.ExecuteAsync([BorrowedRights.GiveBack], StepContext.AnswerTimeout, cancellationToken);
-        return names is [] ? [] : await server.AskAsync(ModuleCommands.Describe(names), cancellationToken);
+        await server.ExecuteAsync([TemporaryPermissions.Revoke], StepContext.ReplyTimeout, cancellationToken);
+        return names is [] ? [] : await server.QueryAsync(ModuleCommands.Describe(names), cancellationToken);
     }
 
     static async Task<string[]> ListNamesAsync(
@@ -76,12 +76,12 @@ public static class ClosedModules
         var commands = new List<string>();
         foreach (var module in modules)
         {
-            commands.AddRange(await server.AskAsync(ModuleCommands.CommandsOf(module), cancellationToken));
+            commands.AddRange(await server.QueryAsync(ModuleCommands.CommandsOf(module), cancellationToken));
         }
 
         return [.. commands.Order(StringComparer.Ordinal)];
     }
 
-    static async Task<T> AskAsync<T>(this IRedisSession server, RedisCommand<T> command, CancellationToken token) =>
-        command.Read((await server.ExecuteAsync([command], StepContext.AnswerTimeout, token))[0]);
+    static async Task<T> QueryAsync<T>(this IRedisSession server, RedisCommand<T> command, CancellationToken token) =>
+        command.Read((await server.ExecuteAsync([command], StepContext.ReplyTimeout, token))[0]);
 }

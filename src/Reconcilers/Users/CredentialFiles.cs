@@ -9,12 +9,12 @@ public static class CredentialFiles
     /// <summary>Requests a refresh for each pod with outdated files, once per version of the Secret.</summary>
     public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<PodObservation> pods) =>
         from pod in pods
-        let stamp = FileArrival.StampOf(view)
-        where stamp is not null && FileArrival.ReportOf(pod) != stamp && FileArrival.AskedAt(view, pod) is null
+        let stamp = CredentialsSync.StampOf(view)
+        where stamp is not null && CredentialsSync.ReportedStampOf(pod) != stamp && CredentialsSync.RequestedAt(view, pod) is null
         let what = $"refresh the files of {pod.Name}"
         select new AnnotatePod(
             ObjectReference.Of(pod.Pod),
-            FileRequest.Credentials.To(new(stamp, view.Observation.At)),
+            FileSyncRequest.Credentials.To(new(stamp, view.Observation.At)),
             what,
             new(StepResult.Done, what));
 }

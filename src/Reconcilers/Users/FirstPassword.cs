@@ -9,61 +9,61 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 public static class FirstPassword
 {
-    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static RuleResult Plan(ClusterView view)
     {
-        if (Held(view) is not [_, ..] held)
+        if (DelayedPods(view) is not [_, ..] delayed)
         {
             return RuleResult.Nothing;
         }
 
-        var late = held.FirstOrDefault(pod => !FileArrival.HaveArrived(view, pod)) ?? held[0];
+        var late = delayed.FirstOrDefault(pod => !CredentialsSync.IsSynced(view, pod)) ?? delayed[0];
         var message = $"servers require the password once all pods have it in their files, and {late.Name} does not "
             + "yet: that takes seconds, or two minutes with an unresponsive server or the scripts of earlier releases";
-        var wait = new Wait("AwaitingFiles", message, Soon) { IsLocal = true };
-        return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, held) : []], [wait], []);
+        var wait = new Wait("AwaitingFiles", message, PollInterval) { IsLocal = true };
+        return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, delayed) : []], [wait], []);
     }
 
     /// <summary>Whether the user is <c>default</c>, and must not be given its password on this server yet.</summary>
-    public static bool Holds(ClusterView view, AclUser user, ServerReference server) =>
-        user.Name == AclUser.Default && Held(view).Any(pod => pod.Uid == server.PodUid);
+    public static bool IsDelayed(ClusterView view, AclUser user, ServerReference server) =>
+        user.Name == AclUser.Default && DelayedPods(view).Any(pod => pod.Uid == server.PodUid);
 
-    static IReadOnlyList<PodObservation> Held(ClusterView view) => view.GetOrDerive(nameof(FirstPassword), FindHeld);
+    static IReadOnlyList<PodObservation> DelayedPods(ClusterView view) => view.GetOrCompute(nameof(FirstPassword), FindDelayedPods);
 
-    static IReadOnlyList<PodObservation> FindHeld(ClusterView view)
+    static IReadOnlyList<PodObservation> FindDelayedPods(ClusterView view)
     {
-        if (InvalidSpec.Of(view).Count > 0 || IsOpen(UserState.Of(view).Users) != false)
+        if (InvalidSpec.Of(view).Count > 0 || NeedsNoPassword(UserState.Of(view).Users) != false)
         {
             return [];
         }
 
-        var open = view.Observation.Pods.Where(pod => IsOpen(pod.Server?.Users) == true).ToList();
-        if (view.Members.Any(member => IsOpen(member.Server.Users) == false))
+        var open = view.Observation.Pods.Where(pod => NeedsNoPassword(pod.Server?.Users) == true).ToList();
+        if (view.Members.Any(member => NeedsNoPassword(member.Server.Users) == false))
         {
             // Other servers require the password, so this one was opened manually. Its files would never be confirmed.
-            open.RemoveAll(pod => FileArrival.ReportOf(pod) is null && FileArrival.AskedAt(view, pod) is null);
+            open.RemoveAll(pod => CredentialsSync.ReportedStampOf(pod) is null && CredentialsSync.RequestedAt(view, pod) is null);
         }
         else if (open.Count > 0)
         {
-            open.AddRange(view.Observation.Pods.Where(pod => MayStartOpen(view, pod)));
+            open.AddRange(view.Observation.Pods.Where(pod => MayStartWithoutPassword(view, pod)));
         }
 
-        return IsInSecret(view) && open.TrueForAll(pod => FileArrival.HaveArrived(view, pod)) ? [] : open;
+        return IsInSecret(view) && open.TrueForAll(pod => CredentialsSync.IsSynced(view, pod)) ? [] : open;
     }
 
     /// <summary>
     /// Whether a restarting or loading server may come up without a password. Lost nodes are ignored.
     /// </summary>
-    static bool MayStartOpen(ClusterView view, PodObservation pod) =>
+    static bool MayStartWithoutPassword(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, NeverStarted: false }
         && view.Observation.FindNode(pod.NodeName) is { IsReady: true };
 
     static bool IsInSecret(ClusterView view) =>
-        IsOpen(ClientUsers.Read(view.Observation.CredentialsSecret)?.Users) == false;
+        NeedsNoPassword(ClientUsers.Read(view.Observation.CredentialsSecret)?.Users) == false;
 
     /// <summary>Whether clients need no password; null if that is unknown.</summary>
-    static bool? IsOpen(IReadOnlyList<AclUser>? users) =>
+    static bool? NeedsNoPassword(IReadOnlyList<AclUser>? users) =>
         users?.FirstOrDefault(user => user.Name == AclUser.Default) is { } user
             ? user.Login == AclUser.NoPassword
             : null;

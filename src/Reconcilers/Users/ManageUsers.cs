@@ -27,20 +27,20 @@ public static class ManageUsers
 
         // A server that denies ACL LIST has no exporter, so only clients, gateway, backups and fences need this.
         var steps = new List<IStep>();
-        var needsUsers = access.IsManaged || WriteState.Of(view).Now.IsRestoring
+        var needsUsers = access.IsManaged || WriteState.Of(view).Current.IsRestoring
             || view.Spec is { IsExposed: true } or { Backup: not null } or { FencesMasters: true };
-        foreach (var member in view.Members.Where(member => needsUsers && member.Server.RefusesUsers))
+        foreach (var member in view.Members.Where(member => needsUsers && member.Server.DeniesAclList))
         {
-            steps.Add(new AllowManagingUsers(member.Reference, Credentials.OwnUsers(secret)[0]));
+            steps.Add(new AllowManagingUsers(member.Reference, Credentials.SystemUsers(secret)[0]));
         }
 
         List<UserChange> changes =
         [
             .. from wanted in access.Users
-               let user = access.Admit(wanted)
+               let user = access.ApplicableNow(wanted)
                where user is not null && access.IsRecorded(user)
-               let lacking = access.Lacking(user, wanted)
-                   .Where(server => !FirstPassword.Holds(view, user, server))
+               let lacking = access.ServersLacking(user, wanted)
+                   .Where(server => !FirstPassword.IsDelayed(view, user, server))
                    .ToList()
                where lacking.Count > 0
                select new UserChange(user, lacking),
@@ -53,9 +53,9 @@ public static class ManageUsers
         ];
         if (changes.Count > 0 || surplus.Count > 0)
         {
-            steps.Add(new SetUsers(changes, access.Surplus, surplus, ObjectReference.Of(secret), access.Readings)
+            steps.Add(new SetUsers(changes, access.Surplus, surplus, ObjectReference.Of(secret), access.Reported)
             {
-                Closed = ClosedModules.Of(view),
+                Denied = ClosedModules.Of(view),
             });
         }
 

@@ -21,12 +21,12 @@ public static class NewRules
     /// whenever it lists its users. An unclosed quote makes it abort.
     /// </remarks>
     public static Refusal? RefuseFatal(AclUser user) =>
-        user.RuleWords.FirstOrDefault(IsCommandWithQuote) is { } quoted
+        user.RuleTokens.FirstOrDefault(IsCommandWithQuote) is { } quoted
             ? new Refusal(
                 "BadUser",
                 $"{FieldOf(user)}: {quoted} has a quote in the name of a command, which crashes Redis 7.2 or later and "
                 + "Valkey; the user keeps the rules that it had: remove the quote")
-        : user.RuleWords.FirstOrDefault(IsPatternWithoutAccess) is { } pattern
+        : user.RuleTokens.FirstOrDefault(IsPatternWithoutAccess) is { } pattern
             ? new Refusal(
                 "BadUser",
                 $"{FieldOf(user)}: {pattern} has neither R nor W after its %, which crashes Redis 7.0 and other "
@@ -34,7 +34,7 @@ public static class NewRules
                 + "write %R~, %W~ or ~ before the pattern")
         : null;
 
-    internal static NewValue Describe(ClusterView view, AclUser user, RuleReadings readings, bool isRecorded)
+    internal static NewValue Describe(ClusterView view, AclUser user, ReportedRules readings, bool isRecorded)
     {
         List<Member> servers = [.. view.Members.Where(member => member.Server.Users is not null)];
         return new NewValue(
@@ -44,13 +44,13 @@ public static class NewRules
             servers.FindAll(server => !readings.AreAmong(user, server.Server.Users!)),
             first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), readings)
             {
-                Closed = ClosedModules.Of(view),
+                Denied = ClosedModules.Of(view),
             })
         {
             // No soak time is needed: a server reads rules only to list its users, which every reconcile requests.
-            Watch = TimeSpan.Zero,
+            ObservationPeriod = TimeSpan.Zero,
             Objection = RefuseFatal(user),
-            IsDue = !ModuleWords.AwaitModules(view, user),
+            IsDue = !ModuleAclRules.AwaitModules(view, user),
         };
     }
 

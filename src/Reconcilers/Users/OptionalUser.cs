@@ -9,8 +9,8 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 /// <param name="Users">The user, if servers should have it and its password has been generated.</param>
 /// <param name="Surplus">The user's name, if it should be deleted from the servers.</param>
-/// <param name="Kept">The user's name, if the Secret should hold its password.</param>
-public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, string? Kept)
+/// <param name="NameInSecret">The user's name, if the Secret should hold its password.</param>
+public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, string? NameInSecret)
 {
     /// <summary>Returns all optional users. The exporter's stays while an exporter needs it to restart.</summary>
     public static OptionalUser[] AllOf(ClusterView view) =>
@@ -20,24 +20,24 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
             view.Members.All(HasCommandLog) ? " +commandlog|len" : ""),
         Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
         Of(view, Credentials.BackupUser, view.Spec.Backup is not null, () => ""),
-        Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsClosed, () => ""),
+        Of(view, Credentials.RestoreUser, RestoreState.Of(view).IsLocked, () => ""),
         OfRestoreInPlace(view),
         Of(view, Credentials.FollowerUser, WriteState.Of(view).Next?.Follow is not null,
-            () => Credentials.FollowingRules(WriteState.Of(view).Now)),
+            () => Credentials.FollowingRules(WriteState.Of(view).Current)),
         Of(view, Credentials.ArchiverUser, view.Spec.IsArchived, () => ""),
     ];
 
     public static OptionalUser OfRestoreInPlace(ClusterView view)
     {
-        var run = WriteState.Of(view).Now.Restore;
+        var run = WriteState.Of(view).Current.Restore;
         return Of(view, RestoreGrant.User, run is { NeedsJob: true }, () => run!.JobRules);
     }
 
     static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)
     {
-        var password = Credentials.InUse(view.Observation.CredentialsSecret, name);
-        var users = Credentials.Optional(name, password).Select(user => user with { Rules = user.Rules + moreRules() });
-        return isWanted ? new([.. users], [], name) : Leaving(view, name, password);
+        var password = Credentials.CurrentPassword(view.Observation.CredentialsSecret, name);
+        var users = Credentials.OptionalUser(name, password).Select(user => user with { Rules = user.Rules + moreRules() });
+        return isWanted ? new([.. users], [], name) : BeingRemoved(view, name, password);
     }
 
     /// <summary>
@@ -45,10 +45,10 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     /// are queried for their users while the password exists. A starting pod still has the user in its ACL file. So
     /// does, for a minute, a container that restarts in place; there the user is deleted if users are queried anyway.
     /// </summary>
-    static OptionalUser Leaving(ClusterView view, string name, string? password)
+    static OptionalUser BeingRemoved(ClusterView view, string name, string? password)
     {
-        var isLeft = password is not null && (view.Unreachable.Count > 0 || view.Observation.Pods.Any(MayHaveUser));
-        return new([], isLeft || view.Observation.Pods.Any(HasUser) ? [name] : [], isLeft ? name : null);
+        var mayRemain = password is not null && (view.Unreachable.Count > 0 || view.Observation.Pods.Any(MayHaveUser));
+        return new([], mayRemain || view.Observation.Pods.Any(HasUser) ? [name] : [], mayRemain ? name : null);
 
         bool MayHaveUser(PodObservation pod) => pod.Server is null || HasUser(pod);
 

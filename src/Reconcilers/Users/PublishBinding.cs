@@ -16,7 +16,7 @@ public static class PublishBinding
 {
     public static RuleResult Plan(ClusterView view)
     {
-        if (view.Members.Count == 0 || RestoreState.Of(view).WasClosed)
+        if (view.Members.Count == 0 || RestoreState.Of(view).WasLocked)
         {
             return RuleResult.Nothing;
         }
@@ -49,7 +49,7 @@ public static class PublishBinding
         var roots = OffersTls(view)
             ? CredentialKeys.AllRoots.Read(view.Observation.CredentialsSecret) ?? ""
             : null;
-        var isApplied = live is not null && view.Lasting.GetOrDerive(
+        var isApplied = live is not null && view.Cache.GetOrCompute(
             $"{nameof(PublishBinding)} {user}",
             (live.Metadata.Uid, live.Metadata.ResourceVersion, ClientUsers.Hash(password), roots),
             () => ObjectApplier.IsApplied(Build(), live));
@@ -60,7 +60,7 @@ public static class PublishBinding
 
     static IEnumerable<IStep?> DeleteOthers(ClusterView view, List<string> users) =>
         from secret in view.Observation.Objects.Secrets
-        where view.IsOurs(secret) && BindingSecret.IsOne(secret.Metadata, view.Observation.Key.Name)
+        where view.IsOurs(secret) && BindingSecret.IsBindingSecret(secret.Metadata, view.Observation.Key.Name)
         where secret.Metadata.DeletionTimestamp is null
         where !users.Exists(user => NameOf(view, user) == secret.Metadata.Name)
         select new DeleteObject<V1Secret>(view.Observation.Key.Namespace, secret.Metadata.Name!, secret.Metadata.Uid!);
@@ -69,16 +69,16 @@ public static class PublishBinding
     static bool OffersTls(ClusterView view) => view.Spec.Tls is null
         ? view.Members.Any(TlsState.HasOnlyTls)
         : TlsState.Of(view) is { StartsEncrypted: true } tls
-            && (tls.IsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
+            && (tls.IsTlsOnly || !ConfigState.Of(view).IsSwitchingToHostnames);
 
     /// <summary>Whether the spec references this Secret. If so, it is the user's, even before it exists.</summary>
     static bool IsNamedBySpec(ClusterView view, string name) =>
-        ClusterCaches.SecretsNamedBy(view.Observation.Cluster).Any(secret => secret.Name == name);
+        ClusterCaches.SecretsReferencedBy(view.Observation.Cluster).Any(secret => secret.Name == name);
 
     static byte[]? ChoosePassword(ClusterView view, RedisClusterUser user) =>
         user.PasswordSecrets is [var first, ..]
-        && Read(view.Observation.NamedSecrets.GetValueOrDefault(first.Name), first.Key) is { } password
-        && view.Members.All(member => member.Server.Users?.FirstOrDefault(one => one.Name == user.Name)?.LoginWords
+        && Read(view.Observation.ReferencedSecrets.GetValueOrDefault(first.Name), first.Key) is { } password
+        && view.Members.All(member => member.Server.Users?.FirstOrDefault(one => one.Name == user.Name)?.PasswordHashes
             .Contains(ClientUsers.Hash(password)) == true)
             ? password
             : null;
@@ -92,7 +92,7 @@ public static class PublishBinding
             null => [[], Read(Find(view)), generated],
             { Enabled: false } => [[]],
             { PasswordSecret: { } given } =>
-                [Read(view.Observation.NamedSecrets.GetValueOrDefault(given.Name), given.Key)],
+                [Read(view.Observation.ReferencedSecrets.GetValueOrDefault(given.Name), given.Key)],
             _ => [generated],
         };
         return candidates.OfType<byte[]>().FirstOrDefault(password => IsAccepted(view, password));
@@ -105,11 +105,11 @@ public static class PublishBinding
     static bool IsAccepted(ClusterView view, byte[] password) => view.Members.All(member =>
         member.Server.Users?.FirstOrDefault(user => user.Name == AclUser.Default) is not { } user
         || user.Login == AclUser.NoPassword
-        || user.LoginWords.Contains(ClientUsers.Hash(password)));
+        || user.PasswordHashes.Contains(ClientUsers.Hash(password)));
 
     /// <summary>Reads a password without a trailing line break. Servers accept it with or without one.</summary>
     static byte[]? Read(V1Secret? secret, string key = Credentials.ClientPasswordKey) =>
-        secret?.Data?.GetValueOrDefault(key) is { Length: <= Credentials.LongestPassword } value
+        secret?.Data?.GetValueOrDefault(key) is { Length: <= Credentials.MaxPasswordLength } value
             ? value.AsSpan().TrimEnd("\r\n"u8).ToArray()
             : null;
 
@@ -123,7 +123,7 @@ public static class PublishBinding
 /// </summary>
 public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string User) : IObjectStep
 {
-    static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 
     public StepLabel Label => new("apply-binding");
 
@@ -138,11 +138,11 @@ public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string Us
         }
         catch (KubernetesApiException e)
         {
-            outcome = LiveObjects.Explain(e, Description);
+            outcome = LiveObjects.ToOutcome(e, Description);
         }
 
         return outcome.Result == StepResult.Refused
-            ? outcome with { Event = "BindingRefused", IsOnlyEvent = true, MayChange = false, StandsFor = Pause }
+            ? outcome with { Event = "BindingRefused", IsEventOnly = true, RetriesEveryReconcile = false, RetryAfter = RetryDelay }
             : outcome;
     }
 
@@ -151,5 +151,5 @@ public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string Us
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         User == AclUser.Default && PublishBinding.Find(view) is null
             ? []
-            : [this.Applies(view, Desired, "applications read it")];
+            : [this.AsApply(view, Desired, "applications read it")];
 }

@@ -16,62 +16,62 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 public static class ReplacePasswords
 {
-    static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a gateway that cannot be probed is assumed to need for loading new settings.</summary>
-    static readonly TimeSpan GatewayFollowsWithin = TimeSpan.FromMinutes(3);
+    static readonly TimeSpan GatewayReloadTime = TimeSpan.FromMinutes(3);
 
     public static RuleResult Plan(ClusterView view)
     {
-        var edited = Edited(view);
+        var edited = EditedLogins(view);
         if (edited.Count == 0 || InvalidSpec.Of(view).Count > 0)
         {
             return RuleResult.Nothing;
         }
 
         // ManageUsers grants these permissions only if the spec needs them.
-        var own = Credentials.OwnUsers(view.Observation.CredentialsSecret);
-        var rights = from member in view.Members
-                     where member.Server.RefusesUsers && !UserState.Of(view).IsManaged && !view.Spec.IsExposed
+        var own = Credentials.SystemUsers(view.Observation.CredentialsSecret);
+        var grants = from member in view.Members
+                     where member.Server.DeniesAclList && !UserState.Of(view).IsManaged && !view.Spec.IsExposed
                      from user in own.Take(1)
                      select new AllowManagingUsers(member.Reference, user);
         var changes = from member in view.Members
                       let lacking = edited.FindAll(login => Lacks(member, login))
                       where lacking.Count > 0
-                      select new SetOwnPasswords(member.Reference, lacking);
+                      select new SetSystemPasswords(member.Reference, lacking);
         var waits = from login in edited
-                    where login.IsBeingReplaced
-                    let stage = login.Wanted == login.InUse ? "the old one is accepted" : "the old one is in use"
-                    let why = WhyNotYet(view, login) ?? "the Secret is updated"
-                    select new Wait("ReplacingPasswords", $"{login.PasswordKey} is replaced; {stage} until {why}", Soon)
+                    where login.IsRotating
+                    let stage = login.Desired == login.Current ? "the old one is accepted" : "the old one is in use"
+                    let why = FindBlocker(view, login) ?? "the Secret is updated"
+                    select new Wait("ReplacingPasswords", $"{login.PasswordKey} is replaced; {stage} until {why}", PollInterval)
                     {
                         IsLocal = true,
                     };
-        var isAwaited = edited.Exists(login => login.IsBeingReplaced) && IsWritten(view);
+        var isAwaited = edited.Exists(login => login.IsRotating) && IsWritten(view);
         var refreshes = isAwaited ? CredentialFiles.Refresh(view, view.Members.Select(member => member.Pod)) : [];
-        return new([.. rights, .. changes, .. refreshes], [.. waits], []);
+        return new([.. grants, .. changes, .. refreshes], [.. waits], []);
     }
 
     /// <summary>Returns the users whose password replacement can advance to its next stage now.</summary>
-    public static IReadOnlyList<string> Due(ClusterView view) =>
+    public static IReadOnlyList<string> ReadyToAdvance(ClusterView view) =>
     [
-        .. from login in Edited(view)
-           where login.IsBeingReplaced && WhyNotYet(view, login) is null
+        .. from login in EditedLogins(view)
+           where login.IsRotating && FindBlocker(view, login) is null
            select login.User,
     ];
 
-    static List<OwnLogin> Edited(ClusterView view) => view.GetOrDerive(nameof(ReplacePasswords), view =>
-        OwnLogin.ReadAll(view.Observation.CredentialsSecret).Where(login => login.Replacements is not null).ToList());
+    static List<SystemLogin> EditedLogins(ClusterView view) => view.GetOrCompute(nameof(ReplacePasswords), view =>
+        SystemLogin.ReadAll(view.Observation.CredentialsSecret).Where(login => login.Rotations is not null).ToList());
 
     /// <summary>Whether the ACL file in the Secret has caught up with the edit.</summary>
     static bool IsWritten(ClusterView view) =>
-        Edited(view).TrueForAll(login => login.Accepted.All(login.InFile.Contains));
+        EditedLogins(view).TrueForAll(login => login.AcceptedHashes.All(login.HashesInFile.Contains));
 
     /// <summary>Returns what the next stage waits for, as a phrase that follows "until"; null if nothing.</summary>
-    static string? WhyNotYet(ClusterView view, OwnLogin login)
+    static string? FindBlocker(ClusterView view, SystemLogin login)
     {
         // The exporter's password is used at once, as an exporter reads the edited key whenever it starts.
-        var isUnused = login.Wanted != login.InUse;
+        var isUnused = login.Desired != login.Current;
         if (isUnused && (login.User == Credentials.ExporterUser || IsLockedOut(view, login)))
         {
             return null;
@@ -86,7 +86,7 @@ public static class ReplacePasswords
         return !IsWritten(view) ? "the ACL file has the new one"
             : view.Members.FirstOrDefault(member => member.Server.Users is null || Lacks(member, login)) is { } server
                 ? $"{server} has the new one"
-            : view.Members.FirstOrDefault(member => !FileArrival.HaveArrived(view, member.Pod)) is { } late
+            : view.Members.FirstOrDefault(member => !CredentialsSync.IsSynced(view, member.Pod)) is { } late
                 ? $"the kubelet has updated the files of {late}"
             : isUnused ? null
             : login.User == Credentials.ExporterUser ? FindOldExporter(view, login)
@@ -98,48 +98,48 @@ public static class ReplacePasswords
     static bool IsUnsettled(PodObservation pod) => pod.NodeName.Length > 0 && (pod.Server is null || pod.IsTerminating);
 
     /// <summary>Whether all servers reject the operator's password. The edit may restore the right one.</summary>
-    static bool IsLockedOut(ClusterView view, OwnLogin login) =>
+    static bool IsLockedOut(ClusterView view, SystemLogin login) =>
         login.User == Credentials.OperatorUser
         && view.Members.Count == 0
-        && view.Observation.Pods.Any(IsRefusing)
-        && view.Observation.Pods.All(pod => IsRefusing(pod) || !pod.IsRunning);
+        && view.Observation.Pods.Any(RejectsPassword)
+        && view.Observation.Pods.All(pod => RejectsPassword(pod) || !pod.IsRunning);
 
-    static bool IsRefusing(PodObservation pod) =>
+    static bool RejectsPassword(PodObservation pod) =>
         pod.WhyNoAnswer?.Contains("WRONGPASS", StringComparison.Ordinal) == true;
 
     /// <summary>Whether the server has outdated passwords. <see cref="ManageUsers"/> adds missing users.</summary>
-    static bool Lacks(Member member, OwnLogin login) =>
+    static bool Lacks(Member member, SystemLogin login) =>
         member.Server.Users?.FirstOrDefault(user => user.Name == login.User) is { } user
-        && (!user.LoginWords.SequenceEqual(login.Accepted.Order(StringComparer.Ordinal))
+        && (!user.PasswordHashes.SequenceEqual(login.AcceptedHashes.Order(StringComparer.Ordinal))
             || (login.User == Credentials.ReplicationUser
-                && member.Server.MasterLogin is { } used
-                && used != ClientUsers.Hash(login.InUse)));
+                && member.Server.MasterAuthHash is { } used
+                && used != ClientUsers.Hash(login.Current)));
 
-    static string? FindOldExporter(ClusterView view, OwnLogin login) => (
+    static string? FindOldExporter(ClusterView view, SystemLogin login) => (
         from pod in view.Observation.Pods
         where ExporterSidecar.IsIn(pod.Pod.Metadata)
-        where ExporterSidecar.ReplacementsOf(pod.Pod.Metadata) != login.Replacements
+        where ExporterSidecar.RotationsOf(pod.Pod.Metadata) != login.Rotations
         select $"the rolling update has replaced {pod.Name}, whose exporter has it").FirstOrDefault();
 
-    static string? FindOldArchiver(ClusterObservation seen, OwnLogin login) =>
+    static string? FindOldArchiver(ClusterObservation seen, SystemLogin login) =>
         seen is { Jobs: not null, Archiver.Pods: var pods, ArchiverSecret: { } secret }
-        && (Credentials.Read(secret, login.User) != login.InUse || pods.Any(pod => WorkerFiles.MayLack(pod, secret)))
+        && (Credentials.Read(secret, login.User) != login.Current || pods.Any(pod => WorkerSecretSync.MayBeStale(pod, secret)))
             ? "the archiver has the new one"
             : null;
 
-    static string? FindOldGateway(ClusterView view, OwnLogin login)
+    static string? FindOldGateway(ClusterView view, SystemLogin login)
     {
         var seen = view.Observation;
         return !view.Spec.IsExposed || seen.Published is not { } published ? null
-            : published.Settings.Password != login.InUse || !seen.Gateway.IsRead ? "the gateway has the new one"
+            : published.Settings.Password != login.Current || !seen.Gateway.IsRead ? "the gateway has the new one"
             : seen.Gateway.Pods.FirstOrDefault(pod => pod.Status?.Phase == "Running" && !HasSettings(pod)) is { } late
                 ? $"{late.Metadata.Name} has the new one"
             : null;
 
         bool HasSettings(V1Pod pod) =>
             (seen.Gateway.ReadyPods.Contains(pod)
-                && seen.Gateway.CheckOf(seen.Published!.Ask(pod)) is { Result: RouteResult.Confirmed })
-            || seen.Published!.ToldAt(pod) + GatewayFollowsWithin <= seen.At;
+                && seen.Gateway.CheckOf(seen.Published!.ProbeFor(pod)) is { Result: RouteResult.Confirmed })
+            || seen.Published!.SyncRequestedAt(pod) + GatewayReloadTime <= seen.At;
     }
 }
 
@@ -147,7 +147,7 @@ public static class ReplacePasswords
 /// Makes a server accept exactly the passwords of these logins, and authenticate to its master with the one in use. No
 /// connection is closed.
 /// </summary>
-public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLogin> Logins) : IStep
+public sealed record SetSystemPasswords(ServerReference Server, IReadOnlyList<SystemLogin> Logins) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [];
 
@@ -162,10 +162,10 @@ public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLo
     {
         RedisCommand[] commands =
         [
-            .. Logins.Select(login => ServerCommands.AclSetUser(login.User, ["resetpass", .. login.Accepted])),
+            .. Logins.Select(login => ServerCommands.AclSetUser(login.User, ["resetpass", .. login.AcceptedHashes])),
             .. from login in Logins
                where login.User == Credentials.ReplicationUser
-               select ServerCommands.ConfigSet(Credentials.MasterLoginDirective, login.InUse),
+               select ServerCommands.ConfigSet(Credentials.MasterAuthDirective, login.Current),
         ];
         return StepOutcome.Of(
             await context.ExecuteAsync(Server, _ => null, commands, cancellationToken),
@@ -176,10 +176,10 @@ public sealed record SetOwnPasswords(ServerReference Server, IReadOnlyList<OwnLo
     public void Project(ProjectedCluster cluster) => cluster.Change(Server.Pod, server => server.Users =
     [
         .. from user in server.Users ?? []
-           let hashes = Logins.FirstOrDefault(login => login.User == user.Name)?.Accepted ?? user.LoginWords
+           let hashes = Logins.FirstOrDefault(login => login.User == user.Name)?.AcceptedHashes ?? user.PasswordHashes
            select user with { Login = string.Join(' ', hashes.Order(StringComparer.Ordinal)) },
     ]);
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
-        [this.Configures("their Secret was edited", "set the operator's passwords")];
+        [this.AsConfigure("their Secret was edited", "set the operator's passwords")];
 }

@@ -10,16 +10,16 @@ namespace Slotwise.Reconcilers.Users;
 /// <param name="Surplus">The users to delete.</param>
 /// <param name="WithSurplus">The servers that have any of the users to delete.</param>
 /// <param name="Secret">The Secret whose annotation records how servers report rules.</param>
-/// <param name="Readings">The current value of that annotation.</param>
+/// <param name="Reported">The current value of that annotation.</param>
 public sealed record SetUsers(
     IReadOnlyList<UserChange> Changes,
     IReadOnlyList<string> Surplus,
     IReadOnlyList<ServerReference> WithSurplus,
     ObjectReference Secret,
-    RuleReadings Readings) : IStep
+    ReportedRules Reported) : IStep
 {
     /// <summary>The modules, by server, whose commands are denied to the clients' users.</summary>
-    public IReadOnlyList<(ServerReference Server, string File)> Closed { get; init; } = [];
+    public IReadOnlyList<(ServerReference Server, string File)> Denied { get; init; } = [];
 
     /// <summary>Empty, so that a rule that is rejected in every reconcile blocks no other step.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
@@ -34,16 +34,16 @@ public sealed record SetUsers(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var run = new Run(context, Readings, cancellationToken);
+        var run = new Run(context, Reported, cancellationToken);
         foreach (var change in Changes)
         {
-            await run.SetAsync(change.User, change.Servers, Closed.ToLookup(on => on.Server, on => on.File));
+            await run.SetAsync(change.User, change.Servers, Denied.ToLookup(on => on.Server, on => on.File));
         }
 
-        if (run.Readings.ToString() != Readings.ToString())
+        if (run.Reported.ToString() != Reported.ToString())
         {
             await Secret.AnnotateAsync<V1Secret>(
-                context.Kubernetes, RuleReadings.Annotation.To(run.Readings), cancellationToken);
+                context.Kubernetes, ReportedRules.Annotation.To(run.Reported), cancellationToken);
         }
 
         await Task.WhenAll(WithSurplus.Select(server => run.DeleteAsync(server, Surplus)));
@@ -56,37 +56,37 @@ public sealed record SetUsers(
     {
         var users = Changes.Select(change => change.User).ToList();
         var gone = users.Select(user => user.Name).Concat(Surplus).ToList();
-        var readings = Readings;
+        var readings = Reported;
         foreach (var server in cluster.Servers)
         {
-            List<string> closed = [.. Closed.Where(on => on.Server.Pod == server.Name).Select(on => on.File)];
-            var given = users.ConvertAll(user => ClosedModules.Close(
-                ClosedWrites.Apply(user, cluster.Seen.CredentialsSecret, ofModules: []), closed, commands: []));
+            List<string> denied = [.. Denied.Where(on => on.Server.Pod == server.Name).Select(on => on.File)];
+            var given = users.ConvertAll(user => ClosedModules.Deny(
+                ReadOnlyAcl.Apply(user, cluster.Seen.CredentialsSecret, moduleCommands: []), denied, commands: []));
             server.Users = server.Users is null ? null : [.. server.Users.Where(user => !gone.Contains(user.Name)), .. given];
             readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
 
-        cluster.Objects.Annotate<V1Secret>(Secret.Name, RuleReadings.Annotation.To(readings));
+        cluster.Objects.Annotate<V1Secret>(Secret.Name, ReportedRules.Annotation.To(readings));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
     [
-        this.Configures(
-            WriteState.Of(view) is { Now.IsReadOnly: true } or { IsOpening: true } ? "spec.readOnly or spec.follow"
+        this.AsConfigure(
+            WriteState.Of(view) is { Current.IsReadOnly: true } or { IsOpening: true } ? "spec.readOnly or spec.follow"
             : view.HasModules ? "spec.modules, spec.auth or spec.users"
             : "spec.auth, spec.users, spec.metrics or spec.access"),
     ];
 
     /// <summary>The state of one execution of the step.</summary>
-    sealed class Run(StepContext context, RuleReadings readings, CancellationToken cancellationToken)
+    sealed class Run(StepContext context, ReportedRules readings, CancellationToken cancellationToken)
     {
         /// <summary>
         /// The servers that failed to answer, and are skipped from then on: each user would cost a timeout, and a
         /// failover may be waiting for this reconcile to finish.
         /// </summary>
-        readonly List<ServerReference> _silent = [];
+        readonly List<ServerReference> _unresponsive = [];
 
-        public RuleReadings Readings { get; private set; } = readings;
+        public ReportedRules Reported { get; private set; } = readings;
 
         public SortedSet<string> Refusals { get; } = new(StringComparer.Ordinal);
 
@@ -94,21 +94,21 @@ public sealed record SetUsers(
 
         public async Task DeleteAsync(ServerReference server, IReadOnlyList<string> users)
         {
-            if (await AskAsync(server, ServerCommands.AclDeleteUsers(users)) is [{ IsError: true } error])
+            if (await SendAsync(server, ServerCommands.AclDeleteUsers(users)) is [{ IsError: true } error])
             {
                 Failures.Add(error.ErrorText);
             }
         }
 
         public async Task SetAsync(
-            AclUser user, IEnumerable<ServerReference> servers, ILookup<ServerReference, string> closed)
+            AclUser user, IEnumerable<ServerReference> servers, ILookup<ServerReference, string> denied)
         {
-            var asked = servers.Except(_silent).ToList();
-            var replies = await Task.WhenAll(asked.Select(async server =>
-                await CloseAsync(server, user, [.. closed[server]]) is { } given
-                    ? await AskAsync(server, ServerCommands.AclSetUser(user.Name, given.Words), ServerCommands.AclList)
+            var targets = servers.Except(_unresponsive).ToList();
+            var replies = await Task.WhenAll(targets.Select(async server =>
+                await AddDenialsAsync(server, user, [.. denied[server]]) is { } given
+                    ? await SendAsync(server, ServerCommands.AclSetUser(user.Name, given.SetUserArguments), ServerCommands.AclList)
                     : null));
-            foreach (var (server, reply) in asked.Zip(replies))
+            foreach (var (server, reply) in targets.Zip(replies))
             {
                 switch (reply)
                 {
@@ -123,17 +123,17 @@ public sealed record SetUsers(
                         Failures.Add($"{server} does not take user {user.Name}: {error.ErrorText}");
                         break;
                     default:
-                        Learn(server, user, reply[1]);
+                        RecordReported(server, user, reply[1]);
                         break;
                 }
             }
         }
 
         /// <summary>Returns the user with blocked modules and writes denied; null if the server is not ready.</summary>
-        async Task<AclUser?> CloseAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
+        async Task<AclUser?> AddDenialsAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {
             var secret = context.CredentialsSecret;
-            if ((files.Count == 0 && !ClosedWrites.Concern(user, secret)) || Credentials.IsOwn(user))
+            if ((files.Count == 0 && !ReadOnlyAcl.AppliesTo(user, secret)) || Credentials.IsSystemUser(user))
             {
                 return user;
             }
@@ -153,17 +153,17 @@ public sealed record SetUsers(
                     var (_, commands) = files.Count == 0
                         ? ([], [])
                         : await ClosedModules.DescribeAsync(session, files, cancellationToken);
-                    var ofModules = ClosedWrites.ConcernModules(secret)
+                    var ofModules = ReadOnlyAcl.AppliesToModules(secret)
                         ? await ClosedModules.ListCommandsAsync(session, cancellationToken)
                         : [];
-                    return ClosedModules.Close(ClosedWrites.Apply(user, secret, ofModules), files, commands);
+                    return ClosedModules.Deny(ReadOnlyAcl.Apply(user, secret, ofModules), files, commands);
                 }
 
                 Failures.Add(objection);
             }
             catch (RedisException e)
             {
-                _silent.Add(server);
+                _unresponsive.Add(server);
                 Failures.Add(e.Message);
             }
 
@@ -177,16 +177,16 @@ public sealed record SetUsers(
         async Task<bool> IsLoadingAsync(IRedisSession server)
         {
             var info = ServerCommands.Info("persistence");
-            return info.Read((await server.ExecuteAsync([info], StepContext.AnswerTimeout, cancellationToken))[0])
+            return info.Read((await server.ExecuteAsync([info], StepContext.ReplyTimeout, cancellationToken))[0])
                 .IsLoading;
         }
 
-        void Learn(ServerReference server, AclUser user, RespValue list)
+        void RecordReported(ServerReference server, AclUser user, RespValue list)
         {
             var users = ServerCommands.AclList.Read(list).Select(AclUser.Parse);
-            if (users.FirstOrDefault(other => other?.Name == user.Name) is { } reported && user.IsLoginOf(reported))
+            if (users.FirstOrDefault(other => other?.Name == user.Name) is { } reported && user.MatchesPasswordsOf(reported))
             {
-                Readings = Readings.With(user, reported);
+                Reported = Reported.With(user, reported);
             }
             else
             {
@@ -195,7 +195,7 @@ public sealed record SetUsers(
         }
 
         /// <summary>Sends the commands. Returns null on failure, with the cause in <see cref="Failures"/>.</summary>
-        async Task<IReadOnlyList<RespValue>?> AskAsync(ServerReference server, params RedisCommand[] commands)
+        async Task<IReadOnlyList<RespValue>?> SendAsync(ServerReference server, params RedisCommand[] commands)
         {
             try
             {
@@ -209,7 +209,7 @@ public sealed record SetUsers(
             }
             catch (RedisException e)
             {
-                _silent.Add(server);
+                _unresponsive.Add(server);
                 Failures.Add(e.Message);
                 return null;
             }

@@ -16,7 +16,7 @@ namespace Slotwise.Reconcilers.Users;
 public sealed class UserState
 {
     readonly ClusterView _view;
-    readonly ClientUsers? _before;
+    readonly ClientUsers? _stored;
     readonly List<OldLogin> _oldLogins = [];
     readonly List<Refusal> _problems = [];
 
@@ -24,30 +24,30 @@ public sealed class UserState
     {
         _view = view;
         var secret = view.Observation.CredentialsSecret;
-        _before = ClientUsers.Read(secret);
-        Readings = RuleReadings.Of(secret);
+        _stored = ClientUsers.Read(secret);
+        Reported = ReportedRules.Of(secret);
         var restore = RestoreState.Of(view);
         var writes = WriteState.Of(view).Next;
-        IsManaged = restore.IsClosed || writes is { WasAlwaysOpen: false }
-            || ClientUsers.AreManaged(view.Spec, _before);
+        IsManaged = restore.IsLocked || writes is { WasAlwaysWritable: false }
+            || ClientUsers.AreManaged(view.Spec, _stored);
         var optional = OptionalUser.AllOf(view);
         Users = [.. optional.SelectMany(one => one.Users)];
         Surplus = [.. optional.SelectMany(one => one.Surplus)];
-        OptionalLogins = [.. optional.Select(one => one.Kept).OfType<string>()];
+        OptionalLogins = [.. optional.Select(one => one.NameInSecret).OfType<string>()];
         if (!IsManaged)
         {
             // A server of an earlier release lacks the permissions that the operator needs for fencing.
-            Users = view.Spec.FencesMasters ? [.. Credentials.OwnUsers(secret).Take(1), .. Users] : Users;
-            File = ClientUsers.Open with { Writes = writes };
+            Users = view.Spec.FencesMasters ? [.. Credentials.SystemUsers(secret).Take(1), .. Users] : Users;
+            File = ClientUsers.Unrestricted with { Writes = writes };
             return;
         }
 
-        var rules = restore.IsClosed ? AclUser.SwitchedOff : AclUser.RulesFor(view.Spec);
+        var rules = restore.IsLocked ? AclUser.DisabledRules : AclUser.RulesFor(view.Spec);
         List<AclUser> clients = [WithOldLogins(AclUser.Default, ReadDefaultLogin(), rules)];
-        foreach (var user in restore.IsClosed ? [] : view.Spec.Users)
+        foreach (var user in restore.IsLocked ? [] : view.Spec.Users)
         {
             var login = ReadLogin(user.Name, user.PasswordSecrets, $"spec.users[{user.Name}].passwordSecrets");
-            clients.Add(WithOldLogins(user.Name, login, string.Join(' ', new AclUser("", "", user.Rules).RuleWords)));
+            clients.Add(WithOldLogins(user.Name, login, string.Join(' ', new AclUser("", "", user.Rules).RuleTokens)));
         }
 
         OldLogin[] deleted = [.. FindDeleted(clients)];
@@ -58,7 +58,7 @@ public sealed class UserState
             RestoreResult = restore.Result,
             Writes = writes,
         };
-        Users = [.. Credentials.OwnUsers(secret), .. Users, .. clients];
+        Users = [.. Credentials.SystemUsers(secret), .. Users, .. clients];
     }
 
     /// <summary>Whether the operator manages the clients' ACL users at all.</summary>
@@ -77,7 +77,7 @@ public sealed class UserState
     public ClientUsers File { get; }
 
     /// <summary>The normalized forms in which servers report each user's rules.</summary>
-    public RuleReadings Readings { get; }
+    public ReportedRules Reported { get; }
 
     /// <summary>Whether the operator has yet to generate the clients' password.</summary>
     public bool NeedsPassword { get; private set; }
@@ -86,22 +86,22 @@ public sealed class UserState
     public IReadOnlyList<Refusal> Problems => _problems;
 
     public static UserState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(UserState), view => new UserState(view));
+        view.GetOrCompute(nameof(UserState), view => new UserState(view));
 
     /// <summary>Returns the responding servers on which the user is missing or differs.</summary>
-    public IReadOnlyList<ServerReference> Lacking(AclUser user) =>
+    public IReadOnlyList<ServerReference> ServersLacking(AclUser user) =>
     [
         .. from member in _view.Members
-           where member.Server.Users is { } users && !Has(users, user, ClosedModules.On(_view, member))
+           where member.Server.Users is { } users && !Has(users, user, ClosedModules.OnServer(_view, member))
            select member.Reference,
     ];
 
     /// <summary>
-    /// Returns the servers that lack the user from <see cref="Admit"/>, except a canary that tests the wanted rules.
+    /// Returns the servers that lack the user from <see cref="ApplicableNow"/>, except a canary that tests the wanted rules.
     /// </summary>
-    public IReadOnlyList<ServerReference> Lacking(AclUser admitted, AclUser wanted) =>
+    public IReadOnlyList<ServerReference> ServersLacking(AclUser admitted, AclUser wanted) =>
     [
-        .. from server in Lacking(admitted)
+        .. from server in ServersLacking(admitted)
            where FindNewRules(wanted)?.FindCanary(_view)?.Run?.PodUid != server.PodUid
            select server,
     ];
@@ -110,49 +110,49 @@ public sealed class UserState
     /// Returns the user as it may be applied to all servers now. Until its new rules have passed their canary test,
     /// that is the user with the rules from the ACL file, or null if the file does not have the user.
     /// </summary>
-    public AclUser? Admit(AclUser user) => FindNewRules(user)?.IsProven(_view) == false ? InFile(user) : user;
+    public AclUser? ApplicableNow(AclUser user) => FindNewRules(user)?.IsProven(_view) == false ? InFile(user) : user;
 
     /// <summary>Returns the user's rules for a canary test; null if they are ours or in the ACL file.</summary>
     public NewValue? FindNewRules(AclUser user) =>
         user.Name == AclUser.Default
-        || Credentials.IsOwn(user)
-        || _before?.Find(user.Name)?.Rules == AclUser.Parse(user.Line)!.Rules
+        || Credentials.IsSystemUser(user)
+        || _stored?.Find(user.Name)?.Rules == AclUser.Parse(user.Line)!.Rules
             ? null
-            : _view.GetOrDerive($"rules of {user}", view => NewRules.Describe(view, user, Readings, IsRecorded(user)));
+            : _view.GetOrCompute($"rules of {user}", view => NewRules.Describe(view, user, Reported, IsRecorded(user)));
 
     /// <summary>Returns the user's most recently replaced login that is still accepted; otherwise null.</summary>
     public OldLogin? OldLoginOf(string user) => _oldLogins.Where(old => old.User == user).MaxBy(old => old.Since);
 
     /// <summary>Returns when the grace period of a replaced login ends.</summary>
-    public DateTimeOffset EndOf(OldLogin old) => old.Since + GracePeriod;
+    public DateTimeOffset GraceEndOf(OldLogin old) => old.Since + GracePeriod;
 
     TimeSpan GracePeriod => (_view.Spec.Auth ?? new RedisClusterAuth()).EffectiveGracePeriod;
 
-    bool Has(IReadOnlyList<AclUser> users, AclUser wanted, IReadOnlyList<string> closedModules) =>
+    bool Has(IReadOnlyList<AclUser> users, AclUser wanted, IReadOnlyList<string> deniedModules) =>
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
-        && wanted.IsLoginOf(reported)
-        && ClosedModules.Fit(reported, closedModules)
-        && ClosedWrites.Fit(reported, WriteState.Of(_view).Now, ModuleStages.Read(_view.Observation.CredentialsSecret))
-        && Readings.AreSame(wanted, reported);
+        && wanted.MatchesPasswordsOf(reported)
+        && ClosedModules.Match(reported, deniedModules)
+        && ReadOnlyAcl.Matches(reported, WriteState.Of(_view).Current, ModuleStages.Read(_view.Observation.CredentialsSecret))
+        && Reported.AreSame(wanted, reported);
 
     /// <summary>
     /// Returns the user for the ACL file, with rules that every server has accepted; null for a new user until all
     /// have. All pods share the file, and during an upgrade the older servers may not know a rule.
     /// </summary>
     AclUser? InFile(AclUser user) =>
-        FindLeavingDenials(user) is { } denying ? user with { Rules = denying }
-        : FindNewRules(user) is not { } rules || AreTakenEverywhere(rules) ? user
-        : _before?.Find(user.Name) is { } before && !MayStopStarts(before) ? user with { Rules = before.Rules }
+        FindRulesToKeep(user) is { } denying ? user with { Rules = denying }
+        : FindNewRules(user) is not { } rules || AreAcceptedEverywhere(rules) ? user
+        : _stored?.Find(user.Name) is { } before && !MayPreventStartup(before) ? user with { Rules = before.Rules }
         : null;
 
     /// <summary>
     /// Returns the old rules of <c>default</c> while its last denied commands are being removed; otherwise null. They
     /// stay in the file until no server has them, as the operator may stop managing users once they are gone.
     /// </summary>
-    string? FindLeavingDenials(AclUser user) =>
+    string? FindRulesToKeep(AclUser user) =>
         user is { Name: AclUser.Default, Rules: AclUser.AllRules }
-        && _before?.Find(user.Name) is { Denials: [_, ..] } before
-        && (_view.Unreachable.Count > 0 || Lacking(user).Count > 0)
+        && _stored?.Find(user.Name) is { DenyRules: [_, ..] } before
+        && (_view.Unreachable.Count > 0 || ServersLacking(user).Count > 0)
             ? before.Rules
             : null;
 
@@ -160,32 +160,32 @@ public sealed class UserState
     /// Whether servers are failing to start, possibly because of this user's replaced rules. Such a user is dropped
     /// from the ACL file, so that servers start and a replica can test the correction. Running servers keep the user.
     /// </summary>
-    bool MayStopStarts(AclUser before) => FailedStarts.Of(_view).Any(end =>
+    bool MayPreventStartup(AclUser before) => StartupCrashes.Of(_view).Any(exit =>
         _view.Members.Count == 0
         || NewRules.RefuseFatal(before) is not null
-        || end.Message?.Contains("ACL", StringComparison.Ordinal) == true);
+        || exit.Message?.Contains("ACL", StringComparison.Ordinal) == true);
 
     /// <summary>
     /// Whether the Secret records the user, as it must before a server gets that user. Otherwise, if the operator
     /// crashed and the user was then removed from the spec, nothing would show that it has to be deleted.
     /// </summary>
     public bool IsRecorded(AclUser user) =>
-        Credentials.IsOwn(user) || _before?.Find(user.Name) is not null || FindNewUserEntry(user) is not null;
+        Credentials.IsSystemUser(user) || _stored?.Find(user.Name) is not null || FindNewUserEntry(user) is not null;
 
     OldLogin? FindNewUserEntry(AclUser user) =>
-        _before?.OldLogins.FirstOrDefault(old => (old.User, old.Word) == (user.Name, OldLogin.New));
+        _stored?.OldLogins.FirstOrDefault(old => (old.User, old.Credential) == (user.Name, OldLogin.New));
 
     IEnumerable<OldLogin> FindNew(List<AclUser> wanted) =>
         from user in wanted
         where InFile(user) is null
         select FindNewUserEntry(user) ?? new OldLogin(user.Name, OldLogin.New, _view.Observation.At);
 
-    bool AreTakenEverywhere(NewValue rules) =>
+    bool AreAcceptedEverywhere(NewValue rules) =>
         rules.IsProven(_view)
         && rules.Lacking.Count == 0
         && rules.Servers.Count == _view.Members.Count
         && _view.Unreachable.Count == 0
-        && !ModuleWords.MayOutliveModule(_view);
+        && !ModuleAclRules.MayOutliveModule(_view);
 
     /// <summary>
     /// Returns the users that the operator created and that were removed from the spec. They are remembered for a
@@ -194,12 +194,12 @@ public sealed class UserState
     IEnumerable<OldLogin> FindDeleted(List<AclUser> wanted)
     {
         var now = _view.Observation.At;
-        var old = _before?.OldLogins ?? [];
-        var made = old.Where(login => login.Word == OldLogin.New).Select(login => login.User);
-        var fresh = (_before?.Users ?? []).Select(user => user.Name).Concat(made)
+        var old = _stored?.OldLogins ?? [];
+        var made = old.Where(login => login.Credential == OldLogin.New).Select(login => login.User);
+        var fresh = (_stored?.Users ?? []).Select(user => user.Name).Concat(made)
             .Select(user => new OldLogin(user, OldLogin.Deleted, now));
-        var known = old.Where(login => login.Word == OldLogin.Deleted
-            && (login.Since + ConfigMaps.FilesAreUpdatedWithin > now || _view.Unreachable.Count > 0));
+        var known = old.Where(login => login.Credential == OldLogin.Deleted
+            && (login.Since + ConfigMaps.MaxFileSyncDelay > now || _view.Unreachable.Count > 0));
         return from login in fresh.Concat(known).DistinctBy(login => login.User)
                where !wanted.Exists(user => user.Name == login.User)
                select login;
@@ -210,7 +210,7 @@ public sealed class UserState
         const string Field = "spec.auth.passwordSecret";
         switch (_view.Spec.Auth)
         {
-            case null when _before is not null || _view.Spec.Users.Count > 0:
+            case null when _stored is not null || _view.Spec.Users.Count > 0:
                 return KnownLogin(AclUser.Default);
             case null or { Enabled: false }:
                 return new SortedSet<string>(StringComparer.Ordinal) { AclUser.NoPassword };
@@ -223,7 +223,7 @@ public sealed class UserState
                 NeedsPassword = Credentials.Read(secret, Credentials.ClientPasswordKey) is null;
                 return NeedsPassword
                     ? KnownLogin(AclUser.Default)
-                    : new(ClientUsers.LoginWords(secret!.Data![Credentials.ClientPasswordKey]), StringComparer.Ordinal);
+                    : new(ClientUsers.PasswordHashes(secret!.Data![Credentials.ClientPasswordKey]), StringComparer.Ordinal);
         }
     }
 
@@ -233,8 +233,8 @@ public sealed class UserState
         var login = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var source in sources)
         {
-            var words = ReadPassword(source, field);
-            login.UnionWith(words.Length > 0 ? words : KnownLogin(user));
+            var hashes = ReadPassword(source, field);
+            login.UnionWith(hashes.Length > 0 ? hashes : KnownLogin(user));
         }
 
         return login;
@@ -243,15 +243,15 @@ public sealed class UserState
     string[] ReadPassword(SecretKeyReference source, string field)
     {
         // A Secret whose informer has not synced is no error: the sync triggers the next reconcile.
-        if (!_view.Observation.NamedSecrets.TryGetValue(source.Name, out var secret))
+        if (!_view.Observation.ReferencedSecrets.TryGetValue(source.Name, out var secret))
         {
             return [];
         }
 
         var password = secret?.Data?.GetValueOrDefault(source.Key);
-        var isTooLong = password?.Length > Credentials.LongestPassword;
-        string[] words = isTooLong ? [] : [.. ClientUsers.LoginWords(password ?? [])];
-        if (words.Length == 0)
+        var isTooLong = password?.Length > Credentials.MaxPasswordLength;
+        string[] hashes = isTooLong ? [] : [.. ClientUsers.PasswordHashes(password ?? [])];
+        if (hashes.Length == 0)
         {
             var problem = secret is null ? $"there is no Secret {source.Name} in this namespace"
                 : password is null ? $"Secret {source.Name} has no key {source.Key}"
@@ -262,40 +262,40 @@ public sealed class UserState
                 $"{field}: {problem}: put the password there; until then nothing changes for clients"));
         }
 
-        return words;
+        return hashes;
     }
 
     /// <summary>Returns the user's current password hashes, without those that are being phased out.</summary>
     SortedSet<string> KnownLogin(string user)
     {
-        var old = from login in _before?.OldLogins ?? []
+        var old = from login in _stored?.OldLogins ?? []
                   where login.User == user
-                  select login.Word;
-        return new(_before?.Find(user)?.LoginWords.Except(old) ?? [], StringComparer.Ordinal);
+                  select login.Credential;
+        return new(_stored?.Find(user)?.PasswordHashes.Except(old) ?? [], StringComparer.Ordinal);
     }
 
     AclUser WithOldLogins(string name, SortedSet<string> login, string rules)
     {
         var now = _view.Observation.At;
-        foreach (var word in _before?.Find(name)?.LoginWords ?? [])
+        foreach (var hash in _stored?.Find(name)?.PasswordHashes ?? [])
         {
-            if (login.Contains(word) || login.Contains(AclUser.NoPassword))
+            if (login.Contains(hash) || login.Contains(AclUser.NoPassword))
             {
                 continue;
             }
 
-            var known = _before!.OldLogins.FirstOrDefault(old => (old.User, old.Word) == (name, word));
-            var old = known ?? new OldLogin(name, word, now);
+            var known = _stored!.OldLogins.FirstOrDefault(old => (old.User, old.Credential) == (name, hash));
+            var old = known ?? new OldLogin(name, hash, now);
 
             // While the Secret with the new password cannot be read, the old login is the only one.
-            if (login.Count == 0 || EndOf(old) > now)
+            if (login.Count == 0 || GraceEndOf(old) > now)
             {
                 _oldLogins.Add(old);
             }
         }
 
         // A user with nopass cannot also have passwords, so nopass wins.
-        login.UnionWith(_oldLogins.Where(old => old.User == name).Select(old => old.Word));
+        login.UnionWith(_oldLogins.Where(old => old.User == name).Select(old => old.Credential));
         return new AclUser(
             name, login.Contains(AclUser.NoPassword) ? AclUser.NoPassword : string.Join(' ', login), rules);
     }

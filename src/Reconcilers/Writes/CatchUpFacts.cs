@@ -8,8 +8,8 @@ public sealed record CatchUpFacts(DateTimeOffset Now, string ClusterUid)
     /// </summary>
     public bool IsSpecInvalid { get; init; }
 
-    /// <summary>Whether a master with slots has the <see cref="HalfMark"/>.</summary>
-    public bool IsMarked { get; init; }
+    /// <summary>Whether a master with slots has the <see cref="PartialRestoreMarker"/>.</summary>
+    public bool HasRestoreMarker { get; init; }
 
     /// <summary>The time of the follower's report; null without a report, like the next two properties.</summary>
     public DateTimeOffset? ReportedAt { get; init; }
@@ -23,7 +23,7 @@ public sealed record CatchUpFacts(DateTimeOffset Now, string ClusterUid)
     public bool IsFollowerReady { get; init; }
 
     /// <summary>Whether the current stage has not yet taken effect on the servers.</summary>
-    public bool IsHeldUp { get; init; }
+    public bool IsStagePending { get; init; }
 }
 
 /// <summary>An event that ends a stage of a catch-up, in which a standby copies its source's restore.</summary>

@@ -38,28 +38,28 @@ public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger O
         var next = FindTrigger(record.CatchUp, follows, request, facts) is { } trigger
             ? Apply(record.CatchUp, trigger, request, facts)
             : record.CatchUp;
-        if (follows || next is not { MayBeHalf: true })
+        if (follows || next is not { MayBePartial: true })
         {
             return record with { CatchUp = next };
         }
 
         // After a forced promotion the remaining keys never arrive, so record a partial restore.
-        var half = HalfRestore.Begin(facts.ClusterUid, facts.Now, choice: "", undoBackup: null);
-        return record with { CatchUp = null, Half = half with { HasBegun = true } };
+        var partialRestore = PartialRestore.Begin(facts.ClusterUid, facts.Now, keyOptions: "", undoBackup: null);
+        return record with { CatchUp = null, PartialRestore = partialRestore with { HasBegun = true } };
     }
 
     static Trigger? FindTrigger(CatchUp? now, bool follows, DateTimeOffset? request, CatchUpFacts facts) => now switch
     {
-        null or { Stage: Preparing } when follows && facts.IsMarked => Trigger.FoundMark,
+        null or { Stage: Preparing } when follows && facts.HasRestoreMarker => Trigger.FoundMark,
         null => request is null ? null : Trigger.Asked,
         { Stage: Opening } when request is not null && facts.IsFollowerReady => Trigger.Asked,
-        { Stage: Opening } => facts.IsHeldUp ? null : Trigger.Done,
+        { Stage: Opening } => facts.IsStagePending ? null : Trigger.Done,
         _ when request is not null && request != now.Since => Trigger.Asked,
-        { Stage: Closing, MayBeHalf: false } when !facts.IsFollowerReady => Trigger.Withdrawn,
+        { Stage: Closing, MayBePartial: false } when !facts.IsFollowerReady => Trigger.Withdrawn,
         _ when facts.Request is null && facts.SyncedAt > now.Since => Trigger.Arrived,
         { Stage: Copying } => null,
-        { MayBeHalf: false } when !follows || facts.IsSpecInvalid => Trigger.Withdrawn,
-        _ => facts.IsHeldUp ? null : Trigger.Done,
+        { MayBePartial: false } when !follows || facts.IsSpecInvalid => Trigger.Withdrawn,
+        _ => facts.IsStagePending ? null : Trigger.Done,
     };
 
     CatchUp? Apply(CatchUp? now, Trigger trigger, DateTimeOffset? request, CatchUpFacts facts)
@@ -70,8 +70,8 @@ public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger O
         return Transitions.Single(row => row.From == now?.Stage && row.On == trigger).To is { } stage
             ? new CatchUp(since, stage)
             {
-                MayBeHalf = stage != Opening
-                    && (stage == Copying || trigger == Trigger.FoundMark || now?.MayBeHalf == true),
+                MayBePartial = stage != Opening
+                    && (stage == Copying || trigger == Trigger.FoundMark || now?.MayBePartial == true),
             }
             : null;
     }

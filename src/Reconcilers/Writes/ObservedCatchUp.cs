@@ -8,8 +8,8 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     readonly ClusterObservation _seen = view.Observation;
     readonly FollowReport? _report = view.Observation.Follower.Report;
 
-    /// <summary>The masters with slots that are known to lack a <see cref="HalfMark"/>.</summary>
-    public IEnumerable<Member> Unmarked => Owners.Where(master => _seen.HalfMarked?.Contains(master.Id) == false);
+    /// <summary>The masters with slots that are known to lack a <see cref="PartialRestoreMarker"/>.</summary>
+    public IEnumerable<Member> Unmarked => Owners.Where(master => _seen.PartlyRestored?.Contains(master.Id) == false);
 
     /// <summary>
     /// What the next stage is waiting for; null if nothing. Unresponsive servers are not waited for, as a standby that
@@ -18,18 +18,18 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     public string? Obstacle => record.CatchUp?.Stage switch
     {
         CatchUpStage.Copying => "see the condition Following",
-        CatchUpStage.Opening when _seen.HalfMarked is not [] || view.Members.Count == 0 => "removing restore markers",
-        CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMark) => "waiting for a failover",
+        CatchUpStage.Opening when _seen.PartlyRestored is not [] || view.Members.Count == 0 => "removing restore markers",
+        CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMarker) => "waiting for a failover",
 
         // After a promotion, replicas that have lost their link are not waited for.
-        CatchUpStage.Opening => FindLateReplica((info, master) =>
+        CatchUpStage.Opening => FindLaggingReplica((info, master) =>
             (Follows || info.IsMasterLinkUp) && info.FunctionLibraries > master.FunctionLibraries),
-        _ when !view.MastersAgree || _seen.HalfMarked is null => "not every slot has a master that answers",
+        _ when !view.MastersAgree || _seen.PartlyRestored is null => "not every slot has a master that answers",
         CatchUpStage.Preparing when !IsFollowerReady => "the follower cannot go on: see the condition Following",
-        CatchUpStage.Preparing => ObservedRun.FindOldFile(view),
+        CatchUpStage.Preparing => ObservedRun.FindOutdatedAclFile(view),
         _ when view.Members.FirstOrDefault(LetsClientsRead) is { } open => $"{open} still lets clients read",
         _ when Unmarked.FirstOrDefault() is { } master => $"{master} lacks the restore marker",
-        _ => FindLateReplica((info, master) =>
+        _ => FindLaggingReplica((info, master) =>
             info.IsMasterLinkUp && info.FunctionLibraries < master.FunctionLibraries),
     };
 
@@ -42,36 +42,36 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     public CatchUpFacts ReadFacts(bool isSpecInvalid) => new(_seen.At, _seen.Cluster.Metadata.Uid!)
     {
         IsSpecInvalid = isSpecInvalid,
-        IsMarked = Follows && Owners.Any(master => _seen.HalfMarked?.Contains(master.Id) == true),
+        HasRestoreMarker = Follows && Owners.Any(master => _seen.PartlyRestored?.Contains(master.Id) == true),
         ReportedAt = _report?.At,
         Request = _report?.CatchesUpSince,
         SyncedAt = _report?.SyncedAt,
         IsFollowerReady = IsFollowerReady,
-        IsHeldUp = record.CatchUp is not null && Obstacle is not null,
+        IsStagePending = record.CatchUp is not null && Obstacle is not null,
     };
 
     /// <summary>
     /// Whether a replica of an unresponsive master may be promoted with the partial-restore marker. Replicas are not
     /// queried for the marker: it is inferred from a second function library, beside <c>HalfMark.Trace</c>.
     /// </summary>
-    bool MayTakeOverWithMark(Member replica) =>
+    bool MayTakeOverWithMarker(Member replica) =>
         replica.Server is { Myself.MasterId: { } id, Info.FunctionLibraries: > 1 } && view.Find(id) is null;
 
     /// <summary>
     /// Describes a replica that lags behind its master; null if none does. The marker library is added before the
     /// restored keys and removed after them, so the number of function libraries reveals a lag.
     /// </summary>
-    string? FindLateReplica(Func<RedisInfo, RedisInfo, bool> isLate) => (
+    string? FindLaggingReplica(Func<RedisInfo, RedisInfo, bool> isLagging) => (
         from replica in view.Members
         where replica.Server.Myself.MasterId is { } id && view.Find(id) is { } master
-            && isLate(replica.Server.Info, master.Server.Info)
+            && isLagging(replica.Server.Info, master.Server.Info)
         select $"{replica} is behind its master; if that lasts, delete its pod").FirstOrDefault();
 
     /// <summary>
     /// Whether a client's ACL user can still read on the server. Manually created users are ignored, as the operator
     /// cannot restrict them; the ReadOnly condition lists them.
     /// </summary>
-    bool LetsClientsRead(Member member) => (member.Server.Users ?? ClientUsers.Open.Users).Any(user =>
+    bool LetsClientsRead(Member member) => (member.Server.Users ?? ClientUsers.Unrestricted.Users).Any(user =>
         (user.Name == AclUser.Default || view.Spec.Users.Any(known => known.Name == user.Name))
-        && !ClosedWrites.HidesKeys(user));
+        && !ReadOnlyAcl.DeniesReads(user));
 }

@@ -8,25 +8,25 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
     readonly ClusterObservation _seen = view.Observation;
 
     /// <summary>The run's RedisRestore; null if it was deleted or changed, or cannot be listed.</summary>
-    public RestoreOrder? Order { get; } =
-        view.Observation.Jobs?.Restores?.FirstOrDefault(order => order.IsOpen && run.IsOf(order.Resource));
+    public RequestedRestore? Order { get; } =
+        view.Observation.Jobs?.Restores?.FirstOrDefault(order => order.IsUnfinished && run.IsOf(order.Resource));
 
-    /// <summary>The prefix of <see cref="JobAnnotations.MadeFrom"/> on the Jobs of the current attempt.</summary>
+    /// <summary>The prefix of <see cref="JobAnnotations.InputHash"/> on the Jobs of the current attempt.</summary>
     public string JobStamp => $"{run.Id}-{run.Attempt}";
 
     public JobRun? Job =>
         _seen.Jobs?.Find(JobObjects.InPlaceName(_seen.Key.Name)) is { } found && view.IsOurs(found.Job)
-        && JobAnnotations.MadeFrom.Read(found.Job)?.Split(' ')[0] == JobStamp
+        && JobAnnotations.InputHash.Read(found.Job)?.Split(' ')[0] == JobStamp
             ? found
             : null;
 
     /// <summary>How long no Job pod has been running in the current stage.</summary>
     public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null || AwaitsNode
         ? TimeSpan.Zero
-        : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.WatchedSince }.Max()!.Value;
+        : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.ObservedSince }.Max()!.Value;
 
     /// <summary>Whether to wait for a node autoscaler, which is only done while clients are not blocked.</summary>
-    bool AwaitsNode => !run.ClosesWrites && Job?.Pods.Any(pod => NodeWait.Covers(pod, _seen.At)) == true;
+    bool AwaitsNode => !run.BlocksWrites && Job?.Pods.Any(pod => SchedulingWait.IsWaitingForNode(pod, _seen.At)) == true;
 
     public bool IsApproved => run.IsApprovedBy(Order?.Resource);
 
@@ -35,38 +35,38 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
     {
         _ when !view.MastersAgree => "not every slot has a master that answers",
         RestoreStage.AwaitingApproval when run.IsExact =>
-            FindSilent() ?? FindBackup() ?? FindHandMade() ?? FindHandSetPassword(),
-        RestoreStage.Preparing => FindSilent() ?? FindOldFile(view),
-        RestoreStage.ClosingWrites => FindOpen(ClosedWrites.Holds),
-        RestoreStage.ClosingReads => FindOpen(ClosedWrites.HidesKeys) ?? FindUnannotatedClaim(),
+            FindUnresponsive() ?? FindRunningBackup() ?? FindUnmanagedUser() ?? FindManualPassword(),
+        RestoreStage.Preparing => FindUnresponsive() ?? FindOutdatedAclFile(view),
+        RestoreStage.ClosingWrites => FindUnrestricted(ReadOnlyAcl.IsReadOnly),
+        RestoreStage.ClosingReads => FindUnrestricted(ReadOnlyAcl.DeniesReads) ?? FindUnannotatedClaim(),
         _ => null,
     };
 
     /// <summary>Reports a pod with an outdated ACL file, whose restart would let clients back in.</summary>
-    public static string? FindOldFile(ClusterView view) => (
+    public static string? FindOutdatedAclFile(ClusterView view) => (
         from member in view.Members
-        where !FileArrival.HaveArrived(view, member.Pod)
+        where !CredentialsSync.IsSynced(view, member.Pod)
         select $"{member} has not reported its new ACL file yet").FirstOrDefault();
 
-    string? FindSilent() => view.Unreachable is [var pod, ..] ? $"{pod} does not answer" : null;
+    string? FindUnresponsive() => view.Unreachable is [var pod, ..] ? $"{pod} does not answer" : null;
 
-    string? FindBackup() =>
+    string? FindRunningBackup() =>
         _seen.Jobs?.Find(JobObjects.BackupName(_seen.Key.Name)) is null ? null : "a backup is still running";
 
     /// <summary>Reports a manually created ACL user, which the operator cannot restrict.</summary>
-    string? FindHandMade() => (
+    string? FindUnmanagedUser() => (
         from member in view.Members
         from user in ClientsOf(member)
         where user.Name != AclUser.Default && view.Spec.Users.All(known => known.Name != user.Name)
         select $"{member} has the user {user}, which spec.users lacks: add or delete that user").FirstOrDefault();
 
     /// <summary>Reports a manually set password of <c>default</c>, which the restore would overwrite.</summary>
-    string? FindHandSetPassword() => (
+    string? FindManualPassword() => (
         from member in ClientUsers.AreManaged(view.Spec, ClientUsers.Read(_seen.CredentialsSecret)) ? [] : view.Members
         where ClientsOf(member).Any(user => user is { Name: AclUser.Default, Login: not AclUser.NoPassword })
         select $"{member} has a password that was set by hand: put it into spec.auth").FirstOrDefault();
 
-    string? FindOpen(Func<AclUser, bool> isClosed) => FindSilent() ?? (
+    string? FindUnrestricted(Func<AclUser, bool> isClosed) => FindUnresponsive() ?? (
         from member in view.Members
         from user in ClientsOf(member)
         where !isClosed(user)
@@ -74,10 +74,10 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
 
     string? FindUnannotatedClaim() => (
         from claim in _seen.Objects.Claims
-        where InheritedFence.Annotation.Read(claim)?.Half is null
+        where InheritedReadOnly.Annotation.Read(claim)?.PartialRestore is null
         select $"PVC {claim.Metadata.Name} does not record the restore yet").FirstOrDefault();
 
     /// <summary>Returns the clients' ACL users, even disabled ones, as their connections stay open.</summary>
     static IEnumerable<AclUser> ClientsOf(Member member) =>
-        (member.Server.Users ?? ClientUsers.Open.Users).Where(user => !Credentials.IsOwn(user));
+        (member.Server.Users ?? ClientUsers.Unrestricted.Users).Where(user => !Credentials.IsSystemUser(user));
 }

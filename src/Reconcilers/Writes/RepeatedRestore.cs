@@ -11,7 +11,7 @@ public static class RepeatedRestore
     const string NotFixed = "spec.from names neither a fixed id nor a fixed time";
 
     /// <summary>Labels and annotations that Helm, Argo CD and Flux put on what they apply.</summary>
-    static readonly string[] ToolMarks =
+    static readonly string[] ToolMarkers =
     [
         RedisClusterLabels.ManagedBy, RedisClusterLabels.Instance, "helm.sh/", "argocd.argoproj.io/",
         "toolkit.fluxcd.io/",
@@ -20,18 +20,18 @@ public static class RepeatedRestore
     /// <summary>Returns why the restore may be a repetition and needs an approval; null if it needs none.</summary>
     /// <param name="identity">See <see cref="JobSecret.IdentityOf"/>.</param>
     public static string? FindApprovalReason(
-        RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, DoneRestores? done) =>
+        RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, CompletedRestores? done) =>
         restore.Spec.From switch
         {
-            _ when !SourceOwner.HasMade(preview.Source, identity, cluster.Metadata.CreationTimestamp!.Value) =>
+            _ when !RestoreSourceId.IsCreatedBy(preview.Source, identity, cluster.Metadata.CreationTimestamp!.Value) =>
                 "this cluster has not made the source, and does not know what an earlier cluster has restored",
-            _ when done is { IsFull: true } => $"the cluster remembers only its last {DoneRestores.Most} restores",
+            _ when done is { IsFull: true } => $"the cluster remembers only its last {CompletedRestores.Capacity} restores",
             { Time: not (null or RestoreTime.Latest) } => null,
             { Id: not (null or RestoreTime.Latest or RedisRestoreSource.BeforeLoss) } => null,
             _ when preview.HasPredecessor => $"the store knows an earlier cluster of this name, and {NotFixed}",
             _ when IsSuccessor(cluster, identity) => $"the cluster may replace an earlier one, and {NotFixed}",
             _ when IsAppliedByTool(restore.Metadata) => $"a deployment tool applies it, and {NotFixed}",
-            _ when SourceOwner.FindTime(preview.Source) > restore.Metadata.CreationTimestamp =>
+            _ when RestoreSourceId.FindTime(preview.Source) > restore.Metadata.CreationTimestamp =>
                 "the source is newer than the RedisRestore",
             _ => null,
         };
@@ -43,5 +43,5 @@ public static class RepeatedRestore
 
     static bool IsAppliedByTool(V1ObjectMeta metadata) =>
         (metadata.Labels?.Keys ?? []).Concat(metadata.Annotations?.Keys ?? [])
-        .Any(key => ToolMarks.Any(mark => key.Contains(mark, StringComparison.Ordinal)));
+        .Any(key => ToolMarkers.Any(mark => key.Contains(mark, StringComparison.Ordinal)));
 }

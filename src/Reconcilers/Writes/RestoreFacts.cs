@@ -3,8 +3,8 @@ namespace Slotwise.Reconcilers.Writes;
 /// <summary>The inputs of <see cref="RestoreMachine"/>, other than the cluster's stored write record.</summary>
 public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
 {
-    /// <summary>Whether a master with slots has the <see cref="HalfMark"/>; null while that is unknown.</summary>
-    public bool? IsMarked { get; init; }
+    /// <summary>Whether a master with slots has the <see cref="PartialRestoreMarker"/>; null while that is unknown.</summary>
+    public bool? HasRestoreMarker { get; init; }
 
     /// <summary>Whether the user has accepted the partly restored keys as they are.</summary>
     public bool IsAccepted { get; init; }
@@ -43,10 +43,10 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
 
     public JobReport? JobReport { get; init; }
 
-    public bool HasJobEnded { get; init; }
+    public bool HasJobFinished { get; init; }
 
     /// <summary>Why the Job has no running pod, according to Kubernetes; null without a Job.</summary>
-    public string? JobTrouble { get; init; }
+    public string? JobProblem { get; init; }
 
     /// <summary>How long no Job pod has been running in this stage; null while Jobs cannot be listed.</summary>
     public TimeSpan? Idle { get; init; }

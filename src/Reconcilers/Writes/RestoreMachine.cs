@@ -10,14 +10,14 @@ namespace Slotwise.Reconcilers.Writes;
 /// </summary>
 public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On, RestoreStage To)> Transitions)
 {
-    static readonly TimeSpan Short = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan FiveMinutes = TimeSpan.FromMinutes(5);
     static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     /// <summary>
     /// How long the Job waits for an approval. slotwise restore sends one in time, which saves a second check.
     /// </summary>
-    static readonly TimeSpan RestsAfter = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan SuspendAfter = TimeSpan.FromSeconds(30);
 
     public static RestoreMachine Standard { get; } = new(
     [
@@ -56,9 +56,9 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
 
     public WriteRecord Next(WriteRecord record, RestoreFacts facts)
     {
-        if (Learn(record, facts) is { } learnt)
+        if (UpdateWithinStage(record, facts) is { } updated)
         {
-            return learnt;
+            return updated;
         }
 
         if (FindEvent(record, facts) is not var (trigger, result))
@@ -69,29 +69,29 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         var from = record.Restore?.Stage ?? Ended;
         var stage = Transitions.Single(row => row.From == from && row.On == trigger).To;
         var next = Apply(record, trigger, result, facts);
-        var rests = trigger == Trigger.Unanswered;
-        var since = rests ? next.Restore!.Since : facts.Now;
-        var run = next.Restore! with { Stage = stage, Since = since, IsResting = rests };
+        var isSuspended = trigger == Trigger.Unanswered;
+        var since = isSuspended ? next.Restore!.Since : facts.Now;
+        var run = next.Restore! with { Stage = stage, Since = since, IsSuspended = isSuspended };
         return next with { Restore = run };
     }
 
     /// <summary>Returns the record with any update that does not change the stage; null if there is none.</summary>
-    static WriteRecord? Learn(WriteRecord record, RestoreFacts facts) => (record.Restore, record.Half) switch
+    static WriteRecord? UpdateWithinStage(WriteRecord record, RestoreFacts facts) => (record.Restore, record.PartialRestore) switch
     {
         // A marker that the record does not know means that a shard has recovered from a file or a replica that holds a
         // partial restore.
-        (_, not { HasBegun: true }) when facts.IsMarked == true => record with
+        (_, not { HasBegun: true }) when facts.HasRestoreMarker == true => record with
         {
-            Half = (record.Half ?? NewHalf(facts, choice: "", undoBackup: null)) with { HasBegun = true },
+            PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, choice: "", undoBackup: null)) with { HasBegun = true },
         },
         ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
             record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
 
         // Missing markers count only after the Job is locked out, as a second pod may have started over.
-        ({ Stage: Ending } run, { } half) when facts is { IsJobLockedOut: true, HasServers: true, IsMarked: false }
-            && (IsReplaced(run) || !half.HasBegun) => record with { Half = null },
-        (null or { Stage: Ended }, _) when facts is { IsAccepted: true, IsMarked: false } =>
-            record with { Half = null },
+        ({ Stage: Ending } run, { } half) when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
+            && (IsReplaced(run) || !half.HasBegun) => record with { PartialRestore = null },
+        (null or { Stage: Ended }, _) when facts is { IsAccepted: true, HasRestoreMarker: false } =>
+            record with { PartialRestore = null },
         _ => null,
     };
 
@@ -101,18 +101,18 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         null or { Stage: Ended } => facts is { IsAccepted: false, NextRun: not null, CanCheck: true, Order: null }
             ? new(Trigger.Ordered)
             : null,
-        { IsResting: true } run => FindWhileResting(run, facts),
-        { Stage: Ending } run => FindWhileEnding(run, record.Half, facts),
+        { IsSuspended: true } run => FindWhileSuspended(run, facts),
+        { Stage: Ending } run => FindWhileEnding(run, record.PartialRestore, facts),
         { Stage: Writing } when facts.JobReport is { Reason: JobReport.Restored } done => new(Trigger.Done, done),
         { Stage: AwaitingApproval } run
-            when facts is { Order: not null, IsApproved: false } && facts.Now - run.Since > RestsAfter =>
+            when facts is { Order: not null, IsApproved: false } && facts.Now - run.Since > SuspendAfter =>
             new(Trigger.Unanswered),
         _ when facts.Cancellation is { } cancellation => new(Trigger.Failed, cancellation),
-        var run when FindProgress(run, record.Half, facts) is { } trigger => new(trigger),
-        var run => FindFailure(run, record.Half, facts) is { } failure ? new(Trigger.Failed, failure) : null,
+        var run when FindProgress(run, record.PartialRestore, facts) is { } trigger => new(trigger),
+        var run => FindFailure(run, record.PartialRestore, facts) is { } failure ? new(Trigger.Failed, failure) : null,
     };
 
-    static Event? FindWhileResting(RestoreRun run, RestoreFacts facts) => facts switch
+    static Event? FindWhileSuspended(RestoreRun run, RestoreFacts facts) => facts switch
     {
         { Cancellation: { } end } => new(Trigger.Failed, end),
         { IsApproved: true, CanCheck: true, IsJobLockedOut: true } => new(Trigger.ApprovedLate),
@@ -123,17 +123,17 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             new("NotApproved", "no approval came within an hour: to restore, delete it and apply it again")),
     };
 
-    static Event? FindWhileEnding(RestoreRun run, HalfRestore? half, RestoreFacts facts) => half switch
+    static Event? FindWhileEnding(RestoreRun run, PartialRestore? half, RestoreFacts facts) => half switch
     {
         _ when !facts.IsJobLockedOut || !facts.HasServers => null,
         null when facts.RefusesClients => null,
-        not null when facts.IsMarked is null => null,
+        not null when facts.HasRestoreMarker is null => null,
         { UndoBackup: not null } when IsReplaced(run) => new(Trigger.ShardFellBack),
         not null when IsReplaced(run) => new(Trigger.ShardFellBackTooLate),
         _ => new(Trigger.Done),
     };
 
-    static Trigger? FindProgress(RestoreRun run, HalfRestore? half, RestoreFacts facts) =>
+    static Trigger? FindProgress(RestoreRun run, PartialRestore? half, RestoreFacts facts) =>
         (run.Stage, facts.Signal) switch
         {
             _ when facts is not { Order: not null, Obstacle: null } => null,
@@ -150,11 +150,11 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     /// <summary>
     /// Returns why the run has failed, or null. An exact restore that may have changed keys never fails on its own.
     /// </summary>
-    static JobReport? FindFailure(RestoreRun run, HalfRestore? half, RestoreFacts facts)
+    static JobReport? FindFailure(RestoreRun run, PartialRestore? half, RestoreFacts facts)
     {
         var limit = run.Stage switch
         {
-            ClosingWrites or ClosingReads => Short,
+            ClosingWrites or ClosingReads => FiveMinutes,
             Checking => Day,
             Writing when !run.IsExact => Day,
             _ => Hour,
@@ -162,12 +162,12 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         return facts switch
         {
             _ when run is { IsExact: true, Stage: Writing }
-                && (half is { HasBegun: true } || facts.IsMarked != false) =>
+                && (half is { HasBegun: true } || facts.HasRestoreMarker != false) =>
                 null,
             { JobReport: { IsTransient: false } report } => report,
-            { HasJobEnded: true } when run.Stage < Writing => facts.JobReport ?? new("JobFailed", facts.JobTrouble!),
-            _ when facts.Idle > (run.ClosesWrites ? Short : 2 * Short) => new(
-                "JobFailed", facts.JobTrouble ?? "the Job could not be created: see the events of the RedisCluster"),
+            { HasJobFinished: true } when run.Stage < Writing => facts.JobReport ?? new("JobFailed", facts.JobProblem!),
+            _ when facts.Idle > (run.BlocksWrites ? FiveMinutes : 2 * FiveMinutes) => new(
+                "JobFailed", facts.JobProblem ?? "the Job could not be created: see the events of the RedisCluster"),
             _ when facts.Now - run.Since <= limit => null,
             _ => new(
                 "TimedOut",
@@ -184,19 +184,19 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         var counts = preview?.Describe();
         return (trigger, run.Stage) switch
         {
-            _ when result is not null => End(record, result),
+            _ when result is not null => RecordResult(record, result),
             (Trigger.DryRunCounted, _) =>
                 With(run with { Preview = preview, Result = new(JobReport.Completed, $"dry run: {counts}") }),
             (Trigger.NeedsApproval or Trigger.NeedsNoApproval, _) =>
                 With(run with { Preview = preview, ApprovalReason = facts.ApprovalReason }),
             (Trigger.Unanswered, _) => With(run with { Attempt = run.Attempt + 1 }),
-            (Trigger.HasEarlierBackup, _) => HideKeys(record.Half!.UndoBackup!),
+            (Trigger.HasEarlierBackup, _) => HideKeys(record.PartialRestore!.UndoBackup!),
             (Trigger.Done, BackingUp) => HideKeys(facts.Signal!.UndoBackup!),
             (Trigger.ShardFellBack, _) => With(run with { Result = null, Attempt = run.Attempt + 1 }),
             (Trigger.ShardFellBackTooLate, _) =>
                 With(run with { Result = new("HalfRestored", FellBack) }),
             (Trigger.Done, Ending) when run.Result?.Reason == JobReport.Restored =>
-                record with { Done = (record.Done ?? DoneRestores.None).Add(run) },
+                record with { CompletedRestores = (record.CompletedRestores ?? CompletedRestores.None).Add(run) },
             _ => With(run),
         };
 
@@ -204,15 +204,15 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
 
         WriteRecord HideKeys(string backup) => With(run with { UndoBackup = backup }) with
         {
-            Half = NewHalf(facts, RestoreCommands.ChoiceOf(facts.Order!), backup) with
+            PartialRestore = NewPartialRestore(facts, RestoreCommands.KeyOptionsOf(facts.Order!), backup) with
             {
-                HasBegun = record.Half is not null,
+                HasBegun = record.PartialRestore is not null,
             },
         };
     }
 
     /// <summary>Records the run's result. If the Job never had write permission, no key can have changed.</summary>
-    static WriteRecord End(WriteRecord record, JobReport result)
+    static WriteRecord RecordResult(WriteRecord record, JobReport result)
     {
         var run = record.Restore!;
         var hasWritten = run.Stage == Writing;
@@ -222,14 +222,14 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         return record with
         {
             Restore = run with { Result = new(result.Reason, result.Message + remains) },
-            Half = hasWritten || record.Half is { HasBegun: true } ? record.Half : null,
+            PartialRestore = hasWritten || record.PartialRestore is { HasBegun: true } ? record.PartialRestore : null,
         };
     }
 
     static bool IsReplaced(RestoreRun run) => run is { IsExact: true, Result.Reason: JobReport.Restored };
 
-    static HalfRestore NewHalf(RestoreFacts facts, string choice, string? undoBackup) =>
-        HalfRestore.Begin(facts.ClusterUid, facts.Now, choice, undoBackup);
+    static PartialRestore NewPartialRestore(RestoreFacts facts, string choice, string? undoBackup) =>
+        PartialRestore.Begin(facts.ClusterUid, facts.Now, choice, undoBackup);
 
     /// <param name="Result">The run's final result, if the event ends the run.</param>
     sealed record Event(Trigger Trigger, JobReport? Result = null);

@@ -8,17 +8,17 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
 {
     readonly ClusterObservation _seen = view.Observation;
 
-    bool IsAccepted => record.Half?.IsAcceptedBy(_seen.Cluster) == true;
+    bool IsAccepted => record.PartialRestore?.IsAcceptedBy(_seen.Cluster) == true;
 
     /// <summary>
     /// Whether the last Job's password has yet to be removed from the Secret. Each check gets a new password, unless an
     /// unresponsive pod keeps the old one there.
     /// </summary>
-    bool AwaitsPassword => Credentials.InUse(_seen.CredentialsSecret, RestoreGrant.User) is not null
+    bool AwaitsPassword => Credentials.CurrentPassword(_seen.CredentialsSecret, RestoreGrant.User) is not null
         && view.Unreachable.Count == 0 && view.Members.Count == _seen.Pods.Count;
 
     bool CanCheck => !isSpecInvalid && view.MastersAgree && _seen.WasFormed && !AwaitsPassword
-        && !RestoreState.Of(view).WasClosed && record.Stage != FollowStage.Following;
+        && !RestoreState.Of(view).WasLocked && record.Stage != FollowStage.Following;
 
     public RestoreFacts Read()
     {
@@ -26,7 +26,7 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         var observed = record.Restore is null ? null : new ObservedRun(view, record.Restore);
         var facts = new RestoreFacts(_seen.At, _seen.Cluster.Metadata.Uid!)
         {
-            IsMarked = _seen.HalfMarked is { } marked && view.MastersAgree && view.Owners.Contested.IsEmpty
+            HasRestoreMarker = _seen.PartlyRestored is { } marked && view.MastersAgree && view.Owners.Contested.IsEmpty
                 ? marked.Any(id => view.Find(id) is { Server.Slots.IsEmpty: false })
                 : null,
             IsAccepted = IsAccepted,
@@ -39,43 +39,43 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         return record.Restore is { Stage: not RestoreStage.Ended } run ? AddRun(facts, run, observed!, next) : facts;
     }
 
-    RestoreFacts AddRun(RestoreFacts facts, RestoreRun run, ObservedRun observed, RestoreOrder? next) => facts with
+    RestoreFacts AddRun(RestoreFacts facts, RestoreRun run, ObservedRun observed, RequestedRestore? next) => facts with
     {
         IsJobLockedOut = !HasUser(user => user.Name == RestoreGrant.User),
         HasServers = view.Members.Count > 0,
-        RefusesClients = HasUser(record.IsReadOnly ? ClosedWrites.HidesKeys : ClosedWrites.Holds),
+        RefusesClients = HasUser(record.IsReadOnly ? ReadOnlyAcl.DeniesReads : ReadOnlyAcl.IsReadOnly),
         IsApproved = observed.IsApproved,
 
         // Revalidate a run that waits for approval without a Job, as retention may have deleted its source.
         Cancellation = FindCancellation(run, observed, next)
-            ?? (run.IsResting
-                ? observed.Order?.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs!)
+            ?? (run.IsSuspended
+                ? observed.Order?.FindEarlyResult(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs!)
                 : null),
         Obstacle = observed.Obstacle,
         Signal = _seen.RestoreSignal,
         ApprovalReason = run is { IsExact: false, Stage: RestoreStage.Checking } ? FindApprovalReason(observed.Order) : null,
         JobReport = observed.Job?.Report,
-        HasJobEnded = observed.Job?.EndedAt is not null,
-        JobTrouble = observed.Job?.Trouble,
+        HasJobFinished = observed.Job?.FinishedAt is not null,
+        JobProblem = observed.Job?.Problem,
         Idle = _seen.Jobs is null ? null : observed.Idle,
     };
 
-    RestoreOrder? FindNext() => _seen.Jobs?.Restores?.FirstOrDefault(order =>
-        order is { IsOpen: true, AwaitsBackup: false } && record.Restore?.IsOf(order.Resource) != true
-        && order.FindEarlyEnd(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs) is null);
+    RequestedRestore? FindNext() => _seen.Jobs?.Restores?.FirstOrDefault(order =>
+        order is { IsUnfinished: true, AwaitsBackup: false } && record.Restore?.IsOf(order.Resource) != true
+        && order.FindEarlyResult(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs) is null);
 
-    string? FindApprovalReason(RestoreOrder? order)
+    string? FindApprovalReason(RequestedRestore? order)
     {
         var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
         return order is not null && _seen.RestoreSignal?.Preview is { } preview
-            ? RepeatedRestore.FindApprovalReason(order.Resource, preview, _seen.Cluster, identity, record.Done)
+            ? RepeatedRestore.FindApprovalReason(order.Resource, preview, _seen.Cluster, identity, record.CompletedRestores)
             : null;
     }
 
-    JobReport? FindCancellation(RestoreRun run, ObservedRun observed, RestoreOrder? next) => observed.Order switch
+    JobReport? FindCancellation(RestoreRun run, ObservedRun observed, RequestedRestore? next) => observed.Order switch
     {
         _ when IsAccepted => new JobReport("Cancelled", "half a restore was accepted as it is"),
-        _ when isSpecInvalid && run is { Stage: < RestoreStage.Writing, IsResting: false } => new JobReport(
+        _ when isSpecInvalid && run is { Stage: < RestoreStage.Writing, IsSuspended: false } => new JobReport(
             "InvalidSpec",
             $"the spec of RedisCluster {_seen.Key.Name} became invalid: correct it, and order the restore again"),
         null when _seen.Jobs?.Restores is null => null,
@@ -88,7 +88,7 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         { Spec.DryRun: not true } when run is { IsExact: true, Stage: <= RestoreStage.BackingUp }
             && view.Spec.Backup is null =>
             new JobReport("InvalidSpec", "spec.backup of the cluster was removed, and Exact needs its store"),
-        var order => order.RefuseHalf(record.Half, _seen.Cluster),
+        var order => order.RefuseIfPartlyRestored(record.PartialRestore, _seen.Cluster),
     };
 
     bool HasUser(Func<AclUser, bool> test) => view.Members.Any(member => member.Server.Users?.Any(test) == true);

@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Writes;
 /// <summary>The current and the next <see cref="WriteRecord"/>, which says whether clients may write.</summary>
 public sealed class WriteState
 {
-    const string Guarding = $"{ReleasedWords.Guarded}, a source server that restarts is made read-only again";
+    const string Guarding = $"{StablePhrases.SourceGuarded}, a source server that restarts is made read-only again";
 
     static readonly WriteRecord Open = new();
 
@@ -18,13 +18,13 @@ public sealed class WriteState
         _view = view;
         _restores = restores;
         var stored = WriteRecord.Read(view.Observation.CredentialsSecret);
-        Now = stored ?? Open;
-        var next = Advance(RecordHandover(stored ?? InheritedFence.Find(view.Observation) ?? Open));
-        next = CloseOrOpen(AdvanceRestores(next, isSpecInvalid: false), stored, view.Spec.ReadOnly == true);
+        Current = stored ?? Open;
+        var next = Advance(RecordHandover(stored ?? InheritedReadOnly.Find(view.Observation) ?? Open));
+        next = UpdateReadOnly(AdvanceRestores(next, isSpecInvalid: false), stored, view.Spec.ReadOnly == true);
         Next = stored is null && next == Open ? null : next;
     }
 
-    public WriteRecord Now { get; }
+    public WriteRecord Current { get; }
 
     /// <summary>The record to store next; null for a cluster whose clients were never restricted.</summary>
     public WriteRecord? Next { get; }
@@ -40,39 +40,39 @@ public sealed class WriteState
     /// began.
     /// </summary>
     public TimeSpan Lag =>
-        (IsReportFresh ? Report!.At : _view.Observation.At) - (Report?.SyncedAt ?? Now.FollowsSince) ?? default;
+        (IsReportFresh ? Report!.At : _view.Observation.At) - (Report?.SyncedAt ?? Current.FollowsSince) ?? default;
 
     /// <summary>The clients' ACL users that can still write on some server.</summary>
     public IEnumerable<string> Writers => _view.Members.SelectMany(WritersOn).Distinct();
 
     /// <summary>Whether the cluster should be writable, but some server still restricts its clients.</summary>
     public bool IsOpening =>
-        !Now.IsReadOnly && _view.Members.Any(member => member.Server.Users?.Any(ClosedWrites.Holds) == true);
+        !Current.IsReadOnly && _view.Members.Any(member => member.Server.Users?.Any(ReadOnlyAcl.IsReadOnly) == true);
 
     DateTimeOffset? LatestMasterClock => _view.Masters.Max(master => master.Server.Info.ClockMilliseconds) is { } clock
         ? DateTimeOffset.FromUnixTimeMilliseconds(clock)
         : null;
 
     public static WriteState Of(ClusterView view) =>
-        view.GetOrDerive(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
+        view.GetOrCompute(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
 
     /// <summary>Whether the server must keep a follower's read-only marker, as ACLs do not replace it yet.</summary>
     public bool NeedsMarker(Member member) =>
-        MarkerOf(member) is >= ReadOnlyMarker.Tentative and var marker && (Now.IsHandedOver ? Writers.Any() : marker != Now.OwnToken);
+        MarkerOf(member) is >= ReadOnlyMarker.Tentative and var marker && (Current.IsHandedOver ? Writers.Any() : marker != Current.OwnToken);
 
     /// <summary>Returns the next record while the spec is invalid, when only a restore may change it.</summary>
-    public WriteRecord AdvanceRestoreAlone()
+    public WriteRecord AdvanceRestoreOnly()
     {
-        var next = AdvanceRestores(Now, isSpecInvalid: true);
-        var staysReadOnly = Now.IsReadOnly && (_view.Spec.ReadOnly == true || !Now.IsClosedByRestore);
-        return next == Now ? Now : CloseOrOpen(next, Now, staysReadOnly);
+        var next = AdvanceRestores(Current, isSpecInvalid: true);
+        var staysReadOnly = Current.IsReadOnly && (_view.Spec.ReadOnly == true || !Current.IsBlockedByRestore);
+        return next == Current ? Current : UpdateReadOnly(next, Current, staysReadOnly);
     }
 
     static int MarkerOf(Member member) => ReadOnlyMarker.Read(member.Server.Config);
 
     static IEnumerable<string> WritersOn(Member member) =>
-        from user in member.Server.Users ?? ClientUsers.Open.Users
-        where !Credentials.IsOwn(user) && !ClosedWrites.Holds(user) && !user.RuleWords.Contains("off")
+        from user in member.Server.Users ?? ClientUsers.Unrestricted.Users
+        where !Credentials.IsSystemUser(user) && !ReadOnlyAcl.IsReadOnly(user) && !user.RuleTokens.Contains("off")
         select user.Name;
 
     /// <summary>Advances a standby's catch-up, and then a RedisRestore, which waits while a catch-up runs.</summary>
@@ -85,15 +85,15 @@ public sealed class WriteState
             : _restores.Next(record, new RestoreObserver(_view, record, isSpecInvalid).Read());
     }
 
-    WriteRecord CloseOrOpen(WriteRecord next, WriteRecord? stored, bool wantsReadOnly)
+    WriteRecord UpdateReadOnly(WriteRecord next, WriteRecord? stored, bool wantsReadOnly)
     {
         var isClosed =
-            wantsReadOnly || next.IsHandedOver || next.Stage == FollowStage.Following || next.IsClosedByRestore;
+            wantsReadOnly || next.IsHandedOver || next.Stage == FollowStage.Following || next.IsBlockedByRestore;
         return next with
         {
             IsReadOnly = isClosed,
             IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
-            WasAlwaysOpen = !isClosed && !next.StartsHidden && (stored?.WasAlwaysOpen ?? next.Restore is not null),
+            WasAlwaysWritable = !isClosed && !next.StartsUnreadable && (stored?.WasAlwaysWritable ?? next.Restore is not null),
             HasVectorSets = isClosed
                 && (next.HasVectorSets || _view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
         };
@@ -133,8 +133,8 @@ public sealed class WriteState
             Stage = FollowStage.None,
             Follow = null,
             SourceToken = null,
-            Former = null,
-            FoundOpen = null,
+            FormerSource = null,
+            WritableSourceWarning = null,
         };
         return record.Stage switch
         {
@@ -151,7 +151,7 @@ public sealed class WriteState
                     : follow ?? record.Follow,
                 IsUnchanged = record.IsUnchanged && Report?.Source is null,
             },
-            _ when wanted is not null && MayBegin(record, wanted) => ended with
+            _ when wanted is not null && MayStartFollowing(record, wanted) => ended with
             {
                 Stage = FollowStage.Following,
                 Follow = follow,
@@ -159,13 +159,13 @@ public sealed class WriteState
                 FollowsSince = seen.At,
             },
             FollowStage.Cleaning
-                when seen.Follower is { IsReportRead: true, Report: null or { FoundOpen: not null } } =>
+                when seen.Follower is { IsReportRead: true, Report: null or { WritableSourceWarning: not null } } =>
                 record with { Stage = FollowStage.Promoted },
             FollowStage.Promoted when wanted is null => ended,
-            FollowStage.Promoted when Report?.FoundOpen is { } found && found != record.FoundOpen =>
-                record with { FoundOpen = found },
-            FollowStage.Promoted when Report?.Former is { } former && former != record.Former =>
-                record with { Former = former },
+            FollowStage.Promoted when Report?.WritableSourceWarning is { } found && found != record.WritableSourceWarning =>
+                record with { WritableSourceWarning = found },
+            FollowStage.Promoted when Report?.Former is { } former && former != record.FormerSource =>
+                record with { FormerSource = former },
             _ => follow?.SourceName == record.Follow?.SourceName ? record with { Follow = follow } : record,
         };
     }
@@ -174,9 +174,9 @@ public sealed class WriteState
     /// Whether the cluster may start following. A <c>spec.follow</c> that is left in Git, or returns with a revert,
     /// must neither make a cluster that serves writers read-only nor promote a recreated cluster.
     /// </summary>
-    bool MayBegin(WriteRecord record, RedisClusterFollow wanted)
+    bool MayStartFollowing(WriteRecord record, RedisClusterFollow wanted)
     {
-        if (wanted.Promote is not null || RestoreState.Of(_view).WasClosed || record.IsRestoring)
+        if (wanted.Promote is not null || RestoreState.Of(_view).WasLocked || record.IsRestoring)
         {
             return false;
         }
@@ -193,7 +193,7 @@ public sealed class WriteState
     WriteRecord Promote(WriteRecord record, bool isForced)
     {
         var source = record.Follow!.SourceName;
-        var part = record.CatchUp is { MayBeHalf: true } ? ", or only in part" : "";
+        var part = record.CatchUp is { MayBePartial: true } ? ", or only in part" : "";
         var loss = Report switch
         {
             null => "the follower has left no report, so any key may be missing",
@@ -210,8 +210,8 @@ public sealed class WriteState
         var until = $"{Report?.SyncedAt:HH:mm:ss} UTC";
         var arrived = Report?.LastWrites switch
         {
-            SourceWrites.None => $"{ReleasedWords.Arrived}, as the source counted none in its last seconds",
-            SourceWrites.NoneChosen => $"{ReleasedWords.Arrived}, as no chosen key changed in the last seconds",
+            SourceWrites.None => $"{StablePhrases.AllWritesArrived}, as the source counted none in its last seconds",
+            SourceWrites.NoneChosen => $"{StablePhrases.AllWritesArrived}, as no chosen key changed in the last seconds",
             SourceWrites.SameReadings => "the chosen keys were the same before and after the last round",
             SourceWrites.LikeExpiry =>
                 $"chosen keys still changed, as they do by expiry, so a client's changes after {until} may be lost",
@@ -222,17 +222,17 @@ public sealed class WriteState
         var closing = Report?.Token is null ? "was not made read-only" : "was made read-only, but may have restarted";
         var result = isForced ? $"{loss}; {source} {closing}: keep writers away from it"
             : Report!.Token is null ? $"{arrived}; {source} is still writable: keep writers away from it"
-            : $"{ReleasedWords.Arrived}, and {source} refuses writes{guard}";
+            : $"{StablePhrases.AllWritesArrived}, and {source} refuses writes{guard}";
         var differences = Preflight.FindDifferences(Report?.Traits ?? new(), _view.Observation.Cluster);
-        var left = string.Join("; ", Report?.Unsaved is { } unsaved ? differences.Prepend(unsaved) : differences);
-        result += left == "" ? "" : ReleasedWords.LeftToDo + left;
+        var left = string.Join("; ", Report?.UnsavedConfigWarning is { } unsaved ? differences.Prepend(unsaved) : differences);
+        result += left == "" ? "" : StablePhrases.LeftToDo + left;
         return record with
         {
             Stage = FollowStage.Cleaning,
             Result = $"promoted at {_view.Observation.At:yyyy-MM-dd HH:mm:ss} UTC: {result}",
             WasForced = isForced,
             SourceToken = Report?.Token,
-            Former = Report?.Former,
+            FormerSource = Report?.Former,
             IsHandedOver = false,
             IsUnchanged = false,
         };

@@ -32,7 +32,7 @@ public static class ClusterCommands
     /// Starts a handshake. OK only means that the address is valid; hostnames are rejected. It also works for a server
     /// that CLUSTER FORGET has banned (Redis 7.0).
     /// </summary>
-    public static RedisCommand<string> Meet(string ip, int port, int busPort) => new(Replies.Done, "CLUSTER", "MEET", ip, port, busPort);
+    public static RedisCommand<string> Meet(string ip, int port, int busPort) => new(Replies.Status, "CLUSTER", "MEET", ip, port, busPort);
 
     /// <summary>Claims one or more slots. Fails for all if the server knows an owner of any (Redis 7.0).</summary>
     public static RedisCommand<string> AddSlotsRange(SlotSet slots) => OfRanges("ADDSLOTSRANGE", slots);
@@ -41,39 +41,39 @@ public static class ClusterCommands
     public static RedisCommand<string> DelSlotsRange(SlotSet slots) => OfRanges("DELSLOTSRANGE", slots);
 
     /// <summary>Fails once the server knows another server or its epoch is not 0.</summary>
-    public static RedisCommand<string> SetConfigEpoch(long epoch) => new(Replies.Done, "CLUSTER", "SET-CONFIG-EPOCH", epoch);
+    public static RedisCommand<string> SetConfigEpoch(long epoch) => new(Replies.Status, "CLUSTER", "SET-CONFIG-EPOCH", epoch);
 
     /// <summary>
     /// Makes the server a replica of a master that it knows. If the server is a master itself, it must have no slots or
     /// keys.
     /// </summary>
-    public static RedisCommand<string> Replicate(NodeId master) => new(Replies.Done, "CLUSTER", "REPLICATE", master);
+    public static RedisCommand<string> Replicate(NodeId master) => new(Replies.Status, "CLUSTER", "REPLICATE", master);
 
     /// <summary>
     /// Removes a peer and bans it for 60 s. An unknown node ID is an error, except if it is already banned (since Redis
     /// 7.2).
     /// </summary>
-    public static RedisCommand<string> Forget(NodeId node) => new(Replies.Done, "CLUSTER", "FORGET", node);
+    public static RedisCommand<string> Forget(NodeId node) => new(Replies.Status, "CLUSTER", "FORGET", node);
 
     /// <summary>Starts a failover. OK only means that it has started; the replica's role shows the outcome.</summary>
     public static RedisCommand<string> Failover(FailoverMode mode) => mode switch
     {
-        FailoverMode.Force => new(Replies.Done, "CLUSTER", "FAILOVER", "FORCE"),
-        FailoverMode.Takeover => new(Replies.Done, "CLUSTER", "FAILOVER", "TAKEOVER"),
-        _ => new(Replies.Done, "CLUSTER", "FAILOVER"),
+        FailoverMode.Force => new(Replies.Status, "CLUSTER", "FAILOVER", "FORCE"),
+        FailoverMode.Takeover => new(Replies.Status, "CLUSTER", "FAILOVER", "TAKEOVER"),
+        _ => new(Replies.Status, "CLUSTER", "FAILOVER"),
     };
 
     /// <summary>The first step of a slot migration, sent to the target. Replaces an earlier importing state.</summary>
-    public static RedisCommand<string> SetSlotImporting(int slot, NodeId source) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "IMPORTING", source);
+    public static RedisCommand<string> SetSlotImporting(int slot, NodeId source) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "IMPORTING", source);
 
     /// <summary>The second step, sent to the source. Replaces an earlier migrating state.</summary>
-    public static RedisCommand<string> SetSlotMigrating(int slot, NodeId target) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
+    public static RedisCommand<string> SetSlotMigrating(int slot, NodeId target) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
 
     /// <summary>Clears the importing or migrating state without changing the owner.</summary>
-    public static RedisCommand<string> SetSlotStable(int slot) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "STABLE");
+    public static RedisCommand<string> SetSlotStable(int slot) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "STABLE");
 
     /// <summary>Assigns the slot. Send it to the target first, then to the source (redis #7116).</summary>
-    public static RedisCommand<string> SetSlotNode(int slot, NodeId owner) => new(Replies.Done, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+    public static RedisCommand<string> SetSlotNode(int slot, NodeId owner) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "NODE", owner);
 
     /// <summary>The command is cached per slot, because each poll may count thousands of slots.</summary>
     public static RedisCommand<long> CountKeysInSlot(int slot) => Counts[slot] ??= new(Replies.Integer, "CLUSTER", "COUNTKEYSINSLOT", slot);
@@ -81,7 +81,7 @@ public static class ClusterCommands
     public static RedisCommand<IReadOnlyList<byte[]>> GetKeysInSlot(int slot, int count) => new(Replies.Blobs, "CLUSTER", "GETKEYSINSLOT", slot, count);
 
     /// <summary>Returns the first and last slot of each range as command arguments.</summary>
-    internal static IEnumerable<RedisArgument> Ends(SlotSet slots) =>
+    internal static IEnumerable<RedisArgument> RangeBounds(SlotSet slots) =>
         slots.Ranges.SelectMany(range => new RedisArgument[] { range.First, range.Last });
 
     static SortedDictionary<NodeId, long> ReadOffsets(RespValue shards)
@@ -113,7 +113,7 @@ public static class ClusterCommands
             throw new ArgumentException($"CLUSTER {subcommand} needs at least one slot.", nameof(slots));
         }
 
-        return new(Replies.Done, ["CLUSTER", subcommand, .. Ends(slots)]);
+        return new(Replies.Status, ["CLUSTER", subcommand, .. RangeBounds(slots)]);
     }
 }
 

@@ -2,9 +2,9 @@ namespace Slotwise.Redis;
 
 public sealed class ClusterInfo
 {
-    readonly FieldText _fields;
+    readonly InfoFields _fields;
 
-    ClusterInfo(ReadOnlyMemory<byte> text) => _fields = new FieldText(text);
+    ClusterInfo(ReadOnlyMemory<byte> text) => _fields = new InfoFields(text);
 
     /// <summary>Whether the server serves queries.</summary>
     public bool IsOk => _fields.Has("cluster_state", "ok"u8);

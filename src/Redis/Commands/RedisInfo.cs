@@ -7,9 +7,9 @@ public sealed class RedisInfo
 {
     static ReadOnlySpan<byte> Keys => ":keys="u8;
 
-    readonly FieldText _fields;
+    readonly InfoFields _fields;
 
-    RedisInfo(ReadOnlyMemory<byte> text) => _fields = new FieldText(text);
+    RedisInfo(ReadOnlyMemory<byte> text) => _fields = new InfoFields(text);
 
     /// <summary>On Valkey, the version of Redis that it is compatible with.</summary>
     public string RedisVersion => this["redis_version"] ?? "";
@@ -29,7 +29,7 @@ public sealed class RedisInfo
     public TimeSpan Uptime => TimeSpan.FromSeconds(Number("uptime_in_seconds"));
 
     /// <summary>An upper bound for the age of the process.</summary>
-    public TimeSpan LongestAge => Uptime + (_fields.FindNumber("server_time_usec") is { } now ? TimeSpan.FromMicroseconds(now % 1_000_000) : TimeSpan.FromSeconds(1));
+    public TimeSpan MaxProcessAge => Uptime + (_fields.FindNumber("server_time_usec") is { } now ? TimeSpan.FromMicroseconds(now % 1_000_000) : TimeSpan.FromSeconds(1));
 
     /// <summary>The server's clock in Unix milliseconds; null if the server does not report it.</summary>
     public long? ClockMilliseconds => _fields.FindNumber("server_time_usec") / 1000;
@@ -57,7 +57,7 @@ public sealed class RedisInfo
     /// The time since the replica last received data from its master. The link can appear up meanwhile, for example
     /// after the master's node lost power.
     /// </summary>
-    public TimeSpan? MasterSilentFor => MasterLinkDownFor ?? (_fields.FindNumber("master_last_io_seconds_ago") is { } seconds and >= 0 ? TimeSpan.FromSeconds(seconds) : null);
+    public TimeSpan? TimeSinceMasterIo => MasterLinkDownFor ?? (_fields.FindNumber("master_last_io_seconds_ago") is { } seconds and >= 0 ? TimeSpan.FromSeconds(seconds) : null);
 
     /// <summary>Whether a full sync is in progress.</summary>
     public bool IsMasterSyncInProgress => _fields.IsSet("master_sync_in_progress");
@@ -94,7 +94,7 @@ public sealed class RedisInfo
     public long? GoodReplicas => _fields.FindNumber("min_slaves_good_slaves");
 
     /// <summary>The number of connected replicas that are backups or followers. These announce no port.</summary>
-    public int Readers => Replicas.Count(replica => replica.Port == 0);
+    public int StreamReaders => Replicas.Count(replica => replica.Port == 0);
 
     public IReadOnlyList<ReplicaInfo> Replicas => field ??=
         [.. Enumerable.Range(0, ConnectedReplicas).Select(i => this[string.Create(CultureInfo.InvariantCulture, $"slave{i}")]).OfType<string>().Select(ReplicaInfo.Parse)];
@@ -114,11 +114,11 @@ public sealed class RedisInfo
     public long ResidentMemory => Math.Max(UsedMemory, Number("used_memory_rss"));
 
     /// <summary>The fraction of keys that the maxmemory-policy may evict, from 0 to 1.</summary>
-    public double EvictablePart => this["maxmemory_policy"]?.Split('-')[0] switch
+    public double EvictableFraction => this["maxmemory_policy"]?.Split('-')[0] switch
     {
         "allkeys" => 1,
         "volatile" when this["db0"]?.Split('=', ',') is [_, _, "expires", var expiring, ..] =>
-            Fraction(expiring) / Math.Max(1, KeyCount),
+            ParseDouble(expiring) / Math.Max(1, KeyCount),
         _ => 0,
     };
 
@@ -131,13 +131,13 @@ public sealed class RedisInfo
     /// active time, which excludes spinning, but includes waiting for a CPU. Both are upper bounds, so the smaller one
     /// counts. CONFIG RESETSTAT resets only the active time.
     /// </remarks>
-    public double ProcessorSecondsSince(RedisInfo earlier)
+    public double CpuSecondsSince(RedisInfo earlier)
     {
         var cpu = Math.Max(0, Increase("used_cpu_sys_main_thread") + Increase("used_cpu_user_main_thread"));
         var active = Increase("used_active_time_main_thread");
         return active > 0 ? Math.Min(cpu, active) : cpu;
 
-        double Increase(string name) => Fraction(this[name]) - Fraction(earlier[name]);
+        double Increase(string name) => ParseDouble(this[name]) - ParseDouble(earlier[name]);
     }
 
     /// <summary>The number of loaded function libraries (Redis 7.0).</summary>
@@ -164,10 +164,10 @@ public sealed class RedisInfo
     public bool IsForkingForSlots => _fields.IsSet("slot_migration_fork_in_progress");
 
     /// <summary>The copy-on-write bytes of the running fork. The value may be seconds old.</summary>
-    public long CopiedMemory => Number("current_cow_size");
+    public long CopyOnWriteMemory => Number("current_cow_size");
 
     /// <summary>The fraction of keys that the running fork has written, from 0 to 1.</summary>
-    public double ForkProgress => Fraction(this["current_fork_perc"]) / 100;
+    public double ForkProgress => ParseDouble(this["current_fork_perc"]) / 100;
 
     /// <summary>The number of Redis Search or Valkey Search indexes. Requires the INFO section modules.</summary>
     public long SearchIndexes => Number("search_number_of_indexes");
@@ -197,7 +197,7 @@ public sealed class RedisInfo
     public long AofBaseSize => Number("aof_base_size");
 
     /// <summary>The number of commands rejected because of disk write errors. Requires errorstats.</summary>
-    public long DiskRefusals =>
+    public long DiskErrorRejections =>
         this["errorstat_MISCONF"]?.Split('=', ',') is [_, var text, ..] && long.TryParse(text, out var count)
             ? count
             : 0;
@@ -249,7 +249,7 @@ public sealed class RedisInfo
 
     internal static RedisInfo Read(RespValue reply) => new(Replies.Bytes(reply));
 
-    static double Fraction(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
+    static double ParseDouble(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
 }
 
 /// <summary>A connected replica. State is online or a stage of the full sync; Offset is in bytes.</summary>

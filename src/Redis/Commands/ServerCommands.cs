@@ -5,13 +5,13 @@ public static class ServerCommands
     public static RedisCommand<string> Ping { get; } = new(Replies.Text, "PING");
 
     /// <summary>Returns the KILL command that a BUSY error suggests; null if a module blocks the server.</summary>
-    public static string? KillNamedIn(RedisServerException busy) =>
+    public static string? SuggestedKillCommand(RedisServerException busy) =>
         Array.Find(["SCRIPT KILL", "FUNCTION KILL"], kill => busy.Message.Contains(kill, StringComparison.Ordinal));
 
     public static RedisCommand<long> DbSize { get; } = new(Replies.Integer, "DBSIZE");
 
     /// <summary>Reloads the ACL file. Redis 7.0 then disconnects all users, including replicas.</summary>
-    public static RedisCommand<string> AclLoad { get; } = new(Replies.Done, "ACL", "LOAD");
+    public static RedisCommand<string> AclLoad { get; } = new(Replies.Status, "ACL", "LOAD");
 
     public static RedisCommand<string> RewriteAof { get; } = new(Replies.Text, "BGREWRITEAOF");
 
@@ -24,8 +24,8 @@ public static class ServerCommands
     public static RedisCommand<int> FunctionLibraryCount { get; } = new(reply => reply.Items.Length, "FUNCTION", "LIST");
 
     /// <summary>Applies all rules or none. Disconnects only subscribers that lose access to their channel.</summary>
-    public static RedisCommand<string> AclSetUser(string name, IEnumerable<string> words) =>
-        new(Replies.Done, ["ACL", "SETUSER", name, .. Arguments(words)]);
+    public static RedisCommand<string> AclSetUser(string name, IEnumerable<string> rules) =>
+        new(Replies.Status, ["ACL", "SETUSER", name, .. Arguments(rules)]);
 
     /// <summary>Deletes the users and closes their connections. Returns 0 if none of them exists.</summary>
     public static RedisCommand<long> AclDeleteUsers(IEnumerable<string> names) =>
@@ -38,14 +38,14 @@ public static class ServerCommands
     public static RedisCommand<IReadOnlyDictionary<string, string>> ConfigGet(params string[] patterns) =>
         new(Replies.Map, ["CONFIG", "GET", .. Arguments(patterns)]);
 
-    public static RedisCommand<string> ConfigSet(string directive, string value) => new(Replies.Done, "CONFIG", "SET", directive, value);
+    public static RedisCommand<string> ConfigSet(string directive, string value) => new(Replies.Status, "CONFIG", "SET", directive, value);
 
     /// <summary>Sets all directives or none (Redis 7.0).</summary>
     public static RedisCommand<string> ConfigSet(IEnumerable<KeyValuePair<string, string>> directives) =>
-        new(Replies.Done, ["CONFIG", "SET", .. Arguments(directives.SelectMany(directive => new[] { directive.Key, directive.Value }))]);
+        new(Replies.Status, ["CONFIG", "SET", .. Arguments(directives.SelectMany(directive => new[] { directive.Key, directive.Value }))]);
 
     /// <summary>Loads the libraries of a dump. Fails if a library of the same name exists.</summary>
-    public static RedisCommand<string> FunctionRestore(byte[] dump) => new(Replies.Done, "FUNCTION", "RESTORE", dump);
+    public static RedisCommand<string> FunctionRestore(byte[] dump) => new(Replies.Status, "FUNCTION", "RESTORE", dump);
 
     /// <summary>An estimate in bytes; null if there is no such key.</summary>
     public static RedisCommand MemoryUsage(byte[] key) => new("MEMORY", "USAGE", key);

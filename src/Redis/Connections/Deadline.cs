@@ -4,15 +4,15 @@ namespace Slotwise.Redis;
 sealed class Deadline : IDisposable
 {
     /// <summary>Limits the extensions, in case a server never stops sending.</summary>
-    const int MaxGraces = 5;
+    const int MaxExtensions = 5;
 
-    static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
+    static readonly TimeSpan Extension = TimeSpan.FromMilliseconds(100);
 
     readonly TimeSpan _timeout;
     readonly CancellationToken _caller;
     readonly CancellationTokenSource _source;
     readonly ITimer _timer;
-    int _graces;
+    int _extensions;
 
     public Deadline(TimeSpan timeout, TimeProvider timeProvider, CancellationToken caller)
     {
@@ -29,19 +29,19 @@ sealed class Deadline : IDisposable
     /// Checks whether the socket is already ready when the timeout expires. Then this process was slow (garbage
     /// collection or CPU starvation), not the server, so the deadline is extended briefly.
     /// </summary>
-    public Func<bool>? HasArrived { get; set; }
+    public Func<bool>? IsSocketReady { get; set; }
 
     /// <summary>Maps a cancellation to an exception. Set <paramref name="wasSent"/> if commands may have run.</summary>
-    public Exception Explain(
+    public Exception ToException(
         OperationCanceledException cancellation, RedisEndpoint endpoint, string what, bool wasSent,
-        bool isUnreachable = false, bool wasGreeting = false) =>
+        bool isUnreachable = false, bool duringHandshake = false) =>
         _caller.IsCancellationRequested
             ? new OperationCanceledException(cancellation.Message, cancellation, _caller)
             : new RedisTimeoutException(endpoint, string.Create(CultureInfo.InvariantCulture, $"{what} within {_timeout.TotalSeconds:0.###} s"), cancellation)
             {
-                MayHaveBeenCarriedOut = wasSent,
+                MayHaveExecuted = wasSent,
                 IsUnreachable = isUnreachable,
-                WasGreeting = wasGreeting,
+                DuringHandshake = duringHandshake,
             };
 
     public void Dispose()
@@ -52,9 +52,9 @@ sealed class Deadline : IDisposable
 
     void Expire()
     {
-        if (_graces++ < MaxGraces && HasArrived?.Invoke() == true)
+        if (_extensions++ < MaxExtensions && IsSocketReady?.Invoke() == true)
         {
-            _timer.Change(Grace, Timeout.InfiniteTimeSpan);
+            _timer.Change(Extension, Timeout.InfiniteTimeSpan);
             return;
         }
 

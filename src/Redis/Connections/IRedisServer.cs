@@ -18,8 +18,8 @@ public interface IRedisServer
     /// </summary>
     /// <exception cref="RedisConnectionException">The server is unreachable, disconnected or timed out.</exception>
     Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-        IReadOnlyList<RedisCommand> questions,
-        Func<IReadOnlyList<RespValue>, bool> holds,
+        IReadOnlyList<RedisCommand> queries,
+        Func<IReadOnlyList<RespValue>, bool> predicate,
         IReadOnlyList<RedisCommand> commands,
         TimeSpan timeout,
         CancellationToken cancellationToken);

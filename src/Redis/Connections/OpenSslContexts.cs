@@ -45,7 +45,7 @@ sealed class OpenSslContexts
     {
         if (!_isChecked)
         {
-            _ = CreateWithStandIn(new([]));
+            _ = CreateWithPlaceholder(new([]));
             _isChecked = true;
         }
     }
@@ -54,55 +54,55 @@ sealed class OpenSslContexts
     public SslStreamCertificateContext Create(
         X509Certificate2 leaf, SafeHandle key, ReadOnlyCollection<X509Certificate2> issuers)
     {
-        var made = CreateWithStandIn(issuers);
-        Exchange(made.Certificate, leaf.Handle, X509_up_ref, X509_free);
-        Exchange(made.Key, key.DangerousGetHandle(), EVP_PKEY_up_ref, EVP_PKEY_free);
+        var made = CreateWithPlaceholder(issuers);
+        ReplaceHandle(made.Certificate, leaf.Handle, X509_up_ref, X509_free);
+        ReplaceHandle(made.Key, key.DangerousGetHandle(), EVP_PKEY_up_ref, EVP_PKEY_free);
         return (SslStreamCertificateContext)made.Context;
     }
 
-    static void Exchange(SafeHandle handle, nint wanted, Func<nint, int> keep, Action<nint> release)
+    static void ReplaceHandle(SafeHandle handle, nint wanted, Func<nint, int> keep, Action<nint> release)
     {
         _ = keep(wanted);
         release(handle.DangerousGetHandle());
         Marshal.InitHandle(handle, wanted);
     }
 
-    static CryptographicException Refusal(string member) => new(
+    static CryptographicException Unsupported(string member) => new(
         $"Ed25519 and RSA-PSS keys do not work on {RuntimeInformation.FrameworkDescription}, as the private {member} "
             + $"of its {nameof(SslStreamCertificateContext)} has changed: use an RSA or ECDSA key, "
             + "or a released image or native download of Slotwise");
 
     [SuppressMessage("Reliability", "CA2000", Justification = "the context keeps the certificate")]
-    (object Context, SafeHandle Certificate, SafeHandle Key) CreateWithStandIn(
+    (object Context, SafeHandle Certificate, SafeHandle Key) CreateWithPlaceholder(
         ReadOnlyCollection<X509Certificate2> issuers)
     {
-        using var standInKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var standIn = new CertificateRequest("CN=stand-in", standInKey, HashAlgorithmName.SHA256)
+        using var placeholderKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var placeholder = new CertificateRequest("CN=stand-in", placeholderKey, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
-        var context = Construct(standIn, issuers);
+        var context = Construct(placeholder, issuers);
         if (_certificate?.GetValue(context) is not SafeHandle certificate
-            || certificate.DangerousGetHandle() != standIn.Handle)
+            || certificate.DangerousGetHandle() != placeholder.Handle)
         {
-            throw Refusal($"field {CertificateField}");
+            throw Unsupported($"field {CertificateField}");
         }
 
-        if (_key?.GetValue(context) is not SafeHandle key || !IsKeyOf(standIn, key))
+        if (_key?.GetValue(context) is not SafeHandle key || !IsKeyOf(placeholder, key))
         {
-            throw Refusal($"field {KeyField}");
+            throw Unsupported($"field {KeyField}");
         }
 
         return (context, certificate, key);
     }
 
-    object Construct(X509Certificate2 standIn, ReadOnlyCollection<X509Certificate2> issuers)
+    object Construct(X509Certificate2 placeholder, ReadOnlyCollection<X509Certificate2> issuers)
     {
         try
         {
-            return _constructor?.Invoke([standIn, issuers, null]) ?? throw Refusal("constructor");
+            return _constructor?.Invoke([placeholder, issuers, null]) ?? throw Unsupported("constructor");
         }
         catch (TargetInvocationException)
         {
-            throw Refusal("constructor");
+            throw Unsupported("constructor");
         }
     }
 }

@@ -4,9 +4,9 @@ namespace Slotwise.Redis;
 
 /// <summary>A pooled server with one connection. Once retired, it still works but closes it after each use.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "a semaphore that was never asked for a wait handle holds nothing to dispose")]
-sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credentials, RedisConnectionOptions options, SemaphoreSlim dials, Action onLost) : IRedisServer
+sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credentials, RedisConnectionOptions options, SemaphoreSlim dials, Action onDisconnected) : IRedisServer
 {
-    readonly SemaphoreSlim _turn = new(1);
+    readonly SemaphoreSlim _gate = new(1);
     readonly Lock _lock = new();
     RedisConnection? _connection;
     bool _isRetired;
@@ -34,14 +34,14 @@ sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credent
         OnConnectionAsync((connection, deadline) => connection.ExecuteAsync(commands, deadline), timeout, cancellationToken);
 
     public Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-        IReadOnlyList<RedisCommand> questions,
-        Func<IReadOnlyList<RespValue>, bool> holds,
+        IReadOnlyList<RedisCommand> queries,
+        Func<IReadOnlyList<RespValue>, bool> predicate,
         IReadOnlyList<RedisCommand> commands,
         TimeSpan timeout,
         CancellationToken cancellationToken) =>
         // Do not reconnect between the two batches: a new connection could reach an unverified server.
         OnConnectionAsync<IReadOnlyList<RespValue>?>(
-            async (connection, deadline) => holds(await connection.ExecuteAsync(questions, deadline))
+            async (connection, deadline) => predicate(await connection.ExecuteAsync(queries, deadline))
                 ? await connection.ExecuteAsync(commands, deadline)
                 : null,
             timeout,
@@ -67,23 +67,23 @@ sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credent
 
         try
         {
-            await _turn.WaitAsync(deadline.Token);
+            await _gate.WaitAsync(deadline.Token);
             try
             {
                 return await use(await ConnectAsync(deadline.Token), deadline);
             }
             finally
             {
-                _turn.Release();
+                _gate.Release();
             }
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, endpoint, "no connection", wasSent: false);
+            throw deadline.ToException(e, endpoint, "no connection", wasSent: false);
         }
         finally
         {
-            Leave();
+            EndUse();
         }
     }
 
@@ -107,7 +107,7 @@ sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credent
         }
     }
 
-    void Leave()
+    void EndUse()
     {
         RedisConnection? unwatched;
         lock (_lock)
@@ -149,7 +149,7 @@ sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credent
                     _isWatched = false;
                 }
 
-                onLost();
+                onDisconnected();
                 return;
             }
         }

@@ -18,7 +18,7 @@ public sealed class RedisConnection : IBulkSession
     readonly Stream _stream;
     readonly PipeReader _input;
     readonly RespReader _reader;
-    readonly SemaphoreSlim _turn = new(1);
+    readonly SemaphoreSlim _gate = new(1);
     volatile bool _isClosed;
 
     internal RedisConnection(RedisEndpoint endpoint, RedisConnectionOptions options, Socket socket, Stream stream)
@@ -50,12 +50,12 @@ public sealed class RedisConnection : IBulkSession
         try
         {
             var connection = await RedisDialer.DialAsync(endpoint, credentials, options ?? RedisConnectionOptions.Default, cancellationToken);
-            RedisMetrics.Dialled(failure: null);
+            RedisMetrics.RecordConnect(failure: null);
             return connection;
         }
         catch (RedisConnectionException failure)
         {
-            RedisMetrics.Dialled(failure);
+            RedisMetrics.RecordConnect(failure);
             throw;
         }
     }
@@ -97,18 +97,18 @@ public sealed class RedisConnection : IBulkSession
     {
         try
         {
-            var replies = await ExecuteInTurnAsync(commands, deadline);
-            RedisMetrics.Answered(commands, replies);
+            var replies = await ExecuteExclusiveAsync(commands, deadline);
+            RedisMetrics.RecordReplies(commands, replies);
             return replies;
         }
         catch (RedisConnectionException failure)
         {
-            RedisMetrics.Unanswered(commands, failure);
+            RedisMetrics.RecordFailure(commands, failure);
             throw;
         }
     }
 
-    async Task<IReadOnlyList<RespValue>> ExecuteInTurnAsync(IReadOnlyList<RedisCommand> commands, Deadline deadline)
+    async Task<IReadOnlyList<RespValue>> ExecuteExclusiveAsync(IReadOnlyList<RedisCommand> commands, Deadline deadline)
     {
         if (commands.Count == 0)
         {
@@ -117,16 +117,16 @@ public sealed class RedisConnection : IBulkSession
 
         try
         {
-            await _turn.WaitAsync(deadline.Token);
+            await _gate.WaitAsync(deadline.Token);
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, Endpoint, $"{commands[0].Name} could not be sent", wasSent: false);
+            throw deadline.ToException(e, Endpoint, $"{commands[0].Name} could not be sent", wasSent: false);
         }
 
         try
         {
-            deadline.HasArrived = IsReadable;
+            deadline.IsSocketReady = IsReadable;
             return _isClosed
                 ? throw new RedisConnectionException(Endpoint, $"the connection was closed before {commands[0].Name} could be sent")
                 : await ExchangeAsync(commands, deadline.Token);
@@ -134,16 +134,16 @@ public sealed class RedisConnection : IBulkSession
         catch (OperationCanceledException e)
         {
             Close();
-            throw deadline.Explain(e, Endpoint, $"no answer to {commands[0].Name}", wasSent: true);
+            throw deadline.ToException(e, Endpoint, $"no answer to {commands[0].Name}", wasSent: true);
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or RedisProtocolException)
         {
             Close();
-            throw new RedisConnectionException(Endpoint, $"the connection broke during {commands[0].Name}: {e.Message}", e) { MayHaveBeenCarriedOut = true };
+            throw new RedisConnectionException(Endpoint, $"the connection broke during {commands[0].Name}: {e.Message}", e) { MayHaveExecuted = true };
         }
         finally
         {
-            _turn.Release();
+            _gate.Release();
         }
     }
 

@@ -14,7 +14,7 @@ public sealed record RedisConnectionOptions
     public string? Name { get; init; }
 
     /// <summary>Whether connections of Slotwise's own users exempt themselves from <c>maxmemory-clients</c>.</summary>
-    public bool IsSpared { get; init; }
+    public bool IsEvictionExempt { get; init; }
 
     public RespLimits Limits { get; init; } = RespLimits.Default;
 

@@ -8,7 +8,7 @@ public sealed class RedisConnectionPool : IRedisServers, IAsyncDisposable
 
     /// <summary>
     /// The idle timeout. It exceeds the reconcile interval of a stable cluster, so the operator stays connected to each
-    /// server, and a disconnect is the first sign that the server has exited (<see cref="OnLost"/>).
+    /// server, and a disconnect is the first sign that the server has exited (<see cref="OnDisconnected"/>).
     /// </summary>
     public static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(2);
 
@@ -28,7 +28,7 @@ public sealed class RedisConnectionPool : IRedisServers, IAsyncDisposable
     }
 
     /// <summary>Called with a server's key when it closes an idle connection, as on exit. Set it before use.</summary>
-    public Action<string>? OnLost { get; set; }
+    public Action<string>? OnDisconnected { get; set; }
 
     public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials)
     {
@@ -42,7 +42,7 @@ public sealed class RedisConnectionPool : IRedisServers, IAsyncDisposable
                 return replaced;
             }
 
-            _servers[key] = server = new PooledRedisServer(endpoint, credentials, _options, _dials, () => OnLost?.Invoke(key));
+            _servers[key] = server = new PooledRedisServer(endpoint, credentials, _options, _dials, () => OnDisconnected?.Invoke(key));
         }
 
         replaced?.Retire();
@@ -67,7 +67,7 @@ public sealed class RedisConnectionPool : IRedisServers, IAsyncDisposable
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, endpoint, "no connection", wasSent: false);
+            throw deadline.ToException(e, endpoint, "no connection", wasSent: false);
         }
     }
 

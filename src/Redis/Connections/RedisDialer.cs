@@ -19,14 +19,14 @@ static class RedisDialer
         try
         {
             socket.NoDelay = true;
-            deadline.HasArrived = () => IsReady(socket, SelectMode.SelectWrite);
+            deadline.IsSocketReady = () => IsReady(socket, SelectMode.SelectWrite);
             await ConnectAsync(socket, endpoint, deadline.Token);
-            return await GreetInTimeAsync(endpoint, socket, credentials, options, cancellationToken);
+            return await HandshakeAsync(endpoint, socket, credentials, options, cancellationToken);
         }
         catch (OperationCanceledException e)
         {
             socket.Dispose();
-            throw deadline.Explain(e, endpoint, "not connected", wasSent: false, isUnreachable: true);
+            throw deadline.ToException(e, endpoint, "not connected", wasSent: false, isUnreachable: true);
         }
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException or CryptographicException or ArgumentException or RedisProtocolException)
         {
@@ -60,7 +60,7 @@ static class RedisDialer
 
     // TLS and HELLO use the command timeout. The connect timeout is short because the kernel alone accepts a
     // connection; with that timeout, a CPU-starved server would never complete the handshake.
-    static async Task<RedisConnection> GreetInTimeAsync(
+    static async Task<RedisConnection> HandshakeAsync(
         RedisEndpoint endpoint,
         Socket socket,
         RedisCredentials? credentials,
@@ -68,17 +68,17 @@ static class RedisDialer
         CancellationToken cancellationToken)
     {
         using var deadline = new Deadline(options.CommandTimeout, options.TimeProvider, cancellationToken);
-        deadline.HasArrived = () => IsReady(socket, SelectMode.SelectRead);
+        deadline.IsSocketReady = () => IsReady(socket, SelectMode.SelectRead);
         try
         {
             var stream = await OpenStreamAsync(socket, endpoint.Tls?.For(endpoint), deadline.Token);
             var connection = new RedisConnection(endpoint, options, socket, stream);
-            connection.Protocol = await GreetAsync(connection, credentials, options, deadline.Token);
+            connection.Protocol = await SendHelloAsync(connection, credentials, options, deadline.Token);
             return connection;
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.Explain(e, endpoint, "no answer to the handshake", wasSent: false, wasGreeting: true);
+            throw deadline.ToException(e, endpoint, "no answer to the handshake", wasSent: false, duringHandshake: true);
         }
     }
 
@@ -99,7 +99,7 @@ static class RedisDialer
         return encrypted;
     }
 
-    static async Task<int> GreetAsync(
+    static async Task<int> SendHelloAsync(
         RedisConnection connection,
         RedisCredentials? credentials,
         RedisConnectionOptions options,
@@ -112,8 +112,8 @@ static class RedisDialer
 
         // A server set up by an earlier release may reject CLIENT NO-EVICT. The connection still works.
         var isOwn = credentials?.User.StartsWith("slotwise-", StringComparison.Ordinal) == true;
-        RedisCommand[] greeting = options.IsSpared && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];
-        var reply = (await connection.ExchangeAsync(greeting, cancellationToken))[0];
+        RedisCommand[] handshake = options.IsEvictionExempt && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];
+        var reply = (await connection.ExchangeAsync(handshake, cancellationToken))[0];
         if (!reply.IsError)
         {
             return 3;
@@ -130,15 +130,15 @@ static class RedisDialer
             throw new RedisAuthenticationException(connection.Endpoint, new RedisServerException(reply.ErrorText));
         }
 
-        var knowsNoHello = reply.ErrorCode is "NOPROTO" or "NOPERM" || reply.ErrorText.Contains("unknown command", StringComparison.OrdinalIgnoreCase);
-        if (!knowsNoHello)
+        var isHelloUnsupported = reply.ErrorCode is "NOPROTO" or "NOPERM" || reply.ErrorText.Contains("unknown command", StringComparison.OrdinalIgnoreCase);
+        if (!isHelloUnsupported)
         {
             throw new RedisConnectionException(connection.Endpoint, "the server refused the connection: " + reply.ErrorText);
         }
 
         if (credentials is not null)
         {
-            var answer = await AskAsync(new RedisCommand("AUTH", credentials.User, credentials.Password));
+            var answer = await SendAsync(new RedisCommand("AUTH", credentials.User, credentials.Password));
             if (answer.IsError)
             {
                 throw new RedisAuthenticationException(connection.Endpoint, new RedisServerException(answer.ErrorText));
@@ -147,6 +147,6 @@ static class RedisDialer
 
         return 2;
 
-        async Task<RespValue> AskAsync(RedisCommand command) => (await connection.ExchangeAsync([command], cancellationToken))[0];
+        async Task<RespValue> SendAsync(RedisCommand command) => (await connection.ExchangeAsync([command], cancellationToken))[0];
     }
 }

@@ -9,7 +9,7 @@ public class RedisConnectionException(RedisEndpoint endpoint, string message, Ex
     public RedisEndpoint Endpoint { get; } = endpoint;
 
     /// <summary>False if no command was sent, so a retry is safe.</summary>
-    public bool MayHaveBeenCarriedOut { get; init; }
+    public bool MayHaveExecuted { get; init; }
 
     /// <summary>Whether the connection was refused. That never happens with a running server, however busy.</summary>
     public bool IsRefused { get; init; }
@@ -22,7 +22,7 @@ public sealed class RedisTimeoutException(RedisEndpoint endpoint, string message
     : RedisConnectionException(endpoint, message, innerException)
 {
     /// <summary>Whether the server accepted the connection, but did not answer the TLS handshake or HELLO.</summary>
-    public bool WasGreeting { get; init; }
+    public bool DuringHandshake { get; init; }
 }
 
 public sealed class RedisAuthenticationException(RedisEndpoint endpoint, RedisServerException refusal)

@@ -8,7 +8,7 @@ static class RedisMetrics
     static readonly Counter<long> Requests = new Meter("Slotwise.Redis").CreateCounter<long>(
         "slotwise.redis.requests", "{request}", "Commands sent to Redis servers, and connections opened to them.");
 
-    public static void Answered(IReadOnlyList<RedisCommand> commands, IReadOnlyList<RespValue> replies)
+    public static void RecordReplies(IReadOnlyList<RedisCommand> commands, IReadOnlyList<RespValue> replies)
     {
         for (var i = 0; Requests.Enabled && i < commands.Count; i++)
         {
@@ -16,7 +16,7 @@ static class RedisMetrics
         }
     }
 
-    public static void Unanswered(IReadOnlyList<RedisCommand> commands, RedisConnectionException failure)
+    public static void RecordFailure(IReadOnlyList<RedisCommand> commands, RedisConnectionException failure)
     {
         for (var i = 0; Requests.Enabled && i < commands.Count; i++)
         {
@@ -24,7 +24,7 @@ static class RedisMetrics
         }
     }
 
-    public static void Dialled(RedisConnectionException? failure) => Count("connect", failure is null ? "ok" : ResultOf(failure));
+    public static void RecordConnect(RedisConnectionException? failure) => Count("connect", failure is null ? "ok" : ResultOf(failure));
 
     static string VerbOf(RedisCommand command) => command.ArgumentText(0).ToLowerInvariant();
 

@@ -35,10 +35,10 @@ public sealed record RedisTls(string Authorities)
         RemoteCertificateValidationCallback = IsTrusted,
     };
 
-    bool IsTrusted(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
-        TrustedRoots.Accepts(shown, chain, errors)
-        || (shown is not null
-            && TrustedRoots.Load(Pinned).Any(known => known.RawData.SequenceEqual(shown.GetRawCertData())));
+    bool IsTrusted(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(presented, chain, errors)
+        || (presented is not null
+            && TrustedRoots.Load(Pinned).Any(known => known.RawData.SequenceEqual(presented.GetRawCertData())));
 }
 
 /// <summary>A certificate with its chain, and its key.</summary>

@@ -28,21 +28,21 @@ public static class TrustedRoots
     /// Whether the peer's certificate is trusted. Without key identifiers, chain building tries only the first root
     /// with a given subject, so roots that share a subject are tried one by one.
     /// </summary>
-    public static bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    public static bool Accepts(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || shown is not X509Certificate2 certificate)
+        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || presented is not X509Certificate2 certificate)
         {
             return errors == SslPolicyErrors.None;
         }
 
         var issuer = chain!.ChainElements[^1].Certificate.Issuer;
         var trusted = chain.ChainPolicy.CustomTrustStore;
-        var namesakes = trusted.Where(root => root.Subject == issuer).ToList();
-        return namesakes.Count > 1 && namesakes.Exists(root =>
+        var sameSubject = trusted.Where(root => root.Subject == issuer).ToList();
+        return sameSubject.Count > 1 && sameSubject.Exists(root =>
         {
             using var again = new X509Chain { ChainPolicy = chain.ChainPolicy.Clone() };
             again.ChainPolicy.CustomTrustStore.Clear();
-            again.ChainPolicy.CustomTrustStore.AddRange(trusted.Except(namesakes).Append(root).ToArray());
+            again.ChainPolicy.CustomTrustStore.AddRange(trusted.Except(sameSubject).Append(root).ToArray());
             return again.Build(certificate);
         });
     }

@@ -15,13 +15,13 @@ public static class FollowKeys
     public static string Expiring(int slot) => Mark(slot) + ":expiring";
 
     /// <summary>The key that lists the slot's keys that must be re-read from the source.</summary>
-    public static string Owed(int slot) => Mark(slot) + ":owed";
+    public static string PendingRereads(int slot) => Mark(slot) + ":owed";
 
     /// <summary>The checkpoint key: idle slots of the same master had no write up to its offset.</summary>
     public static string Idle(int slot) => Mark(slot) + ":idle";
 
     /// <summary>All persistent keys that a follower may have in the slot, except its report.</summary>
-    public static RedisArgument[] StateKeysOf(int slot) => [Mark(slot), Expiring(slot), Owed(slot), Idle(slot)];
+    public static RedisArgument[] StateKeysOf(int slot) => [Mark(slot), Expiring(slot), PendingRereads(slot), Idle(slot)];
 
     public static bool IsOwn(ReadOnlySpan<byte> key) => key.StartsWith("slotwise-follow:"u8);
 

@@ -11,7 +11,7 @@ public sealed record FollowOrders
     /// <summary>Whether to make the source read-only. False if the user has declared its writers stopped.</summary>
     public bool ClosesSource { get; init; }
 
-    /// <summary>The <see cref="FollowReport.Question"/> that the user has approved.</summary>
+    /// <summary>The <see cref="FollowReport.ApprovalToken"/> that the user has approved.</summary>
     public string? Approval { get; init; }
 
     /// <summary>The comma-separated IDs of the <see cref="Hazard"/>s that the user has accepted.</summary>
@@ -25,7 +25,7 @@ public sealed record FollowOrders
 
     /// <summary>Whether the cluster was promoted, so only the follower's own keys are left to remove.</summary>
     [JsonPropertyName("isOver")]
-    public bool IsOver { get; init; }
+    public bool IsPromoted { get; init; }
 
     /// <summary>The switchover token with which the source must stay read-only.</summary>
     public int? KeepsClosed { get; init; }
@@ -38,7 +38,7 @@ public sealed record FollowOrders
 
     /// <summary>The <see cref="FollowReport.CatchesUpSince"/> for which the operator has blocked reads.</summary>
     [JsonPropertyName("hiddenFor")]
-    public DateTimeOffset? HiddenFor { get; init; }
+    public DateTimeOffset? ReadsBlockedFor { get; init; }
 }
 
 /// <summary>A source that is a RedisCluster.</summary>
@@ -72,7 +72,7 @@ public sealed record FollowReport(string Run)
 
     /// <summary>The number of keys that the filter excluded when it was set; null without a filter.</summary>
     [JsonPropertyName("leftBehind")]
-    public long? LeftBehind { get; init; }
+    public long? ExcludedKeys { get; init; }
 
     /// <summary>Whether other applications may use the source: there are patterns, or other databases in use.</summary>
     public bool IsShared { get; init; }
@@ -83,9 +83,9 @@ public sealed record FollowReport(string Run)
 
     /// <summary>The value that the user must put into the approval annotation before keys are replaced.</summary>
     [JsonPropertyName("question")]
-    public string? Question { get; init; }
+    public string? ApprovalToken { get; init; }
 
-    /// <summary>The reasons for <see cref="Question"/>, and the reasons that were approved earlier.</summary>
+    /// <summary>The reasons for <see cref="ApprovalToken"/>, and the reasons that were approved earlier.</summary>
     [JsonPropertyName("doubts")]
     public IReadOnlyList<FollowObjection>? Objections { get; init; }
 
@@ -101,15 +101,15 @@ public sealed record FollowReport(string Run)
 
     /// <summary>Names a read-only source server that could not save its configuration file, and the fix.</summary>
     [JsonPropertyName("unsaved")]
-    public string? Unsaved { get; init; }
+    public string? UnsavedConfigWarning { get; init; }
 
     /// <summary>The cluster has every write from before this time; null until the first full copy completes.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
-    /// <summary>When the follower last saw a <see cref="HalfMark"/> or a new restore ID in the source.</summary>
+    /// <summary>When the follower last saw a <see cref="PartialRestoreMarker"/> or a new restore ID in the source.</summary>
     public DateTimeOffset? SawRestoreAt { get; init; }
 
-    /// <summary>The most recent restore IDs from the source's <see cref="HalfMark.Trace"/>.</summary>
+    /// <summary>The most recent restore IDs from the source's <see cref="PartialRestoreMarker.TraceLibrary"/>.</summary>
     public IReadOnlyList<string>? KnownRestores { get; init; }
 
     /// <summary>If set, asks the operator to block reads until a restore in the source has been replicated.</summary>
@@ -141,7 +141,7 @@ public sealed record FollowReport(string Run)
 
     /// <summary>Identifies the cluster's master processes when its slot marks were last trusted.</summary>
     [JsonPropertyName("lineup")]
-    public string? Lineup { get; init; }
+    public string? MastersId { get; init; }
 
     /// <summary>The slots of each of those masters.</summary>
     public IReadOnlyList<string>? Layout { get; init; }
@@ -163,14 +163,14 @@ public sealed record FollowReport(string Run)
 
     /// <summary>On Redis 6, each user's ACL command rules from before the source was made read-only.</summary>
     [JsonPropertyName("sourceRights")]
-    public IReadOnlyDictionary<string, string>? SourceRights { get; init; }
+    public IReadOnlyDictionary<string, string>? SourcePermissions { get; init; }
 
     /// <summary>After the promotion: the last message that the source was, or may be, writable.</summary>
     [JsonPropertyName("foundOpen")]
-    public string? FoundOpen { get; init; }
+    public string? WritableSourceWarning { get; init; }
 
     /// <param name="closesSource">Whether the switchover is to make the whole source read-only.</param>
-    public IReadOnlyList<Hazard> OpenHazards(string? accepted, bool closesSource)
+    public IReadOnlyList<Hazard> UnacceptedHazards(string? accepted, bool closesSource)
     {
         Hazard[] ofClosing = IsShared && closesSource ? [Hazard.SharedSource with { SeenAt = At }] : [];
         return [.. (Hazards ?? []).Concat(ofClosing).Where(hazard => !hazard.IsAccepted(Run, accepted))];

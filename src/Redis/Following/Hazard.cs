@@ -28,14 +28,14 @@ public sealed record Hazard(string Kind, string Text)
         "clients send VADD, which Redis does not replicate for an element that exists: if clients have changed "
         + "vectors in that way, add those vectors again after the switchover");
 
-    public static Hazard LateOpening { get; } = new(
+    public static Hazard LateReopening { get; } = new(
         "late-opening",
         "an interrupted attempt may still make the source writable, as the source refuses CLIENT: close the "
         + "connections of spec.follow.user there with CLIENT KILL");
 
     public DateTimeOffset SeenAt { get; init; }
 
-    public static Hazard AcrossSlots(string kind, string what) => new(
+    public static Hazard CrossSlot(string kind, string what) => new(
         $"across-slots-{kind.ToLowerInvariant()}",
         $"clients send {what} across slots, which a cluster refuses: give those keys a common {{hash tag}}");
 

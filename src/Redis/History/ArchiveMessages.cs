@@ -28,7 +28,7 @@ public sealed record ArchiveOrders
 }
 
 /// <summary>The status that an archiver reports.</summary>
-public sealed record ArchiveReport(DateTimeOffset At, HistoryOutline History)
+public sealed record ArchiveReport(DateTimeOffset At, HistorySummary History)
 {
     public string? Reason { get; init; }
 

@@ -8,21 +8,21 @@ namespace Slotwise.Redis;
 /// </summary>
 public static partial class ReplaySettings
 {
-    static readonly string[] OfEncodings =
+    static readonly string[] EncodingPatterns =
     [
         "hash-max-listpack-*", "set-max-*", "zset-max-listpack-*", "list-max-listpack-size", "list-compress-depth",
         "stream-node-max-*", "stream-idmp-*", "hll-sparse-max-bytes", "array-*",
     ];
 
-    static readonly string[] OfKnownModules = ["ts-*", "bf-*", "cf-*", "bf.*"];
+    static readonly string[] ModulePatterns = ["ts-*", "bf-*", "cf-*", "bf.*"];
 
     /// <summary>Reads the settings. Those of other modules are prefixed with the module's name and a dot.</summary>
-    public static RedisCommand<IReadOnlyDictionary<string, string>> Ask { get; } =
-        ServerCommands.ConfigGet([.. OfEncodings, .. OfKnownModules, "*.*"]);
+    public static RedisCommand<IReadOnlyDictionary<string, string>> Query { get; } =
+        ServerCommands.ConfigGet([.. EncodingPatterns, .. ModulePatterns, "*.*"]);
 
     public static string Write(IEnumerable<KeyValuePair<string, string>> settings) => string.Join(
         '\n',
-        settings.Where(one => Counts(one.Key, one.Value))
+        settings.Where(one => ShouldStore(one.Key, one.Value))
             .OrderBy(one => one.Key, StringComparer.Ordinal)
             .Select(one => $"{one.Key} {one.Value}"));
 
@@ -30,20 +30,20 @@ public static partial class ReplaySettings
     public static IEnumerable<(string Name, string Value)> Read(string text) =>
         from line in text.Split('\n')
         let parts = line.Split(' ', 2)
-        where parts is [_, _] && Counts(parts[0], parts[1])
+        where parts is [_, _] && ShouldStore(parts[0], parts[1])
         select (parts[0], parts[1]);
 
-    public static bool IsOfModule(string name) => !FitsAny(OfEncodings, name);
+    public static bool IsModuleSetting(string name) => !MatchesAny(EncodingPatterns, name);
 
     /// <summary>
     /// Filters settings: history metadata is unencrypted, and an unknown module's string may be a password.
     /// </summary>
-    static bool Counts(string name, string value) => Name().IsMatch(name) && !OfProcess().IsMatch(name)
-        && (FitsAny(OfEncodings, name) || FitsAny(OfKnownModules, name)
+    static bool ShouldStore(string name, string value) => Name().IsMatch(name) && !ProcessSetting().IsMatch(name)
+        && (MatchesAny(EncodingPatterns, name) || MatchesAny(ModulePatterns, name)
             ? PlainText().IsMatch(value)
             : name.Contains('.', StringComparison.Ordinal) && NumberOrSwitch().IsMatch(value));
 
-    static bool FitsAny(string[] patterns, string name) => Array.Exists(patterns, pattern =>
+    static bool MatchesAny(string[] patterns, string name) => Array.Exists(patterns, pattern =>
         pattern is [.. var start, '*'] ? name.StartsWith(start, StringComparison.Ordinal) : name == pattern);
 
     [GeneratedRegex(@"^[A-Za-z0-9._-]{1,100}\z")]
@@ -51,7 +51,7 @@ public static partial class ReplaySettings
 
     /// <summary>Matches settings that do not affect keys.</summary>
     [GeneratedRegex(@"thread|^search\.|^lua\.|^ts-libmr|^ts-topology")]
-    private static partial Regex OfProcess();
+    private static partial Regex ProcessSetting();
 
     [GeneratedRegex(@"^[A-Za-z0-9 :;,._-]{0,500}\z")]
     private static partial Regex PlainText();

@@ -13,21 +13,21 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     const int BufferSize = 64 << 10;
 
     // Twice the size of a CLUSTER SLOTS reply with one range per slot and six servers per range.
-    const int LongestTopology = 32 << 20;
+    const int MaxTopologyBytes = 32 << 20;
 
     // How long to wait for an unresponsive server after the client has finished sending.
-    static readonly TimeSpan ReplyPatience = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
     // A blocking pop must not outlive its client, or the popped element is lost.
-    static readonly TimeSpan BlockedPatience = TimeSpan.FromMilliseconds(100);
+    static readonly TimeSpan BlockedTimeout = TimeSpan.FromMilliseconds(100);
 
     // guards the conversation, its scanners and the fields below
     readonly Lock _lock = new();
-    readonly Conversation _conversation = new();
-    readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    TaskCompletionSource? _hasRoom;
+    readonly ReplyTracker _tracker = new();
+    readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    TaskCompletionSource? _hasCapacity;
     bool _isDraining;
-    bool _clientHasEnded;
+    bool _clientHasClosed;
     bool _isInRequest;
     bool _isInReply;
     bool _isForwardingReplies;
@@ -37,7 +37,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     ArrayBufferWriter<byte>? _topology;
 
     /// <summary>Whether the server has executed a request. If it requires a password, this implies a login.</summary>
-    public bool HasServed => _conversation.HasServed;
+    public bool HasExecutedRequest => _tracker.HasExecutedRequest;
 
     /// <summary>
     /// Runs until either side closes or fails, which does not throw. The caller disposes both streams.
@@ -49,7 +49,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var draining = drain.Register(() => SetFlag(ref _isDraining, true));
         var directions = Task.WhenAll(RunToEndAsync(ForwardRepliesAsync, stop.Token), RunToEndAsync(ForwardRequestsAsync, stop.Token));
-        await _ended.Task;
+        await _stopped.Task;
         await stop.CancelAsync();
         await directions;
         cancellationToken.ThrowIfCancellationRequested();
@@ -71,13 +71,13 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
         finally
         {
-            _ended.TrySetResult();
+            _stopped.TrySetResult();
         }
     }
 
     async Task ForwardRequestsAsync(CancellationToken stop)
     {
-        var scanner = new RequestScanner(_conversation);
+        var scanner = new RequestScanner(_tracker);
         for (var length = 0; ;)
         {
             if (length < BufferSize)
@@ -102,9 +102,9 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             }
 
             SetFlag(ref _isInRequest, !scanner.IsBetweenRequests);
-            if (_hasRoom is { } hasRoom)
+            if (_hasCapacity is { } hasCapacity)
             {
-                await hasRoom.Task.WaitAsync(stop);
+                await hasCapacity.Task.WaitAsync(stop);
             }
         }
 
@@ -116,14 +116,14 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     {
         lock (_lock)
         {
-            if (_ended.Task.IsCompleted)
+            if (_stopped.Task.IsCompleted)
             {
                 return false;
             }
 
             scanner.Scan(requests);
             _isInRequest = true;
-            _hasRoom = _conversation.IsFull ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+            _hasCapacity = _tracker.IsFull ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
             return true;
         }
     }
@@ -147,21 +147,21 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     // server would drop its unsent replies.
     async Task WaitForLastRepliesAsync(CancellationToken stop)
     {
-        bool mayBlock, hasGivenUp;
+        bool mayBlock, hasLostTrack;
         lock (_lock)
         {
             // Even a partial request can cause an error reply.
             if (_isInRequest)
             {
-                _conversation.Send(RequestKind.Uncountable, 0);
+                _tracker.Send(RequestKind.Uncountable, 0);
             }
 
-            mayBlock = _conversation.OwesBlockingReply;
-            hasGivenUp = _conversation.HasGivenUp;
-            SetFlag(ref _clientHasEnded, true);
+            mayBlock = _tracker.HasPendingBlockingReply;
+            hasLostTrack = _tracker.HasLostTrack;
+            SetFlag(ref _clientHasClosed, true);
         }
 
-        var isServerTold = (mayBlock || hasGivenUp) && await TryCloseSendingHalfAsync();
+        var isHalfClosed = (mayBlock || hasLostTrack) && await TryHalfCloseAsync();
         for (var seen = -1L; ;)
         {
             lock (_lock)
@@ -174,11 +174,11 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
                 seen = _serverReads;
             }
 
-            await Task.Delay(mayBlock && !isServerTold ? BlockedPatience : ReplyPatience, stop);
+            await Task.Delay(mayBlock && !isHalfClosed ? BlockedTimeout : ReplyTimeout, stop);
         }
     }
 
-    async Task<bool> TryCloseSendingHalfAsync()
+    async Task<bool> TryHalfCloseAsync()
     {
         try
         {
@@ -194,7 +194,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
 
     async Task ForwardRepliesAsync(CancellationToken stop)
     {
-        var scanner = new ReplyScanner(_conversation);
+        var scanner = new ReplyScanner(_tracker);
         byte[] unscanned = [];
         for (var length = 0; ;)
         {
@@ -235,7 +235,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         {
             _serverReads++;
             _isForwardingReplies = true;
-            return !_ended.Task.IsCompleted;
+            return !_stopped.Task.IsCompleted;
         }
     }
 
@@ -264,7 +264,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             }
         }
 
-        if (_topology?.WrittenCount > LongestTopology && scanner.TryEndTopology())
+        if (_topology?.WrittenCount > MaxTopologyBytes && scanner.TryEndTopology())
         {
             changed!.Write(_topology.WrittenSpan);
             _topology = null;
@@ -279,7 +279,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         return used;
     }
 
-    ReplyPiece Scan(ReplyScanner scanner, ReadOnlySpan<byte> replies)
+    ReplySegment Scan(ReplyScanner scanner, ReadOnlySpan<byte> replies)
     {
         lock (_lock)
         {
@@ -293,7 +293,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         output.Write(rewritten is null ? line.Span : Encoding.UTF8.GetBytes(rewritten));
     }
 
-    async ValueTask WriteTopologyAsync(ArrayBufferWriter<byte> output, ReadOnlyMemory<byte> part, ReplyPiece piece, CancellationToken stop)
+    async ValueTask WriteTopologyAsync(ArrayBufferWriter<byte> output, ReadOnlyMemory<byte> part, ReplySegment piece, CancellationToken stop)
     {
         var topology = _topology ?? new ArrayBufferWriter<byte>(part.Length);
         topology.Write(part.Span);
@@ -305,7 +305,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
 
         if (Parse(topology.WrittenMemory) is { } reply && await new AddressRewriter(addresses, stop).RewriteTopologyAsync(piece.Topology, reply) is { } rewritten)
         {
-            RespWriter.WriteReply(output, rewritten, _conversation.IsResp3);
+            RespWriter.WriteReply(output, rewritten, _tracker.IsResp3);
         }
         else
         {
@@ -332,15 +332,15 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         lock (_lock)
         {
             flag = value;
-            if (!_conversation.IsFull)
+            if (!_tracker.IsFull)
             {
-                _hasRoom?.TrySetResult();
+                _hasCapacity?.TrySetResult();
             }
 
-            var isAnswered = !_conversation.OwesReply && !_isInReply && !_isForwardingReplies;
-            if (isAnswered && (_clientHasEnded || (_isDraining && !_isInRequest && !_conversation.IsInTransaction)))
+            var isAnswered = !_tracker.HasPendingReply && !_isInReply && !_isForwardingReplies;
+            if (isAnswered && (_clientHasClosed || (_isDraining && !_isInRequest && !_tracker.IsInTransaction)))
             {
-                _ended.TrySetResult();
+                _stopped.TrySetResult();
             }
         }
     }

@@ -7,13 +7,13 @@ namespace Slotwise.Redis.Relays;
 /// <param name="Topology">The kind of topology request that the bytes answer, if any.</param>
 /// <param name="IsRedirection">Whether the bytes are one complete MOVED or ASK error.</param>
 /// <param name="EndsTopology">Whether the bytes complete the topology reply.</param>
-readonly record struct ReplyPiece(int Length, RequestKind Topology = RequestKind.Ordinary, bool IsRedirection = false, bool EndsTopology = false);
+readonly record struct ReplySegment(int Length, RequestKind Topology = RequestKind.Ordinary, bool IsRedirection = false, bool EndsTopology = false);
 
 /// <summary>Finds the replies with addresses in a server's output, split at any byte, without buffering.</summary>
-sealed class ReplyScanner(Conversation conversation)
+sealed class ReplyScanner(ReplyTracker tracker)
 {
     // Lines and channel names up to this length are parsed only once they are complete.
-    const int LongestText = 512;
+    const int MaxTextLength = 512;
 
     readonly List<Collection> _open = [];
     long _blobLeft;
@@ -35,16 +35,16 @@ sealed class ReplyScanner(Conversation conversation)
     long Index => _items - _open[0].Left;
 
     /// <summary>Returns the first piece of the input. The caller passes the remainder to the next call.</summary>
-    public ReplyPiece Next(ReadOnlySpan<byte> input)
+    public ReplySegment Next(ReadOnlySpan<byte> input)
     {
         var at = 0;
         while (at < input.Length)
         {
             var rest = input[at..];
-            _isRaw |= IsBetweenReplies && (RespType)rest[0] != RespType.Error && conversation.ExpectsReplication;
+            _isRaw |= IsBetweenReplies && (RespType)rest[0] != RespType.Error && tracker.ExpectsReplication;
             if (_isRaw)
             {
-                return new ReplyPiece(input.Length, _topology, EndsTopology: TryEndTopology());
+                return new ReplySegment(input.Length, _topology, EndsTopology: TryEndTopology());
             }
 
             if (IsInValue)
@@ -53,14 +53,14 @@ sealed class ReplyScanner(Conversation conversation)
             }
             else
             {
-                if (!RespLine.TryRead(rest, LongestText, out var line))
+                if (!RespLine.TryRead(rest, MaxTextLength, out var line))
                 {
                     break;
                 }
 
                 if (_topology == RequestKind.Ordinary)
                 {
-                    var isRedirection = line is { Type: RespType.Error, IsCut: false } && IsRedirection(line.Text);
+                    var isRedirection = line is { Type: RespType.Error, IsTruncated: false } && IsRedirection(line.Text);
                     var topology = TopologyOf(line.Type);
                     if ((isRedirection || topology != RequestKind.Ordinary) && at > 0)
                     {
@@ -70,7 +70,7 @@ sealed class ReplyScanner(Conversation conversation)
                     if (isRedirection)
                     {
                         TryRead(line, rest[line.Length..]);
-                        return new ReplyPiece(line.Length, IsRedirection: true);
+                        return new ReplySegment(line.Length, IsRedirection: true);
                     }
 
                     _topology = topology;
@@ -87,11 +87,11 @@ sealed class ReplyScanner(Conversation conversation)
 
             if (_topology != RequestKind.Ordinary && !IsInValue && _open.Count <= _topologyDepth)
             {
-                return new ReplyPiece(at, _topology, EndsTopology: TryEndTopology());
+                return new ReplySegment(at, _topology, EndsTopology: TryEndTopology());
             }
         }
 
-        return new ReplyPiece(at, _topology);
+        return new ReplySegment(at, _topology);
     }
 
     /// <summary>Treats the rest of the current topology reply as an ordinary reply. False if there is none.</summary>
@@ -109,10 +109,10 @@ sealed class ReplyScanner(Conversation conversation)
     RequestKind TopologyOf(RespType type)
     {
         var kind = type is not (RespType.Array or RespType.BulkString or RespType.VerbatimString) ? RequestKind.Ordinary
-            : _open.Count == 0 ? conversation.Due
-            : _open.Count == 1 && _type == RespType.Array ? conversation.QueuedAt(Index)
+            : _open.Count == 0 ? tracker.OldestPending
+            : _open.Count == 1 && _type == RespType.Array ? tracker.QueuedAt(Index)
             : RequestKind.Ordinary;
-        return kind.AsksForTopology() && !conversation.ArraysArePushes ? kind : RequestKind.Ordinary;
+        return kind.AsksForTopology() && !tracker.ArraysArePushes ? kind : RequestKind.Ordinary;
     }
 
     int SkipValue(ReadOnlySpan<byte> rest)
@@ -130,25 +130,25 @@ sealed class ReplyScanner(Conversation conversation)
     // Counts a value at its header line. Returns false if more input is needed.
     bool TryRead(in RespLine line, ReadOnlySpan<byte> following)
     {
-        _isInLongLine = line.IsCut;
+        _isInLongLine = line.IsTruncated;
         switch (line.Type)
         {
             case RespType.Invalid:
                 _isRaw = true;
                 return true;
-            case RespType.SimpleString when conversation.IsMonitoring && BeginsWithTime(line.Text):
+            case RespType.SimpleString when tracker.IsMonitoring && BeginsWithTime(line.Text):
                 return true;
             case RespType.SimpleString when _open.Count == 0:
-                conversation.ReceiveStatus(line.Text);
+                tracker.ReceiveStatus(line.Text);
                 return true;
             case RespType.Error when _open.Count == 0:
-                conversation.ReceiveError(line.Text);
+                tracker.ReceiveError(line.Text);
                 return true;
             case RespType.Integer when _push is { } push && _open.Count == 1 && line.Number is { } count:
                 _push = push with { Count = count };
                 break;
             case var _ when line is { BeginsBlob: true, Count: >= 0 }:
-                if (_push is not null && _open.Count == 1 && Index < 2 && line.Count <= LongestText)
+                if (_push is not null && _open.Count == 1 && Index < 2 && line.Count <= MaxTextLength)
                 {
                     if (following.Length < line.Count)
                     {
@@ -167,7 +167,7 @@ sealed class ReplyScanner(Conversation conversation)
 
         if (_open.Count == 0)
         {
-            conversation.ReceiveValue(isMap: false);
+            tracker.ReceiveValue(isMap: false);
         }
         else
         {
@@ -188,7 +188,7 @@ sealed class ReplyScanner(Conversation conversation)
         {
             _push = null;
         }
-        else if (item.Length <= RequestKinds.LongestWord)
+        else if (item.Length <= RequestKinds.MaxWordLength)
         {
             Span<char> word = stackalloc char[item.Length];
             Encoding.Latin1.GetChars(item, word);
@@ -202,7 +202,7 @@ sealed class ReplyScanner(Conversation conversation)
         {
             _type = type;
             _items = items;
-            var isPush = type == RespType.Push || (type == RespType.Array && conversation.ArraysArePushes);
+            var isPush = type == RespType.Push || (type == RespType.Array && tracker.ArraysArePushes);
             _push = isPush ? default(Push) : null;
         }
 
@@ -236,11 +236,11 @@ sealed class ReplyScanner(Conversation conversation)
     {
         if (_push is { } push && push.Kind.ChangesSubscriptions())
         {
-            conversation.ReceiveConfirmation(push.Kind, push.Slot, push.Count);
+            tracker.ReceiveConfirmation(push.Kind, push.Slot, push.Count);
         }
         else if (_push is null && _type != RespType.Attributes)
         {
-            conversation.ReceiveValue(isMap: _type == RespType.Map);
+            tracker.ReceiveValue(isMap: _type == RespType.Map);
         }
 
         _push = null;

@@ -47,7 +47,7 @@ enum RequestKind : byte
 static class RequestKinds
 {
     /// <summary>The length of the longest word that affects the classification.</summary>
-    public const int LongestWord = 12;
+    public const int MaxWordLength = 12;
 
     /// <summary>Classifies a request by its first three words, in lower case, and its word count.</summary>
     public static RequestKind Of(ReadOnlySpan<char> name, ReadOnlySpan<char> second, ReadOnlySpan<char> third, long words) => name switch

@@ -4,18 +4,18 @@ namespace Slotwise.Redis.Relays;
 /// Finds the requests in a client's input, split at any byte, and keeps only a prefix of their first three words. It
 /// rejects nothing: on malformed input it stops parsing and leaves validation to the server.
 /// </summary>
-sealed class RequestScanner(Conversation conversation)
+sealed class RequestScanner(ReplyTracker tracker)
 {
     const int KeptWords = 3;
 
     // One extra character, so that a truncated word cannot match a known one.
-    const int KeptLength = RequestKinds.LongestWord + 1;
+    const int KeptLength = RequestKinds.MaxWordLength + 1;
 
     readonly char[] _kept = new char[KeptWords * KeptLength];
     readonly int[] _keptLengths = new int[KeptWords];
 
     // Buffers an incomplete line.
-    readonly byte[] _line = new byte[RespLine.LongestWithCount];
+    readonly byte[] _line = new byte[RespLine.MaxHeaderLength];
     int _lineLength;
 
     State _state;
@@ -59,7 +59,7 @@ sealed class RequestScanner(Conversation conversation)
             input = input[used..];
             if (_state == State.Malformed)
             {
-                conversation.Send(RequestKind.Uncountable, 0);
+                tracker.Send(RequestKind.Uncountable, 0);
             }
         }
     }
@@ -155,7 +155,7 @@ sealed class RequestScanner(Conversation conversation)
 
     State EndRequest()
     {
-        conversation.Send(RequestKinds.Of(Kept(0), Kept(1), Kept(2), _words), (int)Math.Clamp(_words - 1, 0, int.MaxValue));
+        tracker.Send(RequestKinds.Of(Kept(0), Kept(1), Kept(2), _words), (int)Math.Clamp(_words - 1, 0, int.MaxValue));
         _words = 0;
         _keptLengths.AsSpan().Clear();
         return State.BetweenRequests;

@@ -4,10 +4,10 @@ namespace Slotwise.Redis;
 
 /// <summary>Reads RESP lines and blobs from a stream through one fixed buffer, without materializing values.</summary>
 /// <param name="receive">Waits for at least one byte, or throws.</param>
-/// <param name="bufferSize">At least <see cref="LongestLine"/>.</param>
+/// <param name="bufferSize">At least <see cref="MaxLineLength"/>.</param>
 public sealed class RespInput(Func<Span<byte>, int> receive, int bufferSize)
 {
-    public const int LongestLine = 512;
+    public const int MaxLineLength = 512;
 
     readonly byte[] _buffer = new byte[bufferSize];
     int _at;
@@ -30,13 +30,13 @@ public sealed class RespInput(Func<Span<byte>, int> receive, int bufferSize)
         }
 
         RespLine line;
-        while (!RespLine.TryRead(Unread, LongestLine, out line))
+        while (!RespLine.TryRead(Unread, MaxLineLength, out line))
         {
             Fill();
         }
 
         _at += line.Length;
-        _isInLongLine = line.IsCut;
+        _isInLongLine = line.IsTruncated;
         return line;
     }
 

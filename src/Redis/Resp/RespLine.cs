@@ -12,10 +12,10 @@ public readonly ref struct RespLine
     public const int EndLength = 2;
 
     /// <summary>The maximum length of the header line of a blob or collection.</summary>
-    public const int LongestWithCount = 1 + MostDigits + EndLength;
+    public const int MaxHeaderLength = 1 + MaxDigits + EndLength;
 
     // Twice such a number still fits a long.
-    const int MostDigits = 18;
+    const int MaxDigits = 18;
 
     readonly ReadOnlySpan<byte> _bytes;
 
@@ -35,7 +35,7 @@ public readonly ref struct RespLine
     public int Length => _bytes.Length;
 
     /// <summary>Whether the line was too long and is truncated.</summary>
-    public bool IsCut => _bytes[^1] != '\n';
+    public bool IsTruncated => _bytes[^1] != '\n';
 
     public bool BeginsBlob => IsBlob(Type);
 
@@ -53,7 +53,7 @@ public readonly ref struct RespLine
     };
 
     /// <summary>The line without its type byte and terminator.</summary>
-    public ReadOnlySpan<byte> Text => Type == RespType.Invalid ? Content : _bytes[1..^(IsCut ? 0 : EndLength)];
+    public ReadOnlySpan<byte> Text => Type == RespType.Invalid ? Content : _bytes[1..^(IsTruncated ? 0 : EndLength)];
 
     /// <summary>An integer, or the <see cref="Count"/>; null if the line has neither.</summary>
     public long? Number => Type switch
@@ -64,28 +64,28 @@ public readonly ref struct RespLine
     };
 
     /// <summary>Reads the line at the beginning of the input. False when more bytes are needed.</summary>
-    /// <param name="longest">Longer lines are truncated. At least <see cref="LongestWithCount"/>.</param>
+    /// <param name="maxLength">Longer lines are truncated. At least <see cref="MaxHeaderLength"/>.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool TryRead(ReadOnlySpan<byte> input, int longest, out RespLine line)
+    public static bool TryRead(ReadOnlySpan<byte> input, int maxLength, out RespLine line)
     {
         if (!TryReadCount(input, out line))
         {
-            line = ReadText(input, longest);
+            line = ReadText(input, maxLength);
         }
 
         return line.Length > 0;
     }
 
     /// <summary>Returns how many input bytes belong to the rest of a truncated line.</summary>
-    public static int MeasureRest(ReadOnlySpan<byte> input, out bool goesOn)
+    public static int MeasureRest(ReadOnlySpan<byte> input, out bool continues)
     {
         var end = input.IndexOf((byte)'\n');
-        goesOn = end < 0;
-        return goesOn ? input.Length : end + 1;
+        continues = end < 0;
+        return continues ? input.Length : end + 1;
     }
 
     /// <summary>Creates the exception for a malformed line. The message does not quote the line.</summary>
-    public RedisProtocolException Refusal() => new(_bytes switch
+    public RedisProtocolException ToException() => new(_bytes switch
     {
         not [_, .., (byte)'\r', (byte)'\n'] => "a line is empty or does not end with CR LF",
         [var first, ..] when !HasCount((RespType)first) && !IsSimple((RespType)first) =>
@@ -105,7 +105,7 @@ public readonly ref struct RespLine
 
         var count = 0L;
         var end = 1;
-        for (; end < input.Length && end <= MostDigits && char.IsAsciiDigit((char)input[end]); end++)
+        for (; end < input.Length && end <= MaxDigits && char.IsAsciiDigit((char)input[end]); end++)
         {
             count = (count * 10) + (input[end] - '0');
         }
@@ -119,17 +119,17 @@ public readonly ref struct RespLine
         return true;
     }
 
-    static RespLine ReadText(ReadOnlySpan<byte> input, int longest)
+    static RespLine ReadText(ReadOnlySpan<byte> input, int maxLength)
     {
-        var length = MeasureRest(input[..Math.Min(input.Length, longest)], out var isCut);
-        if (isCut && length < longest)
+        var length = MeasureRest(input[..Math.Min(input.Length, maxLength)], out var isTruncated);
+        if (isTruncated && length < maxLength)
         {
             return default;
         }
 
         var bytes = input[..length];
         var type = (RespType)bytes[0];
-        if (IsSimple(type) && (isCut || bytes[^EndLength] == '\r'))
+        if (IsSimple(type) && (isTruncated || bytes[^EndLength] == '\r'))
         {
             return new RespLine(bytes, type);
         }

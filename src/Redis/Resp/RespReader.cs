@@ -60,7 +60,7 @@ public sealed class RespReader(RespLimits? limits = null)
             return false;
         }
 
-        if (line.IsCut)
+        if (line.IsTruncated)
         {
             throw new RedisProtocolException($"a line is longer than {_limits.MaxLineBytes} bytes");
         }
@@ -115,7 +115,7 @@ public sealed class RespReader(RespLimits? limits = null)
         RespType.Double when RespNumber.TryParseDouble(line.Text, out var real) => RespValue.Double(real),
         RespType.Boolean when line.Text is [(byte)'t' or (byte)'f'] => RespValue.Boolean(line.Text[0] == 't'),
         RespType.BigNumber => new RespValue(RespKind.BigNumber, Copy(line.Text)),
-        _ => throw line.Refusal(),
+        _ => throw line.ToException(),
     };
 
     void StartBlob(in RespLine line)

@@ -5,7 +5,7 @@ namespace Slotwise.Redis;
 
 public static class RespWriter
 {
-    const int LongestLengthLine = 23;
+    const int MaxHeaderLength = 23;
 
     public static void WriteCommand(IBufferWriter<byte> output, RedisCommand command)
     {
@@ -21,10 +21,10 @@ public static class RespWriter
     /// <summary>Returns an upper bound for the bytes that <see cref="WriteCommand"/> writes.</summary>
     public static int MaxLength(RedisCommand command)
     {
-        var length = LongestLengthLine;
+        var length = MaxHeaderLength;
         foreach (var argument in command.Arguments)
         {
-            length += LongestLengthLine + argument.Length + 2;
+            length += MaxHeaderLength + argument.Length + 2;
         }
 
         return length;
@@ -71,7 +71,7 @@ public static class RespWriter
 
     static void WriteLength(IBufferWriter<byte> output, char type, int length)
     {
-        var line = output.GetSpan(LongestLengthLine);
+        var line = output.GetSpan(MaxHeaderLength);
         line[0] = (byte)type;
         Utf8Formatter.TryFormat(length, line[1..], out var written);
         "\r\n"u8.CopyTo(line[(written + 1)..]);

@@ -48,7 +48,7 @@ public sealed record RestorePreview(string Source, long Added, long Changed, lon
     public bool HasPredecessor { get; init; }
 
     public string Describe() =>
-        $"the restore would add {Plural.Grouped(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} and keep "
+        $"the restore would add {Plural.WithSeparators(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} and keep "
         + $"{Kept:N0}{(Warning is null ? "" : $"; {Warning}")}. Its source is {Source}";
 }
 

@@ -13,36 +13,36 @@ public readonly record struct ContainerMemory(long Resident, long Limit)
     const long FixedReserve = 8 << 20;
 
     /// <summary>1/50 of the limit is reserved for the kernel's page tables and for a late write pause.</summary>
-    const int ReservedPart = 50;
+    const int ReserveDivisor = 50;
 
     /// <summary>Even with the strongest throttling, writes copy 1/32 of the pages during a fork.</summary>
-    const int LeastCopiedPart = 32;
+    const int MinCopiedDivisor = 32;
 
     /// <summary>Suggested limits are rounded up to this, so that messages do not change with every write.</summary>
     const long Step = 64 << 20;
 
     /// <summary>The most that a server and its fork may take together.</summary>
-    public long Ceiling => Limit - FixedReserve - (Limit / ReservedPart);
+    public long Ceiling => Limit - FixedReserve - (Limit / ReserveDivisor);
 
     /// <summary>The headroom for a fork. A server that already uses the reserve gets half of the free memory.</summary>
-    public long Room => Math.Max(Math.Max(Ceiling - Resident, (Limit - Resident) / 2), 1 << 20);
+    public long Headroom => Math.Max(Math.Max(Ceiling - Resident, (Limit - Resident) / 2), 1 << 20);
 
     /// <summary>Whether writes during a fork can exhaust the headroom, and so may need throttling.</summary>
-    public bool IsTight => Resident > Room;
+    public bool IsTight => Resident > Headroom;
 
     /// <summary>Whether a fork can complete if writes are throttled.</summary>
-    public bool CanFork => Resident + (Resident / LeastCopiedPart) <= Ceiling;
+    public bool CanFork => Resident + (Resident / MinCopiedDivisor) <= Ceiling;
 
     /// <summary>The limit with which <see cref="CanFork"/> holds.</summary>
-    public long LimitToFork => LimitFor(Resident + (Resident / LeastCopiedPart));
+    public long LimitToFork => LimitFor(Resident + (Resident / MinCopiedDivisor));
 
     /// <summary>The limit with which the server is not <see cref="IsTight"/>, even if it grows a little.</summary>
-    public long LimitForFullSpeed => LimitFor(2 * (Resident + (Resident / LeastCopiedPart)));
+    public long LimitForFullSpeed => LimitFor(2 * (Resident + (Resident / MinCopiedDivisor)));
 
     /// <summary>Returns null if the container has no memory limit.</summary>
     public static ContainerMemory? Of(RedisInfo info, long? limit) =>
         limit > 0 ? new ContainerMemory(info.ResidentMemory, limit.Value) : null;
 
     static long LimitFor(long ceiling) =>
-        (((ceiling + FixedReserve) * ReservedPart / (ReservedPart - 1) / Step) + 1) * Step;
+        (((ceiling + FixedReserve) * ReserveDivisor / (ReserveDivisor - 1) / Step) + 1) * Step;
 }

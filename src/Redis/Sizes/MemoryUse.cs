@@ -12,11 +12,11 @@ public sealed record MemoryUse(RedisInfo Info, long Sockets)
     const long PerConnection = 24 << 10;
 
     /// <summary>jemalloc's metadata takes up to 1/24 of the pages that it manages.</summary>
-    public const int MetadataPart = 24;
+    public const int MetadataDivisor = 24;
 
     /// <summary>Free pages that the allocator keeps for 10 s. MEMORY PURGE returns them at once.</summary>
     public long Releasable =>
-        Math.Max(0, Info.Number("allocator_rss_bytes") - (Info.Number("allocator_active") / MetadataPart));
+        Math.Max(0, Info.Number("allocator_rss_bytes") - (Info.Number("allocator_active") / MetadataDivisor));
 
     /// <summary>Free space within pages that are in use. Only values of the same size can reuse it.</summary>
     /// <remarks>From Redis 7.4 and Valkey 8 on, builds that cannot defragment may report 0 for it.</remarks>
@@ -43,5 +43,5 @@ public sealed record MemoryUse(RedisInfo Info, long Sockets)
     public long Overhead => Info.Number("mem_fragmentation_bytes") - Releasable + Sockets;
 
     /// <summary>The memory in use once all buffers have drained: keys, connections and overhead.</summary>
-    public long Lasting => Info.UsedMemory - WriteBuffers - (Info.ClientMemory - FixedClientBuffers) + Overhead;
+    public long SteadyState => Info.UsedMemory - WriteBuffers - (Info.ClientMemory - FixedClientBuffers) + Overhead;
 }

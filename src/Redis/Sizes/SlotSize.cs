@@ -6,9 +6,9 @@ public sealed class SlotSize(SlotStats stats)
     public const long LargeKey = 1 << 20;
 
     /// <summary>With fewer sampled keys, the server's average is the better estimate for the other keys.</summary>
-    const int TellingSample = 8;
+    const int MinSampleSize = 8;
 
-    const int LongestTag = 60;
+    const int MaxTagLength = 60;
 
     long _sampledBytes;
 
@@ -24,11 +24,11 @@ public sealed class SlotSize(SlotStats stats)
     /// <summary>The hash tag of the largest key, with its braces; null if that key has none.</summary>
     public string? Tag { get; private set; }
 
-    public double MeanKey => (double)_sampledBytes / Math.Max(1, Sampled);
+    public double MeanKeySize => (double)_sampledBytes / Math.Max(1, Sampled);
 
     /// <summary>Estimates the slot's bytes. The largest key is not extrapolated, as it may be an outlier.</summary>
-    public double Estimate(double usualKey) => stats.Bytes ?? (_sampledBytes + (Math.Max(0, stats.Keys - Sampled)
-        * (Sampled < TellingSample ? usualKey : (_sampledBytes - LargestKey) / (Sampled - 1.0))));
+    public double Estimate(double typicalKeySize) => stats.Bytes ?? (_sampledBytes + (Math.Max(0, stats.Keys - Sampled)
+        * (Sampled < MinSampleSize ? typicalKeySize : (_sampledBytes - LargestKey) / (Sampled - 1.0))));
 
     internal void RecordSample(List<(byte[] Name, long Bytes)> keys)
     {
@@ -42,7 +42,7 @@ public sealed class SlotSize(SlotStats stats)
     static string? TagOf(ReadOnlySpan<byte> key)
     {
         var rest = key.IndexOf((byte)'{') is >= 0 and var start ? key[(start + 1)..] : [];
-        var tag = Encoding.UTF8.GetString(rest[..Math.Clamp(rest.IndexOf((byte)'}'), 0, LongestTag)]);
+        var tag = Encoding.UTF8.GetString(rest[..Math.Clamp(rest.IndexOf((byte)'}'), 0, MaxTagLength)]);
         return tag == "" ? null : $"{{{string.Concat(tag.Select(letter => char.IsControl(letter) ? '?' : letter))}}}";
     }
 }

@@ -9,12 +9,12 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     const int MaxKeys = 5000;
 
     /// <summary>The MEMORY USAGE commands per pipeline. Each takes the source a few microseconds.</summary>
-    const int MaxQuestions = 250;
+    const int MaxSizeQueries = 250;
 
     /// <summary>The key names per pipeline, unless one slot has more. Clients wait about 0.5 ms for it.</summary>
     const int MaxNames = 1000;
 
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Lists the slots' keys, omitting empty slots and those that a large key blocks.</summary>
     /// <param name="expected">About how many keys the slots have.</param>
@@ -30,14 +30,14 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
         var lists = new List<RespValue>();
         foreach (var some in list.Chunk((int)Math.Max(1, list.Count * MaxNames / Math.Max(MaxNames, expected))))
         {
-            lists.AddRange(await move.Source.Session.ExecuteAsync(some, AnswerWithin, cancellationToken));
+            lists.AddRange(await move.Source.Session.ExecuteAsync(some, ReplyTimeout, cancellationToken));
         }
 
         var names = slots.Select((slot, index) => (Slot: slot, Names: list[index].Read(lists[index]))).Where(entry => entry.Names.Count > 0).ToList();
         var sizes = new Queue<RespValue>();
-        foreach (var questions in names.SelectMany(entry => entry.Names).Select(ServerCommands.MemoryUsage).Chunk(MaxQuestions))
+        foreach (var queries in names.SelectMany(entry => entry.Names).Select(ServerCommands.MemoryUsage).Chunk(MaxSizeQueries))
         {
-            foreach (var size in await move.Source.Session.ExecuteAsync(questions, AnswerWithin, cancellationToken))
+            foreach (var size in await move.Source.Session.ExecuteAsync(queries, ReplyTimeout, cancellationToken))
             {
                 sizes.Enqueue(size);
             }
@@ -51,7 +51,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
             {
                 // Expired keys are still listed. In a migrating slot only MIGRATE removes them, as if they were sent.
                 var size = sizes.Dequeue();
-                sized.Add(new SizedKey(key, KeyCopies.IsGone(size) ? 0 : Replies.Integer(size.ThrowIfError())));
+                sized.Add(new SizedKey(key, KeyComparison.IsGone(size) ? 0 : Replies.Integer(size.ThrowIfError())));
             }
 
             if (!IsTooLarge(slot, sized))

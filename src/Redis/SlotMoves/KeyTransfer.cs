@@ -1,27 +1,27 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>Migrates the keys of open slots in batches that block neither server for long.</summary>
-sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, SlotMoveObstacles obstacles, TimeProvider time)
+sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetHeadroom headroom, SlotMoveObstacles obstacles, TimeProvider time)
 {
     /// <summary>After this many failures to reach the target, the rest is left for the next call.</summary>
-    const int MaxBreaks = 3;
+    const int MaxInterruptions = 3;
 
     /// <summary>The MIGRATE commands per pipeline, one for each slot.</summary>
     const int MaxCommands = 8;
 
     /// <summary>The time that a healthy target may need under load.</summary>
-    static readonly TimeSpan LeastTimeout = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(200);
 
-    static readonly TimeSpan MostTimeout = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Matched as substrings, because the source's error wraps the target's.</summary>
-    static readonly string[] MissingRights = ["NOPERM ", "WRONGPASS ", "NOAUTH "];
+    static readonly string[] PermissionErrors = ["NOPERM ", "WRONGPASS ", "NOAUTH "];
 
-    static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
+    static readonly RedisCommand<RedisInfo> ReplicationInfo = ServerCommands.Info("replication");
 
     readonly MigratePace _pace = new();
-    readonly KeyCopies _copies = new(move);
-    int _breaks;
+    readonly KeyComparison _comparison = new(move);
+    int _interruptions;
 
     public long Keys { get; private set; }
 
@@ -31,12 +31,12 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     public SlotSet Unfinished { get; private set; } = SlotSet.Empty;
 
     /// <summary>Sends the keys of open slots, the listed ones first, until none is left or time runs out.</summary>
-    public async Task SendAsync(SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isLate, CancellationToken cancellationToken)
+    public async Task SendAsync(SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isTimeUp, CancellationToken cancellationToken)
     {
         Unfinished = slots;
         do
         {
-            foreach (var batches in Writes(listed))
+            foreach (var batches in Pipelines(listed))
             {
                 await MigrateAsync(batches, cancellationToken);
                 if (obstacles.IsStopped)
@@ -49,24 +49,24 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
             listed = await listing.ReadAsync(Unfinished.Except(obstacles.Blocked), expected: 0, cancellationToken);
             Unfinished = Unfinished.Intersect(obstacles.Blocked.Union(SlotSet.Of([.. listed.Select(slot => slot.Slot)])));
         }
-        while (!Unfinished.IsSubsetOf(obstacles.Blocked) && !isLate() && await room.HoldsAsync(listed, cancellationToken));
+        while (!Unfinished.IsSubsetOf(obstacles.Blocked) && !isTimeUp() && await headroom.FitsAsync(listed, cancellationToken));
     }
 
     // Groups the keys into pipelines that fit the window. Each batch in a pipeline has keys of one slot.
-    IEnumerable<List<ListedSlot>> Writes(IReadOnlyList<ListedSlot> listed)
+    IEnumerable<List<ListedSlot>> Pipelines(IReadOnlyList<ListedSlot> listed)
     {
-        var write = new List<ListedSlot>();
+        var pipeline = new List<ListedSlot>();
         var weight = 0L;
         foreach (var slot in listed)
         {
             var batch = new List<SizedKey>();
             foreach (var key in slot.Keys)
             {
-                if (weight > 0 && (weight + MigratePace.Weigh(key) > _pace.Window || write.Count == MaxCommands))
+                if (weight > 0 && (weight + MigratePace.Weigh(key) > _pace.Window || pipeline.Count == MaxCommands))
                 {
                     AddBatch(slot.Slot, ref batch);
-                    yield return write;
-                    write = [];
+                    yield return pipeline;
+                    pipeline = [];
                     weight = 0;
                 }
 
@@ -77,16 +77,16 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
             AddBatch(slot.Slot, ref batch);
         }
 
-        if (write.Count > 0)
+        if (pipeline.Count > 0)
         {
-            yield return write;
+            yield return pipeline;
         }
 
         void AddBatch(int slot, ref List<SizedKey> batch)
         {
             if (batch.Count > 0)
             {
-                write.Add(new ListedSlot(slot, batch));
+                pipeline.Add(new ListedSlot(slot, batch));
                 batch = [];
             }
         }
@@ -94,10 +94,10 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
     async Task MigrateAsync(List<ListedSlot> batches, CancellationToken cancellationToken)
     {
-        await room.AdmitAsync(batches, cancellationToken);
+        await headroom.LiftClientLimitAsync(batches, cancellationToken);
         var started = time.GetTimestamp();
         var replies = await TransferAsync(batches, isReplacing: false, cancellationToken);
-        _pace.Learn(batches.Sum(batch => batch.Keys.Sum(MigratePace.Weigh)), time.GetElapsedTime(started));
+        _pace.Adjust(batches.Sum(batch => batch.Keys.Sum(MigratePace.Weigh)), time.GetElapsedTime(started));
         for (var index = 0; index < batches.Count; index++)
         {
             if (replies[index].ErrorText.Contains("BUSYKEY ", StringComparison.Ordinal))
@@ -115,9 +115,9 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     // only if the source is known to be authoritative.
     async Task ReplaceAsync(ListedSlot batch, CancellationToken cancellationToken)
     {
-        if (!move.Broken.Contains(batch.Slot))
+        if (!move.Interrupted.Contains(batch.Slot))
         {
-            var (same, different) = await _copies.CompareAsync(batch.Keys, cancellationToken);
+            var (same, different) = await _comparison.CompareAsync(batch.Keys, cancellationToken);
             if (different.Count > 0)
             {
                 obstacles.Block(new SlotMoveObstacle(
@@ -142,15 +142,15 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
         try
         {
             var replies = await move.Source.Session.ExecuteAsync(
-                [.. batches.Select(batch => Migrate(batch, timeout, isReplacing)), History],
+                [.. batches.Select(batch => Migrate(batch, timeout, isReplacing)), ReplicationInfo],
                 timeout * batches.Count * 4,
                 cancellationToken);
-            move.Broken.Observe(History.Read(replies[^1]));
+            move.Interrupted.Observe(ReplicationInfo.Read(replies[^1]));
             return replies;
         }
         catch
         {
-            move.Broken.Break(SlotSet.Of([.. batches.Select(batch => batch.Slot)]));
+            move.Interrupted.MarkInterrupted(SlotSet.Of([.. batches.Select(batch => batch.Slot)]));
             throw;
         }
     }
@@ -163,8 +163,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
     TimeSpan Timeout(List<ListedSlot> batches)
     {
         var share = move.MaxStall / batches.Count;
-        var patience = share < LeastTimeout ? LeastTimeout : share > MostTimeout ? MostTimeout : share;
-        return patience + (batches.Max(batch => batch.Keys.Max(key => MigratePace.ExpectedStall(key.Bytes))) * 4);
+        var baseTimeout = share < MinTimeout ? MinTimeout : share > MaxTimeout ? MaxTimeout : share;
+        return baseTimeout + (batches.Max(batch => batch.Keys.Max(key => MigratePace.ExpectedStall(key.Bytes))) * 4);
     }
 
     void HandleReply(ListedSlot batch, RespValue reply)
@@ -178,27 +178,27 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetRoom room, Slo
 
         var error = reply.ErrorText;
         var slots = SlotSet.Of(batch.Slot);
-        var what = $"{move.Source.Session.Endpoint} could not send slot {batch.Slot} to {move.Target.Session.Endpoint}: {error}";
+        var message = $"{move.Source.Session.Endpoint} could not send slot {batch.Slot} to {move.Target.Session.Endpoint}: {error}";
         if (error.StartsWith("IOERR", StringComparison.Ordinal) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
         {
             // What was not acknowledged is still at the source and is sent again.
-            move.Broken.Break(slots);
-            if (++_breaks >= MaxBreaks)
+            move.Interrupted.MarkInterrupted(slots);
+            if (++_interruptions >= MaxInterruptions)
             {
-                obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.Refused, slots, what));
+                obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.Refused, slots, message));
             }
         }
         else if (error.Contains("OOM ", StringComparison.Ordinal))
         {
-            obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.NoMemory, slots, what));
+            obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.NoMemory, slots, message));
         }
-        else if (MissingRights.Any(code => error.Contains(code, StringComparison.Ordinal)))
+        else if (PermissionErrors.Any(code => error.Contains(code, StringComparison.Ordinal)))
         {
-            obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.NoPermission, slots, what));
+            obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.NoPermission, slots, message));
         }
         else
         {
-            obstacles.Block(new SlotMoveObstacle(SlotMoveObstacleKind.Refused, slots, what));
+            obstacles.Block(new SlotMoveObstacle(SlotMoveObstacleKind.Refused, slots, message));
         }
     }
 }

@@ -8,24 +8,24 @@ sealed class MigratePace
 
     // About fifty small keys, or 2 ms of server time. With a quarter of this, migrations on busy nodes took four times
     // as long: each command waits until three processes are scheduled, however few keys it has.
-    const long Smallest = 64 << 10;
-    const long Largest = 4 << 20;
+    const long MinWindow = 64 << 10;
+    const long MaxWindow = 4 << 20;
 
     // A conservative rate, in bytes of memory. Measured on a busy machine: a hash of 2.6 million fields, 196 MB, 5 s; a
     // sorted set of 2 million members, 193 MB, 2.4 s; a list of large strings, 105 MB, 1.1 s.
-    const double BytesPerSecond = SlotMove.StallingKey;
+    const double BytesPerSecond = SlotMove.BytesPerStallSecond;
 
-    static readonly TimeSpan Aim = TimeSpan.FromMilliseconds(1);
+    static readonly TimeSpan TargetDuration = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The bytes that may be in flight, counting an extra <see cref="BytesPerKey"/> for each key.</summary>
-    public long Window { get; private set; } = Smallest;
+    public long Window { get; private set; } = MinWindow;
 
     public static long Weigh(SizedKey key) => key.Bytes + BytesPerKey;
 
     /// <summary>Estimates how long a key of that size blocks both servers.</summary>
     public static TimeSpan ExpectedStall(long bytes) => TimeSpan.FromSeconds(bytes / BytesPerSecond);
 
-    public void Learn(long weight, TimeSpan elapsed)
+    public void Adjust(long weight, TimeSpan elapsed)
     {
         // Ignore samples far from the window's size: one large key does not predict the time of many small ones.
         if (weight < Window / 4 || weight > Window * 2)
@@ -33,7 +33,7 @@ sealed class MigratePace
             return;
         }
 
-        var fitting = weight * (Aim / elapsed);
-        Window = Math.Clamp((long)Math.Min(fitting, Window * 1.25), Smallest, Largest);
+        var fitting = weight * (TargetDuration / elapsed);
+        Window = Math.Clamp((long)Math.Min(fitting, Window * 1.25), MinWindow, MaxWindow);
     }
 }

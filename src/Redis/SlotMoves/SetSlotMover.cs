@@ -13,14 +13,14 @@ public sealed class SetSlotMover(TimeProvider time) : ISlotMover
     public async Task<SlotMoveResult> MoveAsync(SlotMove move, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        var views = await SlotMoveView.AskBothAsync(move, cancellationToken);
-        if (!SlotSituation.TryRead(move, views.Source, views.Target, out var situation, out var reason))
+        var views = await SlotMoveView.QueryBothAsync(move, cancellationToken);
+        if (!SlotMoveState.TryRead(move, views.Source, views.Target, out var state, out var reason))
         {
             return SlotMoveResult.NotReady(reason);
         }
 
-        move.Broken.Observe(views.Source.Server);
-        var run = new SetSlotRun(move, situation, time, started);
+        move.Interrupted.Observe(views.Source.Server);
+        var run = new SetSlotRun(move, state, time, started);
         await run.MoveOpenAsync(cancellationToken);
         await run.MoveClosedAsync(MaxPipeline, cancellationToken);
         return run.Result;

@@ -10,44 +10,44 @@ sealed class SetSlotRun
     const int MaxGroupSlots = 128;
 
     // A call may take this many time slices to finish the slots that it opened, so few stay open between calls.
-    const int Overtime = 3;
+    const int MaxTimeBudgets = 3;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
     readonly SlotMove _move;
-    readonly SlotSituation _situation;
+    readonly SlotMoveState _state;
     readonly TimeProvider _time;
     readonly long _started;
     readonly SlotMoveObstacles _obstacles;
     readonly KeyListing _listing;
-    readonly TargetRoom _room;
+    readonly TargetHeadroom _headroom;
     readonly KeyTransfer _transfer;
     readonly SlotOwnership _ownership;
     SlotSet _moved;
 
-    public SetSlotRun(SlotMove move, SlotSituation situation, TimeProvider time, long started)
+    public SetSlotRun(SlotMove move, SlotMoveState state, TimeProvider time, long started)
     {
         _move = move;
-        _situation = situation;
+        _state = state;
         _time = time;
         _started = started;
-        _obstacles = new SlotMoveObstacles(situation.Obstacles);
+        _obstacles = new SlotMoveObstacles(state.Obstacles);
         _listing = new KeyListing(move, _obstacles);
-        _room = new TargetRoom(move, _obstacles);
-        _transfer = new KeyTransfer(move, _listing, _room, _obstacles, time);
-        _ownership = new SlotOwnership(move, situation.IsTargetValkey);
-        _moved = situation.Moved;
+        _headroom = new TargetHeadroom(move, _obstacles);
+        _transfer = new KeyTransfer(move, _listing, _headroom, _obstacles, time);
+        _ownership = new SlotOwnership(move, state.IsTargetValkey);
+        _moved = state.Moved;
     }
 
     public SlotMoveResult Result => new(_moved, _transfer.Keys, _obstacles.All) { Bytes = _transfer.Bytes };
 
-    bool IsTimeUp => _obstacles.IsStopped || _time.GetElapsedTime(_started) >= _move.Slice;
+    bool IsTimeUp => _obstacles.IsStopped || _time.GetElapsedTime(_started) >= _move.TimeBudget;
 
     /// <summary>Finishes the open slots. This runs first, because they cause redirections for clients.</summary>
     public async Task MoveOpenAsync(CancellationToken cancellationToken)
     {
-        var counts = await CountAsync(_situation.Open, cancellationToken);
+        var counts = await CountAsync(_state.Open, cancellationToken);
         foreach (var group in Groups(counts))
         {
             if (IsTimeUp)
@@ -61,23 +61,23 @@ sealed class SetSlotRun
 
     public async Task MoveClosedAsync(int pipeline, CancellationToken cancellationToken)
     {
-        for (var rest = _situation.Closed; !rest.IsEmpty && !IsTimeUp;)
+        for (var rest = _state.Closed; !rest.IsEmpty && !IsTimeUp;)
         {
             var chunk = rest.Take(pipeline);
             rest = rest.Except(chunk);
             var counts = await CountAsync(chunk, cancellationToken);
-            foreach (var group in FirstAlone(Groups(counts)))
+            foreach (var group in SplitOffFirstSlot(Groups(counts)))
             {
                 if (IsTimeUp)
                 {
                     return;
                 }
 
-                var keyed = SlotSet.Of([.. group.Where(slot => counts.Find(count => count.Slot == slot).Keys > 0)]);
-                var keys = counts.Where(count => keyed.Contains(count.Slot)).Sum(count => count.Keys);
-                var listed = await _listing.ReadAsync(keyed, keys, cancellationToken);
+                var nonEmpty = SlotSet.Of([.. group.Where(slot => counts.Find(count => count.Slot == slot).Keys > 0)]);
+                var keys = counts.Where(count => nonEmpty.Contains(count.Slot)).Sum(count => count.Keys);
+                var listed = await _listing.ReadAsync(nonEmpty, keys, cancellationToken);
                 var possible = group.Except(_obstacles.Blocked);
-                if (await _room.HoldsAsync(listed, cancellationToken))
+                if (await _headroom.FitsAsync(listed, cancellationToken))
                 {
                     await MoveGroupAsync(possible, listed, cancellationToken);
                 }
@@ -117,11 +117,11 @@ sealed class SetSlotRun
     }
 
     // A target without slots gets one slot first, so its replica can be elected and later keys survive a failure.
-    IEnumerable<SlotSet> FirstAlone(IEnumerable<SlotSet> groups)
+    IEnumerable<SlotSet> SplitOffFirstSlot(IEnumerable<SlotSet> groups)
     {
         foreach (var group in groups)
         {
-            if (_situation.IsTargetVoter || !_moved.IsEmpty || group.Count == 1)
+            if (_state.IsTargetVoter || !_moved.IsEmpty || group.Count == 1)
             {
                 yield return group;
                 continue;
@@ -136,7 +136,7 @@ sealed class SetSlotRun
     async Task<List<(int Slot, long Keys)>> CountAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         var commands = slots.Select(ClusterCommands.CountKeysInSlot).ToList();
-        var replies = await _move.Source.Session.ExecuteAsync(commands, AnswerWithin, cancellationToken);
+        var replies = await _move.Source.Session.ExecuteAsync(commands, ReplyTimeout, cancellationToken);
         return [.. slots.Select((slot, index) => (slot, commands[index].Read(replies[index])))];
     }
 
@@ -144,42 +144,42 @@ sealed class SetSlotRun
     async Task MoveGroupAsync(SlotSet group, IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         var open = await ImportAsync(group, cancellationToken);
-        var (opened, keyed) = await MigrateAsync(open, cancellationToken);
-        await _transfer.SendAsync(keyed, listed, () => _time.GetElapsedTime(_started) >= _move.Slice * Overtime, cancellationToken);
+        var (opened, nonEmpty) = await MigrateAsync(open, cancellationToken);
+        await _transfer.SendAsync(nonEmpty, listed, () => _time.GetElapsedTime(_started) >= _move.TimeBudget * MaxTimeBudgets, cancellationToken);
         await FinishAsync(opened.Except(_transfer.Unfinished), cancellationToken);
     }
 
     // Returns the slots for which the target accepts keys.
     async Task<SlotSet> ImportAsync(SlotSet group, CancellationToken cancellationToken)
     {
-        var slots = SlotSet.Of([.. group.Where(slot => !_situation.IsOwnedByTarget(slot))]);
-        var unknown = slots.Intersect(_situation.UnknownToTarget);
+        var slots = SlotSet.Of([.. group.Where(slot => !_state.IsOwnedByTarget(slot))]);
+        var unknown = slots.Intersect(_state.UnknownToTarget);
         if (!unknown.IsEmpty)
         {
-            await _move.Target.Session.ExecuteAsync([.. unknown.Select(slot => ClusterCommands.SetSlotNode(slot, _move.Source.Id))], AnswerWithin, cancellationToken);
+            await _move.Target.Session.ExecuteAsync([.. unknown.Select(slot => ClusterCommands.SetSlotNode(slot, _move.Source.Id))], ReplyTimeout, cancellationToken);
         }
 
-        var set = SlotSet.Of([.. slots.Where(slot => !_situation.IsImporting(slot))]);
-        var (accepted, without) = await SetAndCountAsync(_move.Target, slots, set, slot => ClusterCommands.SetSlotImporting(slot, _move.Source.Id), cancellationToken);
+        var set = SlotSet.Of([.. slots.Where(slot => !_state.IsImporting(slot))]);
+        var (accepted, emptySlots) = await SetAndCountAsync(_move.Target, slots, set, slot => ClusterCommands.SetSlotImporting(slot, _move.Source.Id), cancellationToken);
 
         // These slots were closed and are empty on the target, so all keys that arrive there come from the source or
         // through its redirections.
-        _move.Broken.Forget(SlotSet.Of([.. group.Where(slot => !_situation.IsMigrating(slot))]));
-        _move.Broken.Open(without.Intersect(_situation.Closed));
+        _move.Interrupted.Forget(SlotSet.Of([.. group.Where(slot => !_state.IsMigrating(slot))]));
+        _move.Interrupted.MarkOpened(emptySlots.Intersect(_state.Closed));
         return group.Except(slots).Union(accepted);
     }
 
     // From now on the source redirects clients to the target for missing keys, so no key can be created on it.
-    async Task<(SlotSet Opened, SlotSet Keyed)> MigrateAsync(SlotSet slots, CancellationToken cancellationToken)
+    async Task<(SlotSet Opened, SlotSet NonEmpty)> MigrateAsync(SlotSet slots, CancellationToken cancellationToken)
     {
-        var set = SlotSet.Of([.. slots.Where(slot => !_situation.IsMigrating(slot))]);
-        var (accepted, without) = await SetAndCountAsync(_move.Source, slots, set, slot => ClusterCommands.SetSlotMigrating(slot, _move.Target.Id), cancellationToken);
-        return (accepted, accepted.Except(without));
+        var set = SlotSet.Of([.. slots.Where(slot => !_state.IsMigrating(slot))]);
+        var (accepted, emptySlots) = await SetAndCountAsync(_move.Source, slots, set, slot => ClusterCommands.SetSlotMigrating(slot, _move.Target.Id), cancellationToken);
+        return (accepted, accepted.Except(emptySlots));
     }
 
     // Sends SETSLOT for toSet, and counts the keys of all slots. Rejected slots are in neither result.
     async Task<(SlotSet Accepted, SlotSet Empty)> SetAndCountAsync(
-        SlotMoveEnd end, SlotSet slots, SlotSet toSet, Func<int, RedisCommand> set, CancellationToken cancellationToken)
+        SlotMoveSide side, SlotSet slots, SlotSet toSet, Func<int, RedisCommand> set, CancellationToken cancellationToken)
     {
         var commands = new List<RedisCommand>();
         foreach (var slot in slots)
@@ -192,7 +192,7 @@ sealed class SetSlotRun
             commands.Add(ClusterCommands.CountKeysInSlot(slot));
         }
 
-        var replies = await end.Session.ExecuteAsync(commands, AnswerWithin, cancellationToken);
+        var replies = await side.Session.ExecuteAsync(commands, ReplyTimeout, cancellationToken);
         var refused = new SlotSetBuilder();
         var empty = new SlotSetBuilder();
         var text = "";
@@ -211,28 +211,28 @@ sealed class SetSlotRun
             }
         }
 
-        var no = Refuse(refused.Build(), end, text);
-        return (slots.Except(no), empty.Build().Except(no));
+        var rejected = BlockRefused(refused.Build(), side, text);
+        return (slots.Except(rejected), empty.Build().Except(rejected));
     }
 
     // The target takes ownership, which raises its epoch and is broadcast at once. Then the source confirms.
     async Task FinishAsync(SlotSet slots, CancellationToken cancellationToken)
     {
-        var toTake = SlotSet.Of([.. slots.Where(slot => !_situation.IsOwnedByTarget(slot))]);
-        if (!toTake.IsEmpty && await _ownership.FindChangeAsync(toTake, cancellationToken) is { } change)
+        var toTake = SlotSet.Of([.. slots.Where(slot => !_state.IsOwnedByTarget(slot))]);
+        if (!toTake.IsEmpty && await _ownership.RecheckAsync(toTake, cancellationToken) is { } change)
         {
             _obstacles.Stop(new SlotMoveObstacle(SlotMoveObstacleKind.NotReady, slots, change));
             return;
         }
 
-        var refused = await _ownership.TakeAsync(toTake, cancellationToken);
-        var taken = slots.Except(Refuse(refused.Slots, _move.Target, refused.Error));
-        _move.Broken.Forget(taken);
-        refused = await _ownership.GiveAsync(taken, cancellationToken);
-        _moved = _moved.Union(taken.Except(Refuse(refused.Slots, _move.Source, refused.Error)));
+        var refused = await _ownership.AssignOnTargetAsync(toTake, cancellationToken);
+        var taken = slots.Except(BlockRefused(refused.Slots, _move.Target, refused.Error));
+        _move.Interrupted.Forget(taken);
+        refused = await _ownership.AssignOnSourceAsync(taken, cancellationToken);
+        _moved = _moved.Union(taken.Except(BlockRefused(refused.Slots, _move.Source, refused.Error)));
     }
 
-    SlotSet Refuse(SlotSet slots, SlotMoveEnd end, string error)
+    SlotSet BlockRefused(SlotSet slots, SlotMoveSide side, string error)
     {
         if (error.Length > 0)
         {
@@ -243,7 +243,7 @@ sealed class SetSlotRun
                     slots,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{end.Session.Endpoint} refused to set the state of {Plural.Of(slots.Count, "slot")} from "
+                        $"{side.Session.Endpoint} refused to set the state of {Plural.Of(slots.Count, "slot")} from "
                         + $"{slots.NextSlot(0)} on: {error}")));
         }
 

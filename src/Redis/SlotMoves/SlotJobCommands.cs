@@ -13,23 +13,23 @@ public static class SlotJobCommands
     public static RedisCommand<IReadOnlyList<SlotMoveJob>> RedisTasks { get; } = new(reply => ReadAll(reply, ReadRedisTask), "CLUSTER", "MIGRATION", "STATUS", "ALL");
 
     /// <summary>Cancels all jobs of the source, or replies <c>No migrations ongoing</c> (Valkey 9.0).</summary>
-    public static RedisCommand<string> CancelValkeyJobs { get; } = new(Replies.Done, "CLUSTER", "CANCELSLOTMIGRATIONS");
+    public static RedisCommand<string> CancelValkeyJobs { get; } = new(Replies.Status, "CLUSTER", "CANCELSLOTMIGRATIONS");
 
     /// <summary>Send it to the target, which retries if only the source cancels. Returns a count (Redis 8.4).</summary>
     public static RedisCommand<long> CancelRedisTask(string id) => new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ID", id);
 
     /// <summary>Starts one job on the source for one or more slots, or fails for all (Valkey 9.0).</summary>
     public static RedisCommand<string> StartValkeyJob(SlotSet slots, NodeId target) =>
-        new(Replies.Done, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. Ends(slots), "NODE", target]);
+        new(Replies.Status, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. RangeBounds(slots), "NODE", target]);
 
     /// <summary>Starts a task on the target for one or more slots of one owner. Returns its ID (Redis 8.4).</summary>
     public static RedisCommand<string> StartRedisTask(SlotSet slots) =>
-        new(Replies.Text, ["CLUSTER", "MIGRATION", "IMPORT", .. Ends(slots)]);
+        new(Replies.Text, ["CLUSTER", "MIGRATION", "IMPORT", .. RangeBounds(slots)]);
 
-    static IEnumerable<RedisArgument> Ends(SlotSet slots)
+    static IEnumerable<RedisArgument> RangeBounds(SlotSet slots)
     {
         ArgumentOutOfRangeException.ThrowIfZero(slots.Count, nameof(slots));
-        return ClusterCommands.Ends(slots);
+        return ClusterCommands.RangeBounds(slots);
     }
 
     static SlotMoveMethod ReadMethod(RespValue reply) => reply.Items switch

@@ -3,14 +3,14 @@ namespace Slotwise.Redis.SlotMoves;
 public sealed record SlotMove
 {
     /// <summary>The key size in bytes that may block both servers for one second.</summary>
-    public const long StallingKey = 25 << 20;
+    public const long BytesPerStallSecond = 25 << 20;
 
     /// <summary>The longest that one key may block a server.</summary>
-    public static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan StallLimit = TimeSpan.FromSeconds(30);
 
-    public required SlotMoveEnd Source { get; init; }
+    public required SlotMoveSide Source { get; init; }
 
-    public required SlotMoveEnd Target { get; init; }
+    public required SlotMoveSide Target { get; init; }
 
     /// <summary>The slots to migrate. Those that have already moved are skipped.</summary>
     public required SlotSet Slots { get; init; }
@@ -19,7 +19,7 @@ public sealed record SlotMove
     public RedisCredentials? Credentials { get; init; }
 
     /// <summary>The time budget of a call, after which no new work starts.</summary>
-    public TimeSpan Slice { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan TimeBudget { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long one key may block. To exceed a quarter of cluster-node-timeout, raise that first.</summary>
     public required TimeSpan MaxStall { get; init; }
@@ -34,11 +34,11 @@ public sealed record SlotMove
     public bool AllowEviction { get; init; }
 
     /// <summary>The interrupted transfers of earlier calls for the source's shard.</summary>
-    public BrokenTransfers Broken { get; init; } = new();
+    public InterruptedTransfers Interrupted { get; init; } = new();
 }
 
 /// <summary>The source or target of a migration. Its node ID has been verified on the session.</summary>
-public sealed record SlotMoveEnd(IRedisSession Session, NodeId Id);
+public sealed record SlotMoveSide(IRedisSession Session, NodeId Id);
 
 /// <summary>Migrates slots between masters. It reads the progress of earlier calls from the servers.</summary>
 public interface ISlotMover

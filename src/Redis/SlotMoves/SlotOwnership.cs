@@ -4,10 +4,10 @@ namespace Slotwise.Redis.SlotMoves;
 sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 {
     // The polls until the source learns of the new owner. It takes one or two, or a hundred on an overloaded machine.
-    const int MaxQuestions = 300;
+    const int MaxPolls = 300;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
-    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
     static readonly RedisCommand Multi = new("MULTI");
     static readonly RedisCommand Exec = new("EXEC");
@@ -18,9 +18,9 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// clients write to its successor. If the operator was suspended for minutes, they may belong to another server,
     /// whose keys would be deleted.
     /// </summary>
-    public async Task<string?> FindChangeAsync(SlotSet slots, CancellationToken cancellationToken)
+    public async Task<string?> RecheckAsync(SlotSet slots, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(AskAsync(move.Source, [ClusterCommands.Nodes], cancellationToken), AskAsync(move.Target, [ClusterCommands.Nodes], cancellationToken));
+        var answers = await Task.WhenAll(SendAsync(move.Source, [ClusterCommands.Nodes], cancellationToken), SendAsync(move.Target, [ClusterCommands.Nodes], cancellationToken));
         var source = ClusterCommands.Nodes.Read(answers[0][0]).Myself;
         var target = ClusterCommands.Nodes.Read(answers[1][0]).Myself;
         var sourceOwnsAll = source is { IsMaster: true } && slots.IsSubsetOf(source.Slots);
@@ -42,15 +42,15 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// the others are added without a broadcast, and the last announces all. One transaction keeps outdated claims from
     /// spreading. Valkey gets single SETSLOTs, as its replicas confirm each one, which is worth the cost.
     /// </summary>
-    public async Task<(SlotSet Slots, string Error)> TakeAsync(SlotSet slots, CancellationToken cancellationToken) =>
-        slots.Count > 2 && !isTargetValkey && await TakeTogetherAsync(slots, cancellationToken)
+    public async Task<(SlotSet Slots, string Error)> AssignOnTargetAsync(SlotSet slots, CancellationToken cancellationToken) =>
+        slots.Count > 2 && !isTargetValkey && await AssignInTransactionAsync(slots, cancellationToken)
             ? (SlotSet.Empty, "")
             : await AssignAsync(move.Target, slots, cancellationToken);
 
-    async Task<bool> TakeTogetherAsync(SlotSet slots, CancellationToken cancellationToken)
+    async Task<bool> AssignInTransactionAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         // Check the role: unlike SETSLOT, DELSLOTSRANGE and ADDSLOTSRANGE also succeed on a replica.
-        var replies = await AskAsync(move.Target, [Role, Multi], cancellationToken);
+        var replies = await SendAsync(move.Target, [Role, Multi], cancellationToken);
         if (replies[1].IsError)
         {
             return false;
@@ -58,22 +58,22 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 
         if (!Role.Read(replies[0]).IsMaster)
         {
-            await AskAsync(move.Target, [Exec], cancellationToken);
+            await SendAsync(move.Target, [Exec], cancellationToken);
             return false;
         }
 
         var first = slots.NextSlot(0);
         var last = slots.NextSlot(first + 1);
-        var silent = slots.Except(SlotSet.Of(first, last));
-        replies = await AskAsync(
+        var unannounced = slots.Except(SlotSet.Of(first, last));
+        replies = await SendAsync(
             move.Target,
             [
                 ClusterCommands.SetSlotNode(first, move.Target.Id),
-                ClusterCommands.DelSlotsRange(silent),
-                ClusterCommands.AddSlotsRange(silent),
+                ClusterCommands.DelSlotsRange(unannounced),
+                ClusterCommands.AddSlotsRange(unannounced),
 
                 // These are no-ops. The archiver detects a migration by one closing command per slot (SlotAccount).
-                .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), silent.Count - 1),
+                .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), unannounced.Count - 1),
                 ClusterCommands.SetSlotNode(last, move.Target.Id),
                 Exec,
             ],
@@ -90,27 +90,27 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// (owner_not_claiming_slot in cluster.c), and when it owns them again it loses them to any older claim. With slots
     /// moving back and forth under load, one run in eight lost a slot in this way.
     /// </summary>
-    public async Task<(SlotSet Slots, string Error)> GiveAsync(SlotSet slots, CancellationToken cancellationToken)
+    public async Task<(SlotSet Slots, string Error)> AssignOnSourceAsync(SlotSet slots, CancellationToken cancellationToken)
     {
-        var unheard = slots;
-        for (var question = 0; question < MaxQuestions && !unheard.IsEmpty; question++)
+        var unconfirmed = slots;
+        for (var poll = 0; poll < MaxPolls && !unconfirmed.IsEmpty; poll++)
         {
-            var replies = await AskAsync(move.Source, [ClusterCommands.Nodes], cancellationToken);
-            unheard = slots.Except(ClusterCommands.Nodes.Read(replies[0]).Find(move.Target.Id)?.Slots ?? SlotSet.Empty);
+            var replies = await SendAsync(move.Source, [ClusterCommands.Nodes], cancellationToken);
+            unconfirmed = slots.Except(ClusterCommands.Nodes.Read(replies[0]).Find(move.Target.Id)?.Slots ?? SlotSet.Empty);
         }
 
-        var refused = await AssignAsync(move.Source, slots.Except(unheard), cancellationToken);
-        return (refused.Slots.Union(unheard), refused.Error);
+        var refused = await AssignAsync(move.Source, slots.Except(unconfirmed), cancellationToken);
+        return (refused.Slots.Union(unconfirmed), refused.Error);
     }
 
-    async Task<(SlotSet Slots, string Error)> AssignAsync(SlotMoveEnd end, SlotSet slots, CancellationToken cancellationToken)
+    async Task<(SlotSet Slots, string Error)> AssignAsync(SlotMoveSide side, SlotSet slots, CancellationToken cancellationToken)
     {
-        var replies = await AskAsync(end, [.. slots.Select(slot => ClusterCommands.SetSlotNode(slot, move.Target.Id))], cancellationToken);
+        var replies = await SendAsync(side, [.. slots.Select(slot => ClusterCommands.SetSlotNode(slot, move.Target.Id))], cancellationToken);
         var refused = new SlotSetBuilder();
         var error = "";
         foreach (var (slot, reply) in slots.Zip(replies))
         {
-            if (reply.IsError && !IsDoneAnyway(reply.ErrorText))
+            if (reply.IsError && !IsAlreadyReplica(reply.ErrorText))
             {
                 refused.Add(slot);
                 error = reply.ErrorText;
@@ -121,10 +121,10 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     }
 
     // The source may have lost its last slot through gossip, and already be a replica (redis #9223).
-    static bool IsDoneAnyway(string error) =>
+    static bool IsAlreadyReplica(string error) =>
         error.Contains("Please use SETSLOT only with masters", StringComparison.Ordinal)
         || error.Contains("Please use SETSLOT only with primaries", StringComparison.Ordinal);
 
-    static Task<IReadOnlyList<RespValue>> AskAsync(SlotMoveEnd end, IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken) =>
-        end.Session.ExecuteAsync(commands, AnswerWithin, cancellationToken);
+    static Task<IReadOnlyList<RespValue>> SendAsync(SlotMoveSide side, IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken) =>
+        side.Session.ExecuteAsync(commands, ReplyTimeout, cancellationToken);
 }

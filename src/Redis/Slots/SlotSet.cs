@@ -59,7 +59,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         Span<ulong> bits = stackalloc ulong[WordCount];
         foreach (var slot in slots)
         {
-            ThrowIfNoSlot(slot);
+            ThrowIfInvalidSlot(slot);
             bits[slot >> 6] |= 1UL << slot;
         }
 
@@ -256,8 +256,8 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
 
     internal static void SetRange(Span<ulong> bits, int first, int last)
     {
-        ThrowIfNoSlot(first);
-        ThrowIfNoSlot(last);
+        ThrowIfInvalidSlot(first);
+        ThrowIfInvalidSlot(last);
         ArgumentOutOfRangeException.ThrowIfLessThan(last, first);
         var firstWord = first >> 6;
         var lastWord = last >> 6;
@@ -280,7 +280,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return first < 0 ? Empty : new SlotSet(offset + first, bits[first..(bits.LastIndexOfAnyExcept(0UL) + 1)].ToArray());
     }
 
-    static void ThrowIfNoSlot(int slot)
+    static void ThrowIfInvalidSlot(int slot)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(slot);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(slot, SlotCount);

@@ -39,8 +39,8 @@ static class ClusterNodesParser
         var address = Cut(ref line, ' ');
         var flags = Cut(ref line, ' ');
         var master = Cut(ref line, ' ');
-        var pinged = Cut(ref line, ' ');
-        var heard = Cut(ref line, ' ');
+        var pingTime = Cut(ref line, ' ');
+        var pongTime = Cut(ref line, ' ');
         var epoch = Cut(ref line, ' ');
         var link = Cut(ref line, ' ');
         if (link.IsEmpty)
@@ -61,14 +61,14 @@ static class ClusterNodesParser
             Hostname = hostname,
             Flags = ParseFlags(flags),
             MasterId = NodeId.TryParse(master, out var known) ? known : null,
-            PingSentMs = ParseNumber(pinged),
+            PingSentMs = ParseNumber(pingTime),
             ConfigEpoch = ParseNumber(epoch),
             IsLinkUp = link.SequenceEqual("connected"u8),
             Slots = slots.Build(),
             Migrating = migrating ?? (IReadOnlyList<OpenSlot>)[],
             Importing = importing ?? (IReadOnlyList<OpenSlot>)[],
         };
-        return (node, ParseNumber(heard));
+        return (node, ParseNumber(pongTime));
     }
 
     // Removes and returns the text before the separator, or all of it if there is none.

@@ -3,7 +3,7 @@ namespace Slotwise.Redis;
 /// <summary>One server's view of the cluster, in the order of CLUSTER NODES.</summary>
 public sealed class ClusterNodesTable
 {
-    readonly Dictionary<NodeId, int> _places;
+    readonly Dictionary<NodeId, int> _indexes;
     readonly IReadOnlyList<long>? _pongs;
 
     /// <summary>The line of <see cref="Common"/> that <see cref="Myself"/> replaces.</summary>
@@ -17,10 +17,10 @@ public sealed class ClusterNodesTable
         Nodes = nodes;
         Myself = nodes.FirstOrDefault(node => node.IsMyself);
         _pongs = pongs;
-        _places = new Dictionary<NodeId, int>(nodes.Count);
-        for (var place = 0; place < nodes.Count; place++)
+        _indexes = new Dictionary<NodeId, int>(nodes.Count);
+        for (var index = 0; index < nodes.Count; index++)
         {
-            _places.TryAdd(nodes[place].Id, place);
+            _indexes.TryAdd(nodes[index].Id, index);
         }
     }
 
@@ -29,7 +29,7 @@ public sealed class ClusterNodesTable
         Common = common;
         Myself = own with { Flags = own.Flags | ClusterNodeFlags.Myself };
         _pongs = common._pongs;
-        _places = common._places;
+        _indexes = common._indexes;
         _replaced = own;
     }
 
@@ -45,10 +45,10 @@ public sealed class ClusterNodesTable
     public SlotSet CoveredSlots => field ??= SlotSet.UnionOf(Common.Nodes.Select(node => node.Slots));
 
     public ClusterNode? Find(NodeId id) =>
-        _places.TryGetValue(id, out var place) ? MarkMyself(Common.Nodes[place]) : null;
+        _indexes.TryGetValue(id, out var index) ? MarkMyself(Common.Nodes[index]) : null;
 
     /// <summary>When the queried server last got a pong from a peer, in its Unix milliseconds; 0 if never.</summary>
-    public long PongReceivedMs(ClusterNode node) => _pongs?[_places[node.Id]] ?? 0;
+    public long PongReceivedMs(ClusterNode node) => _pongs?[_indexes[node.Id]] ?? 0;
 
     /// <summary>For a table without <see cref="Myself"/>, returns it as the given server would report it.</summary>
     public ClusterNodesTable AsSeenBy(ClusterNode own) => new(this, own);

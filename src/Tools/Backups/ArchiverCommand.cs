@@ -11,7 +11,7 @@ namespace Slotwise.Tools.Backups;
 /// <summary>The entry point of the archiver's pod.</summary>
 sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
 {
-    static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.5);
 
     readonly string _identity = JobCommand.ReadSecret(JobSecret.IdentityKey);
     ArchiveOrders _orders = ReadOrders();
@@ -39,23 +39,23 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     static async Task AwaitProgressAsync(Archiver archiver, Task running)
     {
         // The first value of ArchivedUntil may come from another archiver.
-        await AwaitAsync(() => archiver.Report.History.ArchivedUntil is not null, running);
+        await WaitUntilAsync(() => archiver.Report.History.ArchivedUntil is not null, running);
         var first = archiver.Report.History.ArchivedUntil;
-        await AwaitAsync(() => archiver.Report.History.ArchivedUntil > first, running);
+        await WaitUntilAsync(() => archiver.Report.History.ArchivedUntil > first, running);
     }
 
-    static async Task AwaitAsync(Func<bool> isSo, Task running)
+    static async Task WaitUntilAsync(Func<bool> condition, Task running)
     {
-        while (!running.IsCompleted && !isSo())
+        while (!running.IsCompleted && !condition())
         {
-            await Task.WhenAny(running, Task.Delay(LooksEvery));
+            await Task.WhenAny(running, Task.Delay(PollInterval));
         }
     }
 
     async Task RunAsync(CancellationToken deleted)
     {
         using var stop = new CancellationTokenSource();
-        await using var lingering = deleted.Register(() => stop.CancelAfter(ArchiverObjects.Lingers));
+        await using var lingering = deleted.Register(() => stop.CancelAfter(ArchiverObjects.ShutdownDelay));
         using var store = StoreSecrets.OpenStore(task.Store);
         while (!stop.IsCancellationRequested)
         {
@@ -73,11 +73,11 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         var running = archiver.RunAsync(end.Token);
         await AwaitProgressAsync(archiver, running);
         await using var ready = running.IsCompleted ? null : Open(ClusterPorts.ArchiverReady, archiver);
-        await AwaitAsync(() => (StoreSecrets.ReadKey() ?? key) != key, running);
+        await WaitUntilAsync(() => (StoreSecrets.ReadKey() ?? key) != key, running);
 
         // An archiver that stops before its uploads have caught up discards its spool.
         await AwaitProgressAsync(archiver, running);
-        await AwaitAsync(() => ArchiveStatus.KeepsUp(new(archiver.Report)), running);
+        await WaitUntilAsync(() => ArchiveStatus.KeepsUp(new(archiver.Report)), running);
         await end.CancelAsync();
         await running;
     }
@@ -86,7 +86,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     {
         var servers = JobCommand.ServersOf(new(task.Namespace, task.Cluster), Credentials.ArchiverUser);
         var owner = BackupOwner.Of(task.Cluster, _identity, task.ClusterCreatedAt);
-        return new Archiver(token => IfStillOurs(servers(token), stop), store, task.Namespace, owner)
+        return new Archiver(token => CheckStillOurs(servers(token), stop), store, task.Namespace, owner)
         {
             Key = JobCommand.FindKey(task.Store),
             Orders = () => RefreshOrders(stop),
@@ -94,14 +94,14 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         };
     }
 
-    ReportPort Open(int port, Archiver archiver) =>
+    ArchiveReportListener Open(int port, Archiver archiver) =>
         new(TcpListener.Create(port), uid => uid == clusterUid ? archiver.Report : null);
 
     ArchiveOrders RefreshOrders(CancellationTokenSource stop)
     {
         try
         {
-            _orders = IfStillOurs(ReadOrders(), stop);
+            _orders = CheckStillOurs(ReadOrders(), stop);
         }
         catch (Exception error) when (error is TransferException or IOException)
         {
@@ -115,7 +115,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     /// Returns the value if the mounted Secret is still this cluster's, and otherwise stops the archiver. A pod can
     /// outlive its cluster and get the Secret of a new one with the same name.
     /// </summary>
-    T IfStillOurs<T>(T read, CancellationTokenSource stop)
+    T CheckStillOurs<T>(T read, CancellationTokenSource stop)
     {
         if (JobCommand.ReadSecret(ArchiverObjects.UidKey) == clusterUid
             && JobCommand.ReadSecret(JobSecret.IdentityKey) == _identity)

@@ -14,7 +14,7 @@ sealed class BackupCommand
     readonly LiveOptions _where = new();
 
     readonly Argument<string> _store =
-        new("STORE") { Description = $"{TransferOptions.Places}; or the name of a RedisCluster or RedisBackup" };
+        new("STORE") { Description = $"{TransferOptions.StoreHelp}; or the name of a RedisCluster or RedisBackup" };
 
     readonly Argument<string?> _id = new("ID")
     {
@@ -29,7 +29,7 @@ sealed class BackupCommand
         new BackupCommand().Verify(),
         new BackupCommand().Export(),
         new BackupCommand().Delete(),
-        StorePod.BuildCommand(),
+        StoreRelayPod.BuildCommand(),
         VerifyPod.BuildCommand(),
     };
 
@@ -55,12 +55,12 @@ sealed class BackupCommand
             HistoryListing[] ReadHistories() => HistoryListing.Read(source, Warn, token);
 
             string ShowHistories(HistoryListing[] all) => all is []
-                ? $"There is no history in {source.Store.Place} that can be read."
+                ? $"There is no history in {source.Store.Location} that can be read."
                 : string.Join("\n\n", all.Select(one => one.Describe()));
 
             string ShowAll(Manifest[] backups) => (backups, ReadHistories()) switch
             {
-                ([], []) when isBroken => $"There are no backups in {source.Store.Place} that can be read.",
+                ([], []) when isBroken => $"There are no backups in {source.Store.Location} that can be read.",
                 ([], []) => BackupListing.DescribeNone(source, place => _options.Open(result, place), token),
                 (_, []) => BackupListing.Table(backups),
                 ([], var histories) => ShowHistories(histories),
@@ -144,7 +144,7 @@ sealed class BackupCommand
         string.Join('\n', done.Files.Select(Describe).Prepend($"exported {done.Id}"));
 
     static string Describe(ExportedFile file) => file.Keys is { } keys
-        ? $"{file.Path}: {Plural.Grouped(keys, "key")} ({ByteText.Of(file.Bytes)})"
+        ? $"{file.Path}: {Plural.WithSeparators(keys, "key")} ({ByteText.Of(file.Bytes)})"
         : $"{file.Path}: as {file.Server} wrote it ({ByteText.Of(file.Bytes)}), since Slotwise cannot parse it";
 
     static string Describe(DeleteResult done) =>

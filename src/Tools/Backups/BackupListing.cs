@@ -8,7 +8,7 @@ namespace Slotwise.Tools.Backups;
 static class BackupListing
 {
     /// <summary>The maximum number of files scanned to suggest the folder that the user meant.</summary>
-    const int MostSearched = 3000;
+    const int MaxSearched = 3000;
 
     public static Manifest[] Read(BackupSource source, Action<TransferException> onBroken, CancellationToken token)
     {
@@ -30,7 +30,7 @@ static class BackupListing
 
     public static string DescribeNone(BackupSource source, Func<string, IStore> open, CancellationToken token)
     {
-        var place = source.Store.Place;
+        var place = source.Store.Location;
         if (source.Named is { } named)
         {
             return $"{place} has no backup {named.Id ?? $"of {named.Owner ?? "any cluster"}"}.";
@@ -51,7 +51,7 @@ static class BackupListing
 
     static IEnumerable<string> Search(string directory) => Directory
         .EnumerateFiles(directory, "*", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 3 })
-        .Take(MostSearched);
+        .Take(MaxSearched);
 
     /// <summary>Lists files of the entire bucket. Returns none if a policy allows only one prefix.</summary>
     static List<string> SearchBucket(string bucket, Func<string, IStore> open, CancellationToken token)
@@ -60,7 +60,7 @@ static class BackupListing
         TransferException.Catch(() =>
         {
             using var store = open(bucket);
-            files.AddRange(store.List("", token).Take(MostSearched).Select(file => $"{bucket}/{file.Name}"));
+            files.AddRange(store.List("", token).Take(MaxSearched).Select(file => $"{bucket}/{file.Name}"));
         });
         return files;
     }

@@ -13,7 +13,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 {
     (LiveApi Api, string Namespace)? _kubernetes;
     KubernetesApi? _writer;
-    StorePod? _pod;
+    StoreRelayPod? _pod;
     IStore? _store;
 
     public IStore Store => _store!;
@@ -43,7 +43,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
             return;
         }
 
-        _pod = new StorePod(Writer, Named);
+        _pod = new StoreRelayPod(Writer, Named);
         _store = await _pod.OpenAsync(token);
     }
 
@@ -63,7 +63,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
         LatestRequest request =
             new() { Cluster = Named?.Owner, Namespace = Named?.OwnerNamespace, AcceptsEmpty = true };
         var latest = new RestoreFinder(Store, token).FindLatest(request);
-        foreach (var warning in latest.PassedOver.Describe(request.SecondsRemedy))
+        foreach (var warning in latest.Skipped.Describe(request.SecondsRemedy))
         {
             Console.Error.WriteLine($"Warning: {warning}.");
         }

@@ -19,29 +19,29 @@ sealed record BackupUses(
     public IReadOnlyList<RedisRestore> Restores { get; init; } = [];
 
     /// <summary>An unfinished RedisRestore that may read the backup or need it as its undo backup.</summary>
-    public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsOpen).FirstOrDefault(MayNeed);
+    public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsUnfinished).FirstOrDefault(MayNeed);
 
     /// <summary>A restoring cluster whose undo backup this may be, even if its RedisRestore was deleted.</summary>
-    public RedisCluster? Unfinished =>
+    public RedisCluster? RestoringCluster =>
         Clusters.FirstOrDefault(cluster => Id.IsPinned && MayHaveWritten(cluster) && IsRestoring(cluster));
 
     /// <summary>The RedisBackups that refer to exactly these files.</summary>
-    public IEnumerable<RedisBackup> Claimants => Backups.Where(one => IsHere(StoreOf(one), one));
+    public IEnumerable<RedisBackup> Referrers => Backups.Where(one => IsThisStore(StoreOf(one), one));
 
     /// <summary>The RedisBackups that may refer to these files or to a copy: a store can have many addresses.</summary>
     public IEnumerable<RedisBackup> PossibleReferrers =>
         from one in Backups
         let store = StoreOf(one)
-        where IsDirectory ? store?.Volume is not null : MayBeHere(store, one) && !IsHere(store, one)
+        where IsDirectory ? store?.Volume is not null : MayBeThisStore(store, one) && !IsThisStore(store, one)
         select one;
 
     /// <summary>Finds the cluster in a namespace whose retention policy may cover the backup.</summary>
     public RedisCluster? FindOwner(string ns) => Clusters.FirstOrDefault(one =>
-        NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeHere(one.Spec.Backup?.Store, one));
+        NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeThisStore(one.Spec.Backup?.Store, one));
 
     /// <summary>Whether lastBackupTime may keep referring to the backup, as it has no RedisBackup to correct.</summary>
     public bool MayBeLastGood(string ns) =>
-        !Id.IsPinned && !Claimants.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
+        !Id.IsPinned && !Referrers.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
             one => JobReport.Of(one)?.Backup is { } made && made.Id != $"{Id}" && made.TakenAt > Id.StartedAt);
 
     /// <summary>Finds a cluster whose unfinished <c>restoreFrom</c> may read the backup.</summary>
@@ -50,12 +50,12 @@ sealed record BackupUses(
         && (countsStalled || !IsStalled(cluster))
         && MayRead(cluster, source));
 
-    public SpareOrders OrdersOf(string ns, DateTimeOffset? lostAt)
+    public ProtectionOrders OrdersOf(string ns, DateTimeOffset? lostAt)
     {
-        var spare = BackupJob.SpareOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
+        var spare = BackupJob.ExemptionsOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
 
         // A pinned RedisBackup is reported as a separate objection, with a different remedy.
-        string[] named = [.. Claimants.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
+        string[] named = [.. Referrers.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
         return new()
         {
             Pinned = [.. spare.Pinned.Except(named)],
@@ -68,18 +68,18 @@ sealed record BackupUses(
     /// <summary>Returns updates for the RedisBackups whose reports refer to the files or list them as held.</summary>
     public IEnumerable<RecordBackupResult> ListCorrections(string ns)
     {
-        var claimants = Claimants.ToList();
-        var hasOwner = FindOwner(ns) is { } owner && (claimants is not [] || IsHere(owner.Spec.Backup!.Store, owner));
+        var referrers = Referrers.ToList();
+        var hasOwner = FindOwner(ns) is { } owner && (referrers is not [] || IsThisStore(owner.Spec.Backup!.Store, owner));
         foreach (var backup in Backups)
         {
             var report = JobReport.Of(backup);
             var kept = report?.Kept;
             var saysHeld = hasOwner && kept?.Held?.Any(held => held.Id == $"{Id}") == true;
             kept = saysHeld ? kept! with { Held = [.. kept.Held!.Where(held => held.Id != $"{Id}")] } : kept;
-            var claims = claimants.Contains(backup);
-            if (claims || saysHeld)
+            var refers = referrers.Contains(backup);
+            if (refers || saysHeld)
             {
-                report = !claims ? report! : new(JobReport.Expired, $"slotwise backup delete has deleted {Id}")
+                report = !refers ? report! : new(JobReport.Expired, $"slotwise backup delete has deleted {Id}")
                 {
                     DeletedBackupTime = report!.Backup!.TakenAt,
                 };
@@ -95,7 +95,7 @@ sealed record BackupUses(
         cluster.Status?.Conditions.Any(one => one is { Type: Conditions.Stalled, Status: "True" }) == true;
 
     bool MayHaveWritten(RedisCluster cluster) =>
-        cluster.Metadata.Name == Id.Owner.Name && MayBeHere(cluster.Spec.Backup?.Store, cluster);
+        cluster.Metadata.Name == Id.Owner.Name && MayBeThisStore(cluster.Spec.Backup?.Store, cluster);
 
     bool MayNeed(RedisRestore restore)
     {
@@ -115,10 +115,10 @@ sealed record BackupUses(
     BackupStore? StoreOf(RedisBackup backup) =>
         JobReport.Of(backup)?.Backup is { } made && made.Id == $"{Id}" ? made.Store : null;
 
-    bool IsHere(BackupStore? store, IKubernetesObject user) =>
-        MayBeHere(store, user) && JobStores.ServerOf(store!, user.Metadata.NamespaceProperty!) == Server;
+    bool IsThisStore(BackupStore? store, IKubernetesObject user) =>
+        MayBeThisStore(store, user) && JobStores.ServerOf(store!, user.Metadata.NamespaceProperty!) == Server;
 
-    bool MayBeHere(BackupStore? store, IKubernetesObject user) =>
+    bool MayBeThisStore(BackupStore? store, IKubernetesObject user) =>
         store is not null && JobStores.PlaceOf(store, user.Metadata.NamespaceProperty!) == Place;
 
     /// <summary>Whether the restore may read the backup. Any backup may have been the latest when it began.</summary>
@@ -127,7 +127,7 @@ sealed record BackupUses(
         var ns = cluster.Metadata.NamespaceProperty!;
         if (source.Store is not { } store)
         {
-            return Claimants.Concat(PossibleReferrers)
+            return Referrers.Concat(PossibleReferrers)
                 .Any(one => one.Metadata.NamespaceProperty == ns && one.Metadata.Name == source.Backup);
         }
 

@@ -13,7 +13,7 @@ sealed class CreateBackupCommand
 
     readonly Option<string?> _to = new("--to")
     {
-        Description = $"{TransferOptions.Places} [default: the cluster's store, by a RedisBackup]",
+        Description = $"{TransferOptions.StoreHelp} [default: the cluster's store, by a RedisBackup]",
         HelpName = "STORE",
     };
 
@@ -31,7 +31,7 @@ sealed class CreateBackupCommand
         _options.AddTo(command).SetAction((result, token) =>
         {
             CheckEncryption(result);
-            return result.GetValue(_to) is { } place ? CopyAsync(result, place, token) : OrderAsync(result, token);
+            return result.GetValue(_to) is { } place ? CopyAsync(result, place, token) : RequestBackupAsync(result, token);
         });
         return command;
     }
@@ -55,10 +55,10 @@ sealed class CreateBackupCommand
         }
     }
 
-    async Task OrderAsync(ParseResult result, CancellationToken token)
+    async Task RequestBackupAsync(ParseResult result, CancellationToken token)
     {
         await using var source = new BackupSource(result, _options, _cluster.Where);
-        var report = await OrderedBackup.MakeAsync(source, _cluster.NameIn(result), token);
+        var report = await RedisBackupRun.RunAsync(source, _cluster.NameIn(result), token);
         var made = report.Backup!;
         var ordered = new OrderedResult(
             report.Resource!, made.Id, made.TakenAt, made.Consistent, made.Keys, made.Bytes, made.Verified);
@@ -78,20 +78,20 @@ sealed class CreateBackupCommand
     async Task CopyAsync(ParseResult result, string place, CancellationToken token)
     {
         using var store = Open(result, place);
-        await using var pictures = await _cluster.OpenAsync(result, token);
-        var resource = (await pictures.ReadAsync(token)).Resource;
+        await using var reader = await _cluster.OpenAsync(result, token);
+        var resource = (await reader.ReadAsync(token)).Resource;
         var name = NamespacedName.Of(resource);
         var createdAt = resource.Metadata.CreationTimestamp!.Value;
         var owner = BackupOwner.Of(name.Name, JobSecret.IdentityOf(resource, live: null), createdAt);
-        var backup = new Backup(TransferOptions.ServersOf(pictures), store, name.Namespace, owner)
+        var backup = new Backup(TransferOptions.ServersOf(reader), store, name.Namespace, owner)
         {
             Key = _options.FindKey(result),
             IsPinned = true,
-            IsOfStandby = resource.Status?.Conditions.Any(one =>
+            IsStandby = resource.Status?.Conditions.Any(one =>
                 one is { Type: Conditions.Promotable } or { Type: Conditions.ReadOnly, Reason: "Standby" }) == true,
         };
         var made = await TransferView.ShowAsync(
-            backup.Progress, () => backup.RunAsync(token), () => Task.FromResult(backup.DescribeRemains()));
+            backup.Progress, () => backup.RunAsync(token), () => Task.FromResult(backup.DescribeLeftovers()));
         backup.Warnings.ForEach(result.InvocationConfiguration.Error.WriteLine);
         _options.Print(result, made, ManifestJson.Default.Manifest, TransferOptions.Describe);
     }

@@ -13,9 +13,9 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
     readonly BackupRemoval _removal = new(source.Store, id, token);
 
     /// <summary>The namespaces whose resources were listed; null for all.</summary>
-    List<string>? _seen;
+    List<string>? _listedNamespaces;
 
-    bool IsDirectory => source.Named is null && !BackupSource.IsUrl(source.Store.Place);
+    bool IsDirectory => source.Named is null && !BackupSource.IsUrl(source.Store.Location);
 
     /// <summary>Whether the CLI made the backup in a local directory, so no RedisBackup or pod can use it.</summary>
     bool IsLocal => id.IsPinned && IsDirectory;
@@ -23,12 +23,12 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
     public async Task<DeleteResult> RunAsync()
     {
         var files = _removal.ListFiles();
-        var home = ReadNamespace();
-        var uses = await ReadUsesAsync(home);
-        if (files is [] && (source.Named is null || !uses.Claimants.Any()))
+        var backupNamespace = ReadNamespace();
+        var uses = await ReadUsesAsync(backupNamespace);
+        if (files is [] && (source.Named is null || !uses.Referrers.Any()))
         {
-            var advice = uses.PossibleReferrers.Select(AdviseName).FirstOrDefault() ?? "see slotwise backup list";
-            throw new UserErrorException($"{source.Store.Place} has no backup {id}: {advice}");
+            var advice = uses.PossibleReferrers.Select(AdviseDeleteByName).FirstOrDefault() ?? "see slotwise backup list";
+            throw new UserErrorException($"{source.Store.Location} has no backup {id}: {advice}");
         }
 
         if (uses.FindRestoring(countsStalled: !isForced) is { } reader)
@@ -44,8 +44,8 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
                 $"RedisRestore {NamespacedName.Of(restore)} may need {id}: wait for it to finish, or delete it");
         }
 
-        var ns = home ?? uses.Claimants.FirstOrDefault()?.Metadata.NamespaceProperty ?? source.Named?.Namespace ?? "";
-        List<string> objections = [.. ListObjections(uses, ns), .. await AskRetentionAsync(uses, ns)];
+        var ns = backupNamespace ?? uses.Referrers.FirstOrDefault()?.Metadata.NamespaceProperty ?? source.Named?.Namespace ?? "";
+        List<string> objections = [.. ListObjections(uses, ns), .. await CheckRetentionAsync(uses, ns)];
         if (!isForced && objections is not [])
         {
             throw new UserErrorException($"{string.Join("; ", objections)}. To delete it all the same, add --force");
@@ -67,9 +67,9 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             throw;
         }
 
-        if (source.Store.KeepsDeleted)
+        if (source.Store.KeepsDeletedVersions)
         {
-            await Console.Error.WriteLineAsync($"Warning: {JobStores.KeepsDeleted}.");
+            await Console.Error.WriteLineAsync($"Warning: {JobStores.VersioningWarning}.");
         }
 
         if (uses.MayBeLastGood(ns))
@@ -79,11 +79,11 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
                 + $"another: slotwise backup create {id.Owner.Name} -n {ns}");
         }
 
-        string[] expired = [.. uses.Claimants.Select(one => one.Metadata.Name!)];
+        string[] expired = [.. uses.Referrers.Select(one => one.Metadata.Name!)];
         return new DeleteResult($"{id}", files.Count, files.Sum(file => file.Size), expired);
     }
 
-    static string AdviseName(RedisBackup backup) =>
+    static string AdviseDeleteByName(RedisBackup backup) =>
         $"RedisBackup {backup.Metadata.Name} has that id, possibly in another store: run slotwise backup delete "
         + $"{backup.Metadata.Name} -n {backup.Metadata.NamespaceProperty}";
 
@@ -102,7 +102,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
 
     IEnumerable<string> ListObjections(BackupUses uses, string ns)
     {
-        if (_seen?.Contains(ns) == false && !IsLocal)
+        if (_listedNamespaces?.Contains(ns) == false && !IsLocal)
         {
             yield return $"pins, holds and restores of {id} cannot be checked: ask for the right to list "
                 + $"redisclusters and redisbackups in {(ns.Length == 0 ? "all namespaces" : $"namespace {ns}")}";
@@ -113,23 +113,23 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             yield return $"{id} is a backup of {ns}/{id.Owner.Name}: name that cluster";
         }
 
-        if (uses.Unfinished is { } cluster)
+        if (uses.RestoringCluster is { } cluster)
         {
             yield return $"{id} may be needed to undo the restore of {NamespacedName.Of(cluster)}: finish that";
         }
 
-        foreach (var twin in uses.PossibleReferrers)
+        foreach (var other in uses.PossibleReferrers)
         {
-            yield return AdviseName(twin);
+            yield return AdviseDeleteByName(other);
         }
 
-        foreach (var pin in uses.Claimants.Concat(uses.PossibleReferrers).Where(one => one.Spec.Pinned == true))
+        foreach (var pin in uses.Referrers.Concat(uses.PossibleReferrers).Where(one => one.Spec.Pinned == true))
         {
             yield return $"{id} is pinned: set spec.pinned of RedisBackup {NamespacedName.Of(pin)} to false";
         }
     }
 
-    async Task<List<string>> AskRetentionAsync(BackupUses uses, string ns)
+    async Task<List<string>> CheckRetentionAsync(BackupUses uses, string ns)
     {
         var objections = new List<string>();
         var release = "make sure that nobody needs it";
@@ -161,17 +161,17 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         return objections;
     }
 
-    async Task<BackupUses> ReadUsesAsync(string? home)
+    async Task<BackupUses> ReadUsesAsync(string? backupNamespace)
     {
         const string Unknown = "Kubernetes cannot be asked about RedisBackups and running restores";
-        var none = new BackupUses(id, JobStores.Normalize(source.Store.Place), [], [])
+        var none = new BackupUses(id, JobStores.Normalize(source.Store.Location), [], [])
         {
-            Server = source.Named is { } named ? JobStores.ServerOf(named.Store, named.Namespace) : source.Store.Server,
+            Server = source.Named is { } named ? JobStores.ServerOf(named.Store, named.Namespace) : source.Store.Endpoint,
             IsDirectory = IsDirectory,
         };
         try
         {
-            return await AddAsync(none, ns: null) ?? await AddAllowedAsync(none, home);
+            return await AddAsync(none, ns: null) ?? await AddAllowedAsync(none, backupNamespace);
         }
         catch (Exception error) when (source.Named is null && ErrorText.TryDescribe(error) is { } cause)
         {
@@ -187,21 +187,21 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         }
     }
 
-    async Task<BackupUses> AddAllowedAsync(BackupUses uses, string? home)
+    async Task<BackupUses> AddAllowedAsync(BackupUses uses, string? backupNamespace)
     {
-        _seen = [];
-        foreach (var ns in new[] { home, source.Namespace }.OfType<string>().Distinct())
+        _listedNamespaces = [];
+        foreach (var ns in new[] { backupNamespace, source.Namespace }.OfType<string>().Distinct())
         {
             if (await AddAsync(uses, ns) is { } more)
             {
                 uses = more;
-                _seen.Add(ns);
+                _listedNamespaces.Add(ns);
             }
         }
 
         await Console.Error.WriteLineAsync(
             "Warning: you may not list all redisclusters and redisbackups. Checked namespaces: "
-            + $"{string.Join(", ", _seen.DefaultIfEmpty("none"))}.");
+            + $"{string.Join(", ", _listedNamespaces.DefaultIfEmpty("none"))}.");
         return uses;
     }
 

@@ -14,7 +14,7 @@ sealed record HistoryListing(
     IReadOnlyList<HistoryFlush> Flushes,
     IReadOnlyList<HistoryHold> Held)
 {
-    public HistoryMix? Mixed { get; init; }
+    public MixedRestorePoint? Mixed { get; init; }
 
     /// <summary>The number of keys at the last complete second.</summary>
     public long Keys { get; init; }
@@ -28,7 +28,7 @@ sealed record HistoryListing(
     {
         var catalogue = new HistoryCatalogue(source.Store, token);
         var histories = source.Named?.Id is null ? catalogue.List(source.Named?.Owner, onBroken) : [];
-        return [.. histories.Select(history => Of(history) with { Broken = catalogue.FindLack(history) })];
+        return [.. histories.Select(history => Of(history) with { Broken = catalogue.FindMissingFiles(history) })];
     }
 
     public string Describe()
@@ -38,7 +38,7 @@ sealed record HistoryListing(
             .. Ranges.Select(range => (range.From, $"range  {Show(range.From)} to {Show(range.To)}")),
             .. Gaps.Select(gap => (gap.From, $"gap    {Show(gap.From)} to {Show(gap.To)}: {gap.Cause}")),
             .. Flushes.Select(flush => (flush.At, $"flush  {Show(flush.At)}{Undo(flush)}")),
-            .. Held.Select(one => (one.At, $"held   {Show(one.At)}: {Plural.Grouped(one.Keys, "key")} as {one.Id}")),
+            .. Held.Select(one => (one.At, $"held   {Show(one.At)}: {Plural.WithSeparators(one.Keys, "key")} as {one.Id}")),
         ];
         var texts = lines.OrderBy(line => line.At).Select(line => line.Text).DefaultIfEmpty("no second yet");
         texts = Ranges is [] ? texts : texts.Append($"keys   {Keys:N0} in the last second");

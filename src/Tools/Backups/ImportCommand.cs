@@ -19,7 +19,7 @@ sealed class ImportCommand
 
     readonly Option<string> _from = new("--from")
     {
-        Description = TransferOptions.Places,
+        Description = TransferOptions.StoreHelp,
         HelpName = "STORE",
         DefaultValueFactory = _ => ".",
     };
@@ -42,12 +42,12 @@ sealed class ImportCommand
     public static Command Build() => new ImportCommand().ToCommand();
 
     static async Task<IReadOnlyList<RdbFile>> ReplayAsync(
-        InputFiles input, ClusterPictures pictures, CancellationToken token)
+        InputFiles input, ClusterReader reader, CancellationToken token)
     {
         // Fail on a wrong name or a missing password now, not after a long replay.
-        await pictures.FindClientLoginAsync(token);
-        using var api = pictures.Live.Api.OpenForWriting();
-        await using var pod = new ReplayPod(api, await pictures.Live.ReadResourceAsync(token));
+        await reader.FindClientLoginAsync(token);
+        using var api = reader.Live.Api.OpenForWriting();
+        await using var pod = new ReplayPod(api, await reader.Live.ReadResourceAsync(token));
         return input.Finish([.. ProcessHost.FindOnPath(), pod]);
     }
 
@@ -66,8 +66,8 @@ sealed class ImportCommand
     async Task RunAsync(ParseResult result, CancellationToken token)
     {
         var choice = ReadChoice(result);
-        await using var pictures = await _cluster.OpenAsync(result, token);
-        var import = new Import(TransferOptions.ServersOf(pictures))
+        await using var reader = await _cluster.OpenAsync(result, token);
+        var import = new Import(TransferOptions.ServersOf(reader))
         {
             Replaces = result.GetValue(_replace),
             AllowsEviction = result.GetValue(_evict),
@@ -75,7 +75,7 @@ sealed class ImportCommand
         };
         using var sources = new ImportSources(result.GetRequiredValue(_from), place => _options.Open(result, place));
         using var input = new InputFiles(_options.FindKey(result), import.Progress, token);
-        var done = await TransferView.ShowAsync(import.Progress, ImportAsync, import.DescribeRemainsAsync);
+        var done = await TransferView.ShowAsync(import.Progress, ImportAsync, import.DescribeLeftoversAsync);
         _options.Print(result, done, ImportJson.Default.ImportResult, one => TransferOptions.Describe(one, "imported"));
 
         async Task<ImportResult> ImportAsync()
@@ -85,7 +85,7 @@ sealed class ImportCommand
                 sources.AddTo(input, name);
             }
 
-            return await import.RunAsync(await ReplayAsync(input, pictures, token), token);
+            return await import.RunAsync(await ReplayAsync(input, reader, token), token);
         }
     }
 

@@ -21,14 +21,14 @@ static class JobCommand
     public const string ReportFile = "/dev/termination-log";
 
     /// <summary>Kubernetes truncates a longer termination message, which makes it unparsable.</summary>
-    const int LongestReport = 4000;
+    const int MaxReportLength = 4000;
 
     public static Command Build()
     {
         var command = new Command("job", "Runs a backup or a restore for the operator") { Hidden = true };
         command.Add(new Option<string>(JobObjects.NewerImageOption));
         command.Add(new Option<bool>(JobObjects.InPlaceOption));
-        command.Add(new Option<bool>(JobObjects.SparingOption));
+        command.Add(new Option<bool>(JobObjects.ExceptOption));
         command.Add(ArchiverCommand.Build());
         command.SetAction(async (result, token) =>
         {
@@ -36,8 +36,8 @@ static class JobCommand
                 ?? throw new UserErrorException("this runs only in the operator's Jobs: use slotwise backup or import");
             var report = await RunAsync(JsonSerializer.Deserialize(text, JobJson.Default.JobTask)!, token);
             await result.InvocationConfiguration.Output.WriteLineAsync($"{report.Reason}: {report.Message}");
-            report = report with { Message = KeyText.Hide(report.Message) };
-            while (report.ToJson().Length > LongestReport && report.Message.Length > 0)
+            report = report with { Message = KeyText.Redact(report.Message) };
+            while (report.ToJson().Length > MaxReportLength && report.Message.Length > 0)
             {
                 report = report with { Message = report.Message[..(report.Message.Length / 2)] };
             }
@@ -55,12 +55,12 @@ static class JobCommand
         {
             if (ReadServers().LackCpuRequest)
             {
-                SpareProcessor.Leave();
+                CpuAffinity.LeaveOneCpuFree();
             }
 
             using var store = JobStores.AddressOf(task.Store, Environment.GetEnvironmentVariable).Open();
             return task.Source is null ? await BackUpAsync(task, store, token)
-                : task.InPlace is not null ? await InPlaceWork.RunAsync(task, SourceOf(task, store), loader, token)
+                : task.InPlace is not null ? await InPlaceRestoreJob.RunAsync(task, SourceOf(task, store), loader, token)
                 : await RestoreAsync(task, store, loader, token);
         }
         catch (TransferException error)
@@ -86,21 +86,21 @@ static class JobCommand
         var took = Stopwatch.StartNew();
         var servers = ServersOf(new(task.Namespace, task.Cluster), Credentials.BackupUser);
         var owner = BackupOwner.Of(task.Cluster, identity, task.ClusterCreatedAt);
-        var orders = task.Spare is { } spare
-            ? new SpareOrders
+        var orders = task.Exemptions is { } spare
+            ? new ProtectionOrders
             {
                 Pinned = spare.Pinned,
                 Unpinned = spare.Unpinned,
                 Released = spare.Released,
                 LostAt = spare.LostAt,
             }
-            : new SpareOrders();
+            : new ProtectionOrders();
         var backup = new Backup(servers, store, task.Namespace, owner)
         {
             Key = FindKey(task.Store),
-            Orders = orders,
-            PinsItself = task.IsPinned,
-            IsOfStandby = ReadServers().IsStandby,
+            Protection = orders,
+            StartsPinned = task.IsPinned,
+            IsStandby = ReadServers().IsStandby,
             RestoredFrom = ReadServers().RestoredFrom,
         };
         backup.Warnings.AddRange(task.Remark is null ? [] : [task.Remark]);
@@ -124,7 +124,7 @@ static class JobCommand
             Verified = $"{made.Verified}",
         };
         kept = DeleteOld() ?? kept;
-        backup.Warnings.AddRange(store.KeepsDeleted ? [JobStores.KeepsDeleted] : []);
+        backup.Warnings.AddRange(store.KeepsDeletedVersions ? [JobStores.VersioningWarning] : []);
         var message = string.Join("; ", backup.Warnings.Distinct().Prepend(TransferOptions.Describe(made)));
         return new JobReport(JobReport.Completed, message) { Backup = stored, Kept = kept };
 
@@ -132,10 +132,10 @@ static class JobCommand
         {
             try
             {
-                var keep = task.Keep ?? task.KeepBesidePins;
-                var retention = new Retention(keep?.Last, keep?.Days) { Orders = orders };
+                var keep = task.Keep ?? task.KeepUnpinned;
+                var retention = new Retention(keep?.Last, keep?.Days) { Protection = orders };
                 return retention.Apply(store, owner, DateTimeOffset.UtcNow, token) is var (since, older, held)
-                    ? KeptBackups.Of(KeptBackups.SeriesOf(identity, task.Store), since, older) with
+                    ? KeptBackups.Of(KeptBackups.SeriesIdOf(identity, task.Store), since, older) with
                     {
                         Held = [.. held.Select(one => new HeldBackup(one.Id, one.Keys))],
                     }
@@ -168,7 +168,7 @@ static class JobCommand
         if (restore.HasStartedEmpty)
         {
             var whose = source.Cluster is null ? "" : $" of {source.Cluster}";
-            return new(JobReport.StartedEmpty, $"{store.Place} had no backup{whose}, so the cluster started empty");
+            return new(JobReport.StartedEmpty, $"{store.Location} had no backup{whose}, so the cluster started empty");
         }
 
         var found = restore.Chosen.Moment is { } moment
@@ -182,16 +182,16 @@ static class JobCommand
             return new(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
         }
 
-        var passed = restore.Chosen.PassedOver;
+        var skipped = restore.Chosen.Skipped;
         var report = new JobReport(JobReport.Restored, $"{found}: {TransferOptions.Describe(result, "restored")}")
         {
             Origin = restore.FindOrigin(task.Namespace, task.Cluster),
-            Fuller = passed.Fuller,
-            WasNamed = restore.IsNamed ? true : null,
+            LargerBackup = skipped.WithMoreKeys,
+            WasExplicit = restore.IsExplicit ? true : null,
         };
-        return restore.IsNamed
-            ? report with { SuccessorWrites = passed.Successor?.Warning, SuggestedId = passed.Successor?.Id }
-            : report with { NewerHistory = passed.Newer, SuggestedId = passed.SuggestedId };
+        return restore.IsExplicit
+            ? report with { SuccessorWrites = skipped.Successor?.Warning, SuggestedId = skipped.Successor?.Id }
+            : report with { NewerHistory = skipped.Newer, SuggestedId = skipped.SuggestedId };
     }
 
     public static RestoreSource SourceOf(JobTask task, IStore store)
@@ -218,7 +218,7 @@ static class JobCommand
     {
         Memory = replay?.Memory,
         Processors = replay?.Processors ?? Environment.ProcessorCount,
-        GivenScratch = replay?.GivenScratch,
+        ConfiguredScratch = replay?.GivenScratch,
         RequestedScratch = replay?.RequestedScratch,
         Settings = replay?.Settings ?? "",
     };

@@ -5,11 +5,11 @@ namespace Slotwise.Tools.Backups;
 /// <summary>Converts the store in a spec to the address that a pod uses.</summary>
 static class JobStores
 {
-    public const string KeepsDeleted =
+    public const string VersioningWarning =
         "the bucket keeps deleted files as versions, so only a lifecycle rule frees their space";
 
     public static StoreAddress AddressOf(BackupStore store, Func<string, string?> environment) =>
-        AddressOf(store, StoreMount.First, environment);
+        AddressOf(store, StoreMount.Primary, environment);
 
     public static StoreAddress AddressOf(BackupStore store, StoreMount mount, Func<string, string?> environment) =>
         new($"{UrlOf(store) ?? mount.Directory}/{store.Prefix}")
@@ -24,7 +24,7 @@ static class JobStores
     public static string PlaceOf(BackupStore store, string ns) =>
         Normalize($"{UrlOf(store) ?? $"PVC {ns}/{store.Volume?.ClaimName}"}/{store.Prefix}");
 
-    /// <summary>Distinguishes same-named buckets or containers. For S3, equals <see cref="IStore.Server"/>.</summary>
+    /// <summary>Distinguishes same-named buckets or containers. For S3, equals <see cref="IStore.Endpoint"/>.</summary>
     public static string ServerOf(BackupStore store, string ns) => store.Azure?.CredentialsSecret is { } secret
         ? $"{ns}/{secret.Name}/{secret.ConnectionStringKey}"
         : ParseUrl(store.S3?.Endpoint ?? store.Azure?.Endpoint)?.AbsoluteUri ?? "";

@@ -10,9 +10,9 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
     const byte Input = 0;
     const byte Output = 1;
     const byte Status = 3;
-    const int Piece = 32 << 10;
+    const int ChunkSize = 32 << 10;
 
-    static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
 
     /// <param name="input">The exec protocol cannot close stdin, so the script must know the length.</param>
     /// <exception cref="IOException">The script failed, or its outcome is unknown.</exception>
@@ -20,11 +20,11 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
     {
         var exec = new ExecRequest(container, ["sh", "-c", script], HasInput: input is not null, HasTerminal: false);
         using var socket = await api.OpenExecAsync(pod, exec, token);
-        using var silence = CancellationTokenSource.CreateLinkedTokenSource(token);
-        var sending = SendAsync(input ?? Stream.Null, socket, silence);
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(token);
+        var sending = SendAsync(input ?? Stream.Null, socket, idle);
         try
         {
-            await ReceiveAsync(socket, output, silence);
+            await ReceiveAsync(socket, output, idle);
         }
         catch (Exception error) when (error is WebSocketException or OperationCanceledException)
         {
@@ -33,32 +33,32 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
         }
         finally
         {
-            await silence.CancelAsync();
+            await idle.CancelAsync();
             await Task.WhenAny(sending);
         }
     }
 
-    static async Task SendAsync(Stream input, WebSocket socket, CancellationTokenSource silence)
+    static async Task SendAsync(Stream input, WebSocket socket, CancellationTokenSource idle)
     {
-        var message = new byte[1 + Piece];
+        var message = new byte[1 + ChunkSize];
         message[0] = Input;
-        for (int count; (count = await input.ReadAsync(message.AsMemory(1), silence.Token)) > 0;)
+        for (int count; (count = await input.ReadAsync(message.AsMemory(1), idle.Token)) > 0;)
         {
-            silence.CancelAfter(LongestSilence);
-            await socket.SendAsync(message.AsMemory(0, 1 + count), WebSocketMessageType.Binary, true, silence.Token);
+            idle.CancelAfter(IdleTimeout);
+            await socket.SendAsync(message.AsMemory(0, 1 + count), WebSocketMessageType.Binary, true, idle.Token);
         }
     }
 
     /// <summary>Receives output until the exit status, which is the last non-empty message.</summary>
-    static async Task ReceiveAsync(WebSocket socket, Stream output, CancellationTokenSource silence)
+    static async Task ReceiveAsync(WebSocket socket, Stream output, CancellationTokenSource idle)
     {
-        var buffer = new byte[Piece];
+        var buffer = new byte[ChunkSize];
         var status = "";
         var errors = "";
         for (byte? channel = null; status == "" || channel is not null;)
         {
-            silence.CancelAfter(LongestSilence);
-            var part = await socket.ReceiveAsync(buffer.AsMemory(), silence.Token);
+            idle.CancelAfter(IdleTimeout);
+            var part = await socket.ReceiveAsync(buffer.AsMemory(), idle.Token);
             if (part.MessageType == WebSocketMessageType.Close)
             {
                 throw new WebSocketException();
@@ -73,13 +73,13 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
 
             if (channel == Output)
             {
-                await output.WriteAsync(bytes, silence.Token);
+                await output.WriteAsync(bytes, idle.Token);
             }
             else if (channel == Status)
             {
                 status += Encoding.UTF8.GetString(bytes.Span);
             }
-            else if (errors.Length < Piece)
+            else if (errors.Length < ChunkSize)
             {
                 errors += Encoding.UTF8.GetString(bytes.Span);
             }

@@ -14,7 +14,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
     const string AwaitExit =
         $"for i in 1 2 3 4 5 6 7 8 9 10; do cat {SidecarHost.ExitCode} 2> /dev/null && break; sleep 0.5; done";
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     readonly NamespacedName _key = new(
         cluster.Metadata.NamespaceProperty!,
@@ -24,7 +24,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
 
     public string Name => $"{cluster.Spec.Image} in pod {_key.Name}";
 
-    public void Enter(CancellationToken token)
+    public void CreateDirectory(CancellationToken token)
     {
         if (!_mayExist)
         {
@@ -48,14 +48,14 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         Execute($": > {SidecarHost.Request}", input: null, Stream.Null, token);
         while (true)
         {
-            if (AskNumber(AwaitExit, token) is { } exitCode)
+            if (QueryNumber(AwaitExit, token) is { } exitCode)
             {
                 return (int)exitCode;
             }
         }
     }
 
-    public FileStream Take(string name, CancellationToken token)
+    public FileStream OpenFile(string name, CancellationToken token)
     {
         var file = ScratchFile.Create();
         try
@@ -63,7 +63,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
             Execute($"cat {name}", input: null, file, token);
             file.Flush();
             file.Position = 0;
-            return file.Length == AskNumber($"wc -c < {name}", token)
+            return file.Length == QueryNumber($"wc -c < {name}", token)
                 ? file
                 : throw new IOException($"only a part of {name} has come through the API server: try again");
         }
@@ -74,7 +74,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         }
     }
 
-    public void Leave()
+    public void ReleaseDirectory()
     {
         // The next replay empties the folder, and the last replay's files are deleted with the pod.
     }
@@ -98,7 +98,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
     static V1ContainerState? StateOf(V1Pod pod) =>
         pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == LoaderObjects.Container)?.State;
 
-    static string? DescribeEnd(V1Pod pod) => StateOf(pod)?.Terminated switch
+    static string? DescribeExit(V1Pod pod) => StateOf(pod)?.Terminated switch
     {
         { Reason: "OOMKilled" } => "it ran out of memory: give the cluster more, or put a server on your PATH",
         { } end => pod.Status!.Message ?? $"it ended with exit code {end.ExitCode} {end.Message}".Trim(),
@@ -123,9 +123,9 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         await Console.Error.WriteLineAsync($"Pod {_key.Name} replays append-only files.");
         for (var waited = Stopwatch.StartNew(); StateOf(pod)?.Running is null;)
         {
-            if (DescribeEnd(pod) is not null || waited.Elapsed > StartsWithin)
+            if (DescribeExit(pod) is not null || waited.Elapsed > StartTimeout)
             {
-                var why = StateOf(pod)?.Waiting?.Message ?? FollowerObservation.TroubleOf(pod);
+                var why = StateOf(pod)?.Waiting?.Message ?? FollowerObservation.ProblemOf(pod);
                 throw new IOException($"it has not started: {why ?? "see the namespace's events"}");
             }
 
@@ -134,7 +134,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         }
     }
 
-    long? AskNumber(string script, CancellationToken token)
+    long? QueryNumber(string script, CancellationToken token)
     {
         using var output = new MemoryStream();
         Execute(script, input: null, output, token);
@@ -162,15 +162,15 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
         }
         catch (Exception error) when (error is IOException or KubernetesApiException or KubernetesUnreachableException)
         {
-            throw new IOException(FindEndAsync(token).GetAwaiter().GetResult() ?? error.Message, error);
+            throw new IOException(FindExitCauseAsync(token).GetAwaiter().GetResult() ?? error.Message, error);
         }
     }
 
     /// <summary>Describes why the pod terminated. The kubelet reports that shortly after an exec fails.</summary>
-    async Task<string?> FindEndAsync(CancellationToken token)
+    async Task<string?> FindExitCauseAsync(CancellationToken token)
     {
         await Task.Delay(TimeSpan.FromSeconds(2), token);
         var reading = await Task.WhenAny(api.GetAsync<V1Pod>(_key.Namespace, _key.Name, token));
-        return reading.IsCompletedSuccessfully ? DescribeEnd(await reading) : null;
+        return reading.IsCompletedSuccessfully ? DescribeExit(await reading) : null;
     }
 }

@@ -5,7 +5,7 @@ namespace Slotwise.Tools.Backups;
 
 /// <summary>A pod that accesses a store for the CLI. Disposing this object deletes it.</summary>
 sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
-    : TerminalPod(api, new(named.Namespace, named.Cluster), role), IAsyncDisposable
+    : HelperPod(api, new(named.Namespace, named.Cluster), role), IAsyncDisposable
 {
     string? _image;
     bool _mayExist;
@@ -77,7 +77,7 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
         {
             return named.Store.Volume is null
                 ? []
-                : StoreAffinity.HeldBy((await Api.ListAsync<V1Pod>(named.Namespace, archivers, token)).Items);
+                : StoreAffinity.MountedBy((await Api.ListAsync<V1Pod>(named.Namespace, archivers, token)).Items);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
@@ -86,9 +86,9 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
     }
 
     async Task<string> FindImageAsync(CancellationToken token) =>
-        await SourceOutlook.FindImageAsync(Api, named.Namespace, token)
-        ?? await SourceOutlook.FindImageAsync(Api, "slotwise-system", token)
-        ?? await SourceOutlook.FindImageAsync(Api, ns: null, token)
+        await FollowSourceCheck.FindImageAsync(Api, named.Namespace, token)
+        ?? await FollowSourceCheck.FindImageAsync(Api, "slotwise-system", token)
+        ?? await FollowSourceCheck.FindImageAsync(Api, ns: null, token)
         ?? throw new UserErrorException(
             $"a pod has to read {named.Place}, and the operator's image is unknown: set spec.backup.job.image, or ask "
             + "for the right to list the operator's pods");

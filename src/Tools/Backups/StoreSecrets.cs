@@ -8,7 +8,7 @@ static class StoreSecrets
 {
     public static IStore OpenStore(BackupStore store)
     {
-        var logins = JobObjects.Logins(store).ToList();
+        var logins = JobObjects.CredentialVariables(store).ToList();
         var address = JobStores.AddressOf(store, name => logins.Exists(login => login.Name == name)
             ? ReadVariable(name)
             : Environment.GetEnvironmentVariable(name));

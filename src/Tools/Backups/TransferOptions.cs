@@ -13,9 +13,9 @@ namespace Slotwise.Tools.Backups;
 /// <summary>The store, server and output options that <c>backup</c> and <c>import</c> share.</summary>
 sealed class TransferOptions
 {
-    public const string Places = "A directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
+    public const string StoreHelp = "A directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX";
 
-    const int LongestKey = 1 << 20;
+    const int MaxKeyBytes = 1 << 20;
 
     readonly Option<string?> _keyFile = new("--encryption-key-file")
     {
@@ -41,27 +41,27 @@ sealed class TransferOptions
     }.AcceptOnlyFromAmong("text", "json");
 
     /// <summary>Lists the servers, with the applications' login and a direct or port-forwarded address.</summary>
-    public static ServerList ServersOf(ClusterPictures cluster) => async token =>
+    public static ServerList ServersOf(ClusterReader cluster) => async token =>
     {
         var login = await cluster.FindClientLoginAsync(token);
-        var picture = await cluster.ReadAsync(token);
+        var snapshot = await cluster.ReadAsync(token);
         return
         [
-            .. from pod in picture.Pods
+            .. from pod in snapshot.Pods
                where pod.Endpoint is not null
-               select new ServerAddress(pod.Name, picture.Reach(pod.Endpoint!.Value), login, pod.MemoryLimit),
+               select new ServerAddress(pod.Name, snapshot.MapEndpoint(pod.Endpoint!.Value), login, pod.MemoryLimit),
         ];
     };
 
     public static string Describe(Manifest backup) =>
-        $"{backup.Id} has {Plural.Grouped(backup.Keys, "key")} in {ByteText.Of(backup.Bytes)}, "
+        $"{backup.Id} has {Plural.WithSeparators(backup.Keys, "key")} in {ByteText.Of(backup.Bytes)}, "
         + (backup.Verified == Verification.Records ? "and every record was read back" : "verified by checksums only")
         + (backup.Consistent ? "" : $"; its shards are of different moments, as {backup.WhyInconsistent}");
 
     public static string Describe(ImportResult result, string verb) =>
         string.Join("; ", result.Warnings.Prepend(
-            $"{verb} {Plural.Grouped(result.Written, "key")} ({ByteText.Of(result.Bytes)})"
-            + (result.Kept > 0 ? $", {Plural.Grouped(result.Kept, "was", "were")} there already and kept" : "")
+            $"{verb} {Plural.WithSeparators(result.Written, "key")} ({ByteText.Of(result.Bytes)})"
+            + (result.Kept > 0 ? $", {Plural.WithSeparators(result.Kept, "was", "were")} there already and kept" : "")
             + (result.LeftBehind > 0 ? $", {result.LeftBehind:N0} stayed behind" : "")
             + (result.Expired > 0 ? $", {result.Expired:N0} had expired" : "")));
 
@@ -89,7 +89,7 @@ sealed class TransferOptions
         try
         {
             using var file = new BinaryReader(File.OpenRead(path));
-            return file.ReadBytes(LongestKey + 1) is { Length: <= LongestKey } key
+            return file.ReadBytes(MaxKeyBytes + 1) is { Length: <= MaxKeyBytes } key
                 ? new EncryptionKey(key)
                 : throw new IOException("it has over 1 MiB");
         }

@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Backups;
 /// <summary>Shows progress on standard error: as a bar in a terminal, otherwise as periodic lines.</summary>
 static class TransferView
 {
-    static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(5);
 
     /// <param name="describeRemains">Describes what failed or interrupted work left behind.</param>
     public static async Task<T> ShowAsync<T>(
@@ -33,7 +33,7 @@ static class TransferView
             var (phase, waited) = (progress.Phase, Stopwatch.StartNew());
             while (await IsRunningAsync())
             {
-                if (progress.Phase != phase || waited.Elapsed > LineEvery)
+                if (progress.Phase != phase || waited.Elapsed > LineInterval)
                 {
                     (phase, waited) = (progress.Phase, Stopwatch.StartNew());
                     await Console.Error.WriteLineAsync(Describe(progress));
@@ -64,5 +64,5 @@ static class TransferView
         + (progress.Bytes > 0 ? $": {ByteText.Of(progress.Bytes)}" : "")
         + (progress.Bytes > 0 && progress.TotalBytes >= progress.Bytes ? $" of {ByteText.Of(progress.TotalBytes)}" : "")
         + (progress.TimeLeft is { } left ? $", {left.TotalSeconds:0} s left" : "")
-        + (progress.TotalKeys > 0 ? $", {progress.Keys:N0} of {Plural.Grouped(progress.TotalKeys, "key")}" : "");
+        + (progress.TotalKeys > 0 ? $", {progress.Keys:N0} of {Plural.WithSeparators(progress.TotalKeys, "key")}" : "");
 }

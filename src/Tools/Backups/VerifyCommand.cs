@@ -46,7 +46,7 @@ sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
     static string Describe(VerifiedSecond verified) => string.Join(
         '\n',
         [
-            $"{HistoryTime.Format(verified.At)} can be restored, with {Plural.Grouped(verified.Keys, "key")}",
+            $"{HistoryTime.Format(verified.At)} can be restored, with {Plural.WithSeparators(verified.Keys, "key")}",
             $"Its id is {verified.Id}",
             .. verified.Warnings.Select(warning => $"Warning: {warning}."),
             .. verified.Doubts.SelectMany(uncertain => uncertain.Keys.Select(key => $"  {key}")
@@ -76,7 +76,7 @@ sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
     {
         var (time, given) = (result.GetValue(_time), result.GetValue(id));
         if (time is not null
-            && (given is null ? RestoreTime.FindMistake(time) : "excludes an ID: leave one out") is { } mistake)
+            && (given is null ? RestoreTime.FindError(time) : "excludes an ID: leave one out") is { } mistake)
         {
             throw new UserErrorException($"{_time.Name} \"{time}\" {mistake}");
         }
@@ -91,11 +91,11 @@ sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
         var wanted = new JobSource(given, result.GetValue(_cluster) ?? named?.Owner, []) { Time = time };
         var verified = named is not null && _options.FindKey(result) is null
             ? await VerifyPod.RunAsync(source.Writer, named, wanted, token)
-            : await ReplayHereAsync(result, source, wanted, token);
+            : await ReplayLocallyAsync(result, source, wanted, token);
         _options.Print(result, verified, BackupJson.Default.VerifiedSecond, Describe);
     }
 
-    async Task<VerifiedSecond> ReplayHereAsync(
+    async Task<VerifiedSecond> ReplayLocallyAsync(
         ParseResult result, BackupSource source, JobSource wanted, CancellationToken token)
     {
         await source.OpenAsync(result.GetRequiredValue(store), token);

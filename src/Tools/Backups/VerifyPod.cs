@@ -11,7 +11,7 @@ static class VerifyPod
     const string Verified = "verified: ";
     const string Failed = "failed: ";
 
-    static readonly TimeSpan LooksEvery = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Builds the command that runs in the pod. Its last log line is the result.</summary>
     public static Command BuildCommand()
@@ -39,10 +39,10 @@ static class VerifyPod
         var isOwn = named.OwnerNamespace is not null && source.Cluster == named.Owner;
         string[] arguments = isOwn ? ["backup", "replay", named.Namespace] : ["backup", "replay"];
         await pod.CreateAsync(
-            (settings, isOpenShift) => JobObjects.BuildCheck(cluster, pod.Name, task, settings, arguments, isOpenShift),
+            (settings, isOpenShift) => JobObjects.BuildVerifyPod(cluster, pod.Name, task, settings, arguments, isOpenShift),
             token);
         await Console.Error.WriteLineAsync($"Pod {pod.Name} replays from {named.Place}.");
-        for (string? shown = null; ; await Task.Delay(LooksEvery, token))
+        for (string? shown = null; ; await Task.Delay(PollInterval, token))
         {
             var state = await pod.CheckAsync(mayTakeLong: true, token);
             var hasStarted = state is { Running: not null } or { Terminated: not null };

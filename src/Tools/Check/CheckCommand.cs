@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Check;
 /// <summary><c>slotwise check NAME</c>: verifies that a cluster returns what a client writes to it.</summary>
 static class CheckCommand
 {
-    const int MostKeys = 10_000_000;
+    const int MaxKeys = 10_000_000;
 
     public static Command Build()
     {
@@ -16,18 +16,18 @@ static class CheckCommand
             Description = "How many keys to write, read back and remove; they have a prefix that nothing else has",
             HelpName = "N",
             DefaultValueFactory = _ => 1000,
-        }.Within(1, MostKeys);
+        }.Within(1, MaxKeys);
 
         var command = new Command("check", "Writes keys to a RedisCluster, as an application would, and reads every one back") { keys };
         cluster.AddTo(command);
         command.SetAction(async (result, cancellationToken) =>
         {
             await using var reader = await cluster.OpenAsync(result, cancellationToken);
-            var picture = await reader.ReadAsync(cancellationToken);
+            var snapshot = await reader.ReadAsync(cancellationToken);
             var credentials = await reader.FindClientLoginAsync(cancellationToken);
             try
             {
-                return await CheckAsync(picture, credentials, result.GetValue(keys), result.InvocationConfiguration.Output, cancellationToken);
+                return await CheckAsync(snapshot, credentials, result.GetValue(keys), result.InvocationConfiguration.Output, cancellationToken);
             }
             catch (RedisException error)
             {
@@ -37,20 +37,20 @@ static class CheckCommand
         return command;
     }
 
-    static async Task<int> CheckAsync(ClusterPicture picture, RedisCredentials? credentials, int keys, TextWriter output, CancellationToken cancellationToken)
+    static async Task<int> CheckAsync(ClusterSnapshot snapshot, RedisCredentials? credentials, int keys, TextWriter output, CancellationToken cancellationToken)
     {
-        var seeds = picture.Seeds;
+        var seeds = snapshot.Seeds;
         if (seeds.Count == 0)
         {
-            throw new UserErrorException($"{ClusterText.Headline(picture)}: no pod has an address yet");
+            throw new UserErrorException($"{ClusterText.Headline(snapshot)}: no pod has an address yet");
         }
 
         var start = TimeProvider.System.GetTimestamp();
-        var options = ApplicationClientOptions.Default with { Remap = picture.Reach };
+        var options = ApplicationClientOptions.Default with { Remap = snapshot.MapEndpoint };
         await using var client = await ApplicationClient.ConnectAsync(seeds, credentials, options, cancellationToken);
         var returned = await new KeyCheck(client, $"slotwise-check:{Guid.NewGuid():N}:").RunAsync(keys, cancellationToken);
         var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
-        var line = $"{returned:N0} of {Plural.Grouped(keys, "key")} came back as "
+        var line = $"{returned:N0} of {Plural.WithSeparators(keys, "key")} came back as "
             + $"{Plural.Word(keys, "it was", "they were")} written, in {seconds:0.0} s";
         if (returned < keys)
         {

@@ -20,7 +20,7 @@ sealed class CliCommand
         Description = @"Read \xNN in the command as a byte, as top, keys and doctor print names",
     };
 
-    readonly Argument<string[]> _words = new("COMMAND")
+    readonly Argument<string[]> _arguments = new("COMMAND")
     {
         Description = "After --: one command [default: open a prompt]",
         Arity = ArgumentArity.ZeroOrMore,
@@ -33,57 +33,57 @@ sealed class CliCommand
             _masters, _all, _pods, _yes, _escaped,
         };
         _cluster.AddTo(command);
-        command.Add(_words);
+        command.Add(_arguments);
         command.SetAction(RunAsync);
         return command;
     }
 
     async Task<int> RunAsync(ParseResult result, CancellationToken token)
     {
-        var (words, pods) = (result.GetValue(_words) ?? [], result.GetValue(_pods) ?? []);
-        RefuseMistakes(result, words, pods);
-        await using var pictures = await _cluster.OpenAsUserAsync(result, token);
-        var login = await pictures.FindClientLoginAsync(token);
-        var picture = await (words is [] ? pictures.ReadAsync(token) : pictures.ReadServersAsync(token));
-        if (pods.Except(picture.Pods.Select(pod => pod.Name)).FirstOrDefault() is { } unknown)
+        var (arguments, pods) = (result.GetValue(_arguments) ?? [], result.GetValue(_pods) ?? []);
+        ValidateOptions(result, arguments, pods);
+        await using var reader = await _cluster.OpenAsUserAsync(result, token);
+        var login = await reader.FindClientLoginAsync(token);
+        var snapshot = await (arguments is [] ? reader.ReadAsync(token) : reader.ReadServersAsync(token));
+        if (pods.Except(snapshot.Pods.Select(pod => pod.Name)).FirstOrDefault() is { } unknown)
         {
-            var name = pictures.Live.Name.Name;
+            var name = reader.Live.Name.Name;
             throw new UserErrorException($"--pod {unknown}: {name} has no such pod: slotwise status {name} lists them");
         }
 
-        if (words is [])
+        if (arguments is [])
         {
-            return await PodPrompt.RunAsync(pictures.Live.Api, picture, pods.SingleOrDefault(), login, token);
+            return await PodPrompt.RunAsync(reader.Live.Api, snapshot, pods.SingleOrDefault(), login, token);
         }
 
-        await using var sessions = new ServerSessions(login, ServerSessions.UsualPatience);
-        var servers = sessions.Of(picture);
+        await using var sessions = new ServerSessions(login, ServerSessions.DefaultTimeout);
+        var servers = sessions.Of(snapshot);
         Func<string, byte[]> encode = result.GetValue(_escaped) ? KeyName.ToBytes : Encoding.UTF8.GetBytes;
-        var command = new SingleCommand([.. words.Select(encode)]);
-        if (Choose(result, picture, servers) is not { } chosen)
+        var command = new SingleCommand([.. arguments.Select(encode)]);
+        if (Choose(result, snapshot, servers) is not { } chosen)
         {
-            return await command.FollowAsync(picture, servers, token);
+            return await command.RouteAsync(snapshot, servers, token);
         }
 
         if (chosen.Count > 1 && !result.GetValue(_yes) && !await command.OnlyReadsAsync(chosen, token))
         {
-            await ConfirmAsync($"{command.Name} can change {chosen.Count} servers of {pictures.Live.Name}", token);
+            await ConfirmAsync($"{command.Name} can change {chosen.Count} servers of {reader.Live.Name}", token);
         }
 
         return await command.SendToAsync(chosen, token);
     }
 
-    void RefuseMistakes(ParseResult result, string[] words, string[] pods)
+    void ValidateOptions(ParseResult result, string[] arguments, string[] pods)
     {
         bool[] choices = [result.GetValue(_masters), result.GetValue(_all), pods.Length > 0];
         var afterDashes = result.Tokens.SkipWhile(one => one.Type != TokenType.DoubleDash).Skip(1).Count();
 
         // A mistyped option must not become an argument of the command.
-        var mistake = words.Length > afterDashes ? $"{words[0]}: is no option: write a command after --"
+        var mistake = arguments.Length > afterDashes ? $"{arguments[0]}: is no option: write a command after --"
             : choices.Count(isGiven => isGiven) > 1 ? "--masters, --all and --pod exclude each other: give one of them"
-            : words is [] && (choices[0] || choices[1] || pods.Length > 1)
+            : arguments is [] && (choices[0] || choices[1] || pods.Length > 1)
                 ? "a prompt talks to one server: add a command after --, or give one --pod"
-            : words is [var first, ..] && SingleCommand.NeverEnds(first)
+            : arguments is [var first, ..] && SingleCommand.IsStreaming(first)
                 ? $"{first}: never completes: leave the command out, and type it at the prompt"
             : null;
         if (mistake is not null)
@@ -93,7 +93,7 @@ sealed class CliCommand
     }
 
     /// <summary>Returns the servers that the options select, or null to route the command by its key.</summary>
-    List<AskedServer>? Choose(ParseResult result, ClusterPicture picture, List<AskedServer> servers)
+    List<ServerClient>? Choose(ParseResult result, ClusterSnapshot snapshot, List<ServerClient> servers)
     {
         if (!result.GetValue(_masters) && !result.GetValue(_all))
         {
@@ -102,7 +102,7 @@ sealed class CliCommand
 
         // A shard without a selected server must be reported as a failure.
         var chosen = servers.FindAll(server => server.IsMaster || result.GetValue(_all));
-        var missing = Enumerable.Range(0, picture.Spec.Shards).Union(servers.Select(server => server.Shard))
+        var missing = Enumerable.Range(0, snapshot.Spec.Shards).Union(servers.Select(server => server.Shard))
             .Except(chosen.Select(server => server.Shard))
             .Select(shard => servers[0] with { Pod = $"shard {shard}", Endpoint = null });
         return [.. chosen, .. missing];

@@ -28,25 +28,25 @@ static class PodPrompt
         exec "$client" -p "${data_port:-6379}" $secure "$@"
         """;
 
-    const long LeastMemory = 16 << 20;
-    const long MostMemory = 1 << 30;
+    const long MinMemory = 16 << 20;
+    const long MaxMemory = 1 << 30;
 
     /// <param name="named">The pod that the user has chosen; null for the first master.</param>
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(
-        LiveApi api, ClusterPicture picture, string? named, RedisCredentials? login, CancellationToken token)
+        LiveApi api, ClusterSnapshot snapshot, string? named, RedisCredentials? login, CancellationToken token)
     {
-        var cluster = NamespacedName.Of(picture.Resource);
-        var pods = picture.Pods.Where(pod => pod.Endpoint is not null).OrderBy(pod => (pod.Server is null, !pod.IsReady));
+        var cluster = NamespacedName.Of(snapshot.Resource);
+        var pods = snapshot.Pods.Where(pod => pod.Endpoint is not null).OrderBy(pod => (pod.Server is null, !pod.IsReady));
         var server = pods.ThenBy(pod => !IsMaster(pod)).FirstOrDefault(pod => pod.Name == (named ?? pod.Name))
             ?? throw new UserErrorException(
                 $"{named ?? cluster.Name} has no running server: slotwise status {cluster.Name} says why");
-        var host = pods.ThenBy(IsMaster).ThenByDescending(RoomIn).FirstOrDefault(pod => RoomIn(pod) >= LeastMemory)
+        var clientPod = pods.ThenBy(IsMaster).ThenByDescending(MemoryBudget).FirstOrDefault(pod => MemoryBudget(pod) >= MinMemory)
             ?? throw new UserErrorException(
                 $"no pod of {cluster.Name} has enough free memory for a prompt: give one command after --");
         string[] command =
         [
-            "sh", "-c", Script, $"{RoomIn(host) >> 10}", "-h", server.Endpoint!.Value.Host,
+            "sh", "-c", Script, $"{MemoryBudget(clientPod) >> 10}", "-h", server.Endpoint!.Value.Host,
 
             // A redirection would move the prompt away from the chosen server.
             .. named is null ? (string[])["-c"] : [],
@@ -56,24 +56,24 @@ static class PodPrompt
         try
         {
             var exec = new ExecRequest(ClusterNames.RedisContainer, command, HasInput: true, isTerminal);
-            using var socket = await api.Client.OpenExecAsync(cluster with { Name = host.Name }, exec, token);
+            using var socket = await api.Client.OpenExecAsync(cluster with { Name = clientPod.Name }, exec, token);
             return await new RemoteTerminal(socket, isTerminal).RunAsync(Encode(login?.Password ?? ""), token);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
             throw new UserErrorException(
-                $"you may not open a prompt in pod {host.Name}: ask for a role that allows get and create on "
+                $"you may not open a prompt in pod {clientPod.Name}: ask for a role that allows get and create on "
                 + "pods/exec, or give one command after --",
                 error);
         }
 
-        bool IsMaster(PodPicture pod) => picture.MasterOf(pod.Shard)?.Name == pod.Name;
+        bool IsMaster(PodSnapshot pod) => snapshot.MasterOf(pod.Shard)?.Name == pod.Name;
     }
 
     /// <summary>Returns half of the container's memory headroom, or the minimum if the server did not answer.</summary>
-    static long RoomIn(PodPicture pod) => pod.Server is { } server
-        ? Math.Min(MostMemory, ContainerMemory.Of(server.Info, pod.MemoryLimit)?.Room / 2 ?? MostMemory)
-        : LeastMemory;
+    static long MemoryBudget(PodSnapshot pod) => pod.Server is { } server
+        ? Math.Min(MaxMemory, ContainerMemory.Of(server.Info, pod.MemoryLimit)?.Headroom / 2 ?? MaxMemory)
+        : MinMemory;
 
     static string Encode(string password) => string.Concat(
         from line in Encoding.UTF8.GetBytes(password).Chunk(64)

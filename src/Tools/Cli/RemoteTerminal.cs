@@ -15,7 +15,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
     const byte Size = 4;
     const byte Mark = 30;
 
-    static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
     (int Width, int Height) _size;
 
@@ -23,7 +23,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
     public async Task<int> RunAsync(string secret, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(StartsWithin);
+        limit.CancelAfter(StartTimeout);
         await using var output = Console.OpenStandardOutput();
         await using var errors = Console.OpenStandardError();
         try
@@ -33,7 +33,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
                 var (channel, bytes) = await ReceiveAsync(limit.Token);
                 if (channel == Status)
                 {
-                    return Conclude(JsonNode.Parse(bytes.Span));
+                    return ExitCodeOf(JsonNode.Parse(bytes.Span));
                 }
 
                 for (; channel == Output && marks < 2 && !bytes.IsEmpty; bytes = bytes[1..])
@@ -67,7 +67,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
     }
 
     /// <summary>Returns the client's exit code. The client has already printed any error.</summary>
-    static int Conclude(JsonNode? status) => $"{status?["status"]}" == "Success" ? 0
+    static int ExitCodeOf(JsonNode? status) => $"{status?["status"]}" == "Success" ? 0
         : int.TryParse($"{status?["details"]?["causes"]?[0]?["message"]}", out var code) ? code
         : throw new UserErrorException($"the prompt has failed: {status?["message"]}");
 

@@ -4,7 +4,7 @@ namespace Slotwise.Tools.CommandLine;
 sealed class LoginOptions
 {
     /// <summary>The size limit of a Secret. A CA bundle can have hundreds of kilobytes.</summary>
-    const int LongestFile = 1 << 20;
+    const int MaxFileBytes = 1 << 20;
 
     readonly Option<string?> _user = new("--user") { Description = "The user to log in as [default: default]", HelpName = "NAME" };
 
@@ -61,7 +61,7 @@ sealed class LoginOptions
     }
 
     /// <summary>Returns the user that was given without a password, or null.</summary>
-    public string? FindBareUser(ParseResult result) =>
+    public string? FindUserWithoutPassword(ParseResult result) =>
         result.GetValue(_passwordFile) is null && result.GetValue(_user) is { } user and not "default" ? user : null;
 
     /// <returns>Null where no password is given.</returns>
@@ -78,9 +78,9 @@ sealed class LoginOptions
     {
         try
         {
-            if (new FileInfo(file).Length > LongestFile)
+            if (new FileInfo(file).Length > MaxFileBytes)
             {
-                throw new UserErrorException($"{option} {file}: is longer than {LongestFile >> 10} KiB: name a file with nothing else in it");
+                throw new UserErrorException($"{option} {file}: is longer than {MaxFileBytes >> 10} KiB: name a file with nothing else in it");
             }
 
             var text = (await File.ReadAllTextAsync(file, cancellationToken)).TrimEnd('\r', '\n');

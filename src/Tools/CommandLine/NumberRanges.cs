@@ -3,7 +3,7 @@ namespace Slotwise.Tools.CommandLine;
 static class NumberRanges
 {
     /// <summary>Rejects values out of range, and non-integers, whose default error would name a .NET type.</summary>
-    public static Option<T> Within<T>(this Option<T> option, int least, int most, string? range = null)
+    public static Option<T> Within<T>(this Option<T> option, int min, int max, string? range = null)
     {
         option.Validators.Add(result =>
         {
@@ -13,9 +13,9 @@ static class NumberRanges
             }
 
             var isNumber = int.TryParse(text, CultureInfo.InvariantCulture, out var value);
-            if (!isNumber || value < least || value > most)
+            if (!isNumber || value < min || value > max)
             {
-                result.AddError($"{option.Name} {text}: must be {(isNumber ? "" : "a whole number, ")}{range ?? $"{least} to {most}"}");
+                result.AddError($"{option.Name} {text}: must be {(isNumber ? "" : "a whole number, ")}{range ?? $"{min} to {max}"}");
             }
         });
         return option;

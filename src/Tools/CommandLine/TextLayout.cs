@@ -5,7 +5,7 @@ namespace Slotwise.Tools.CommandLine;
 /// <summary>Fits tables and prose into a width. Names, ids and commands to copy are never broken.</summary>
 static partial class TextLayout
 {
-    public const int Standard = 80;
+    public const int DefaultWidth = 80;
 
     const string Gap = "  ";
 
@@ -14,7 +14,7 @@ static partial class TextLayout
 
     public static int? ErrorWidth => Console.IsErrorRedirected ? null : WindowWidth;
 
-    static int WindowWidth => Console.WindowWidth is > 0 and var width ? width : Standard;
+    static int WindowWidth => Console.WindowWidth is > 0 and var width ? width : DefaultWidth;
 
     public static string Fit(string text) => Wrap(text, TerminalWidth);
 

@@ -12,20 +12,20 @@ namespace Slotwise.Tools.Doctor;
 /// Collects the files for a bug report. Everything goes through <see cref="Redaction"/>, and whatever cannot be read is
 /// listed in missing.txt.
 /// </summary>
-sealed class Bundle(LiveApi api, Visit visit)
+sealed class Bundle(LiveApi api, DoctorReadings readings)
 {
     const int ServerLogLines = 2000;
     const int OperatorLogLines = 10000;
 
-    readonly ClusterObservation _seen = visit.Examination.View.Observation;
-    readonly Redaction _redaction = new(visit.Examination.View.Observation);
+    readonly ClusterObservation _observed = readings.Examination.View.Observation;
+    readonly Redaction _redaction = new(readings.Examination.View.Observation);
     readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
     readonly SortedSet<string> _missing = new(StringComparer.Ordinal);
 
     /// <returns>The text of each file, by its path.</returns>
     public async Task<IReadOnlyDictionary<string, string>> CollectAsync(string findings, CancellationToken cancellationToken)
     {
-        Add("findings.txt", visit.Obstacle is null ? findings : $"{findings}\n{visit.Obstacle}\n");
+        Add("findings.txt", readings.WhyIncomplete is null ? findings : $"{findings}\n{readings.WhyIncomplete}\n");
         AddObjects();
         AddServers();
         var operators = FindOperatorsAsync(cancellationToken);
@@ -45,26 +45,26 @@ sealed class Bundle(LiveApi api, Visit visit)
     void AddObjects()
     {
         // Put back spec.paused as the user set it: the checks examine a paused cluster as if it were not.
-        AddYaml("rediscluster.yaml", [_seen.Cluster with { Spec = _seen.Cluster.Spec with { Paused = visit.Examination.IsPaused } }]);
-        AddYaml("objects/pods.yaml", _seen.Pods.Select(pod => pod.Pod));
-        AddYaml("objects/statefulsets.yaml", _seen.Objects.StatefulSets);
-        AddYaml("objects/services.yaml", _seen.Objects.Services);
-        AddYaml("objects/configmaps.yaml", _seen.Objects.ConfigMaps);
-        AddYaml("objects/claims.yaml", _seen.Objects.Claims);
-        AddYaml("objects/networkpolicies.yaml", _seen.Objects.NetworkPolicies);
-        AddYaml("objects/budgets.yaml", visit.Examination.Budgets);
-        AddYaml("objects/gateway-deployment.yaml", _seen.Gateway.Deployment is { } deployment ? [deployment] : Array.Empty<V1Deployment>());
-        AddYaml("objects/gateway-pods.yaml", _seen.Gateway.Pods);
-        AddYaml("objects/certificates.yaml", _seen.Certificates.Values.OfType<V1Certificate>());
-        Add("objects/hosts.txt", Lines(_seen.Nodes.Select(node => $"{node.Name}: {(node.IsReady ? "ready" : "not ready")}, zone {node.Zone ?? "unknown"}")));
-        Add("objects/secrets.txt", Lines(Redaction.SecretsOf(_seen).Select(secret => $"{secret.Metadata.Name} has the keys {string.Join(", ", secret.Data?.Keys ?? [])}").Distinct()));
+        AddYaml("rediscluster.yaml", [_observed.Cluster with { Spec = _observed.Cluster.Spec with { Paused = readings.Examination.IsPaused } }]);
+        AddYaml("objects/pods.yaml", _observed.Pods.Select(pod => pod.Pod));
+        AddYaml("objects/statefulsets.yaml", _observed.Objects.StatefulSets);
+        AddYaml("objects/services.yaml", _observed.Objects.Services);
+        AddYaml("objects/configmaps.yaml", _observed.Objects.ConfigMaps);
+        AddYaml("objects/claims.yaml", _observed.Objects.Claims);
+        AddYaml("objects/networkpolicies.yaml", _observed.Objects.NetworkPolicies);
+        AddYaml("objects/budgets.yaml", readings.Examination.Budgets);
+        AddYaml("objects/gateway-deployment.yaml", _observed.Gateway.Deployment is { } deployment ? [deployment] : Array.Empty<V1Deployment>());
+        AddYaml("objects/gateway-pods.yaml", _observed.Gateway.Pods);
+        AddYaml("objects/certificates.yaml", _observed.Certificates.Values.OfType<V1Certificate>());
+        Add("objects/hosts.txt", Lines(_observed.Nodes.Select(node => $"{node.Name}: {(node.IsReady ? "ready" : "not ready")}, zone {node.Zone ?? "unknown"}")));
+        Add("objects/secrets.txt", Lines(Redaction.SecretsOf(_observed).Select(secret => $"{secret.Metadata.Name} has the keys {string.Join(", ", secret.Data?.Keys ?? [])}").Distinct()));
     }
 
     void AddServers()
     {
-        foreach (var pod in _seen.Pods)
+        foreach (var pod in _observed.Pods)
         {
-            if (!visit.Answers.TryGetValue(pod.Name, out var answers))
+            if (!readings.Answers.TryGetValue(pod.Name, out var answers))
             {
                 _missing.Add($"the answers of {pod.Name}: {pod.WhyNoAnswer ?? "it stopped answering"}");
                 continue;
@@ -80,21 +80,21 @@ sealed class Bundle(LiveApi api, Visit visit)
 
     async Task AddRestoresAsync(CancellationToken cancellationToken)
     {
-        if (WriteState.Of(visit.Examination.View).Now is { Restore: null, Half: null })
+        if (WriteState.Of(readings.Examination.View).Current is { Restore: null, PartialRestore: null })
         {
             return;
         }
 
         var all = await TryAsync(
             "redisrestores",
-            (client, token) => client.ListAsync<RedisRestore>(_seen.Key.Namespace, new() { Limit = null }, token),
+            (client, token) => client.ListAsync<RedisRestore>(_observed.Key.Namespace, new() { Limit = null }, token),
             cancellationToken);
-        AddYaml("objects/redisrestores.yaml", (all?.Items ?? []).Where(one => one.Spec.Cluster == _seen.Key.Name));
+        AddYaml("objects/redisrestores.yaml", (all?.Items ?? []).Where(one => one.Spec.Cluster == _observed.Key.Name));
     }
 
     async Task AddEventsAsync(CancellationToken cancellationToken)
     {
-        var events = await TryAsync("events", (client, token) => client.ListAsync<EventsV1Event>(_seen.Key.Namespace, new ListOptions { Limit = null }, token), cancellationToken);
+        var events = await TryAsync("events", (client, token) => client.ListAsync<EventsV1Event>(_observed.Key.Namespace, new ListOptions { Limit = null }, token), cancellationToken);
         var lines =
             from one in events?.Items ?? []
             where IsOfCluster(one.Regarding?.Name ?? "")
@@ -109,21 +109,21 @@ sealed class Bundle(LiveApi api, Visit visit)
     /// </summary>
     bool IsOfCluster(string name)
     {
-        var rest = name.StartsWith($"{ClusterNames.DataVolume}-{_seen.Key.Name}-", StringComparison.Ordinal) ? name[(ClusterNames.DataVolume.Length + 1)..] : name;
-        return rest == _seen.Key.Name
-            || (rest.StartsWith($"{_seen.Key.Name}-", StringComparison.Ordinal) && rest[_seen.Key.Name.Length..].All(letter => letter is '-' or (>= '0' and <= '9')));
+        var rest = name.StartsWith($"{ClusterNames.DataVolume}-{_observed.Key.Name}-", StringComparison.Ordinal) ? name[(ClusterNames.DataVolume.Length + 1)..] : name;
+        return rest == _observed.Key.Name
+            || (rest.StartsWith($"{_observed.Key.Name}-", StringComparison.Ordinal) && rest[_observed.Key.Name.Length..].All(letter => letter is '-' or (>= '0' and <= '9')));
     }
 
     /// <summary>Adds the logs of the server containers only, since other containers could print anything.</summary>
     Task AddServerLogsAsync(CancellationToken cancellationToken) => Parallel.ForEachAsync(
-        _seen.Pods,
+        _observed.Pods,
         new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken },
         async (pod, token) => await AddLogsAsync($"servers/{pod.Name}", pod.Pod, pod.Container, ServerLogLines, LogFilter.OfServer, token));
 
     async Task<IReadOnlyList<V1Pod>> FindOperatorsAsync(CancellationToken cancellationToken)
     {
         var options = OperatorPods.Selection;
-        foreach (var ns in OperatorPods.PlacesFor(_seen.Key))
+        foreach (var ns in OperatorPods.NamespacesFor(_observed.Key))
         {
             var what = $"the operator's pods in {(ns is null ? "all namespaces" : $"namespace {ns}")}";
             if (await TryAsync(what, (client, token) => client.ListAsync<V1Pod>(ns, options, token), cancellationToken) is { } pods && (ns is null || pods.Items.Count > 0))
@@ -142,7 +142,7 @@ sealed class Bundle(LiveApi api, Visit visit)
                 RecordMissing($"the operator's log: no pod with the label {options.LabelSelector} was found");
             }
 
-            return pods.Where(pod => pod.Metadata.NamespaceProperty == _seen.Key.Namespace).ToList() is [_, ..] own ? own : pods;
+            return pods.Where(pod => pod.Metadata.NamespaceProperty == _observed.Key.Namespace).ToList() is [_, ..] own ? own : pods;
         }
     }
 
@@ -151,7 +151,7 @@ sealed class Bundle(LiveApi api, Visit visit)
         var folder = $"operator/{pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}";
         AddYaml($"{folder}/pod.yaml", [pod]);
         var container = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == pod.Spec?.Containers[0].Name);
-        return AddLogsAsync(folder, pod, container, OperatorLogLines, log => LogFilter.OfOperator(log, _seen.Key), cancellationToken);
+        return AddLogsAsync(folder, pod, container, OperatorLogLines, log => LogFilter.OfOperator(log, _observed.Key), cancellationToken);
     }
 
     async Task AddLogsAsync(string folder, V1Pod pod, V1ContainerStatus? container, int lines, Func<string, string> filter, CancellationToken cancellationToken)
@@ -180,7 +180,7 @@ sealed class Bundle(LiveApi api, Visit visit)
             $"slotwise doctor: {ProgramVersion.Text}",
             $"Kubernetes: {kubernetes?.GitVersion ?? "unknown"}",
             .. operators.Select(pod => $"operator {pod.Metadata.Name}: {pod.Spec?.Containers[0].Image}"),
-            .. _seen.Pods.Select(pod => $"{pod.Name}: {pod.Container?.Image}, version {pod.Server?.Info.ValkeyVersion ?? pod.Server?.Info.RedisVersion ?? "unknown"}"),
+            .. _observed.Pods.Select(pod => $"{pod.Name}: {pod.Container?.Image}, version {pod.Server?.Info.ValkeyVersion ?? pod.Server?.Info.RedisVersion ?? "unknown"}"),
         ]));
     }
 
@@ -190,7 +190,7 @@ sealed class Bundle(LiveApi api, Visit visit)
     {
         try
         {
-            return await api.AskAsync(ask, cancellationToken);
+            return await api.RequestAsync(ask, cancellationToken);
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
         {

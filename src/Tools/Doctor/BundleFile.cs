@@ -29,8 +29,8 @@ sealed class BundleFile
         try
         {
             await using var file = File.Create(Path);
-            await using var packed = new GZipStream(file, CompressionLevel.Optimal);
-            await using var tar = new TarWriter(packed);
+            await using var gzip = new GZipStream(file, CompressionLevel.Optimal);
+            await using var tar = new TarWriter(gzip);
             foreach (var (name, text) in files)
             {
                 using var content = new MemoryStream(Encoding.UTF8.GetBytes(text));

@@ -25,27 +25,27 @@ static class DoctorCommand
             var file = result.GetValue(bundle) is { } path ? new BundleFile(path) : null;
             await using var live = where.Open(result, result.GetRequiredValue(name));
             var context = string.Concat(where.GivenForKubectl(result).Select(word => $" {Quote(word)}"));
-            var visit = await Visit.MakeAsync(live, context, result.GetValue(monitor), cancellationToken);
-            var findings = Checks.Run(visit.Examination);
-            var text = FindingsText.Write(visit, findings);
+            var readings = await DoctorReadings.CollectAsync(live, context, result.GetValue(monitor), cancellationToken);
+            var findings = Checks.Run(readings.Examination);
+            var text = FindingsText.Write(readings, findings);
 
             // Print the findings even if they are incomplete, which is when they are needed most.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
             await output.WriteAsync(TextLayout.Fit(text));
-            if (visit.Obstacle is { } obstacle)
+            if (readings.WhyIncomplete is { } obstacle)
             {
                 await errors.WriteLineAsync(TextLayout.Wrap($"slotwise: {obstacle}", TextLayout.ErrorWidth));
             }
 
             if (file is not null)
             {
-                text = FindingsText.Write(visit, [.. findings.Select(finding => finding.WithoutKeys())]);
-                var files = await new Bundle(live.Api, visit).CollectAsync(text, cancellationToken);
-                await file.WriteAsync(visit.Examination.View.Observation, files, cancellationToken);
+                text = FindingsText.Write(readings, [.. findings.Select(finding => finding.WithoutKeys())]);
+                var files = await new Bundle(live.Api, readings).CollectAsync(text, cancellationToken);
+                await file.WriteAsync(readings.Examination.View.Observation, files, cancellationToken);
                 await output.WriteLineAsync($"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
             }
 
-            return visit.Obstacle is not null ? 1 : findings.Any(finding => finding.Urgency != Urgency.Note) ? 2 : 0;
+            return readings.WhyIncomplete is not null ? 1 : findings.Any(finding => finding.Urgency != Urgency.Note) ? 2 : 0;
         });
         return command;
     }

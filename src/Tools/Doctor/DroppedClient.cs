@@ -8,19 +8,19 @@ namespace Slotwise.Tools.Doctor;
 sealed partial record DroppedClient(string Pod, TimeSpan Ago, ClientEntry Client)
 {
     const int LogLines = 500;
-    const int MostServers = 3;
+    const int MaxServers = 3;
 
     public static async Task<List<DroppedClient>> FindAsync(
-        LiveCluster live, ClusterTraffic traffic, Gaps gaps, CancellationToken token)
+        LiveCluster live, ClusterTraffic traffic, DataGaps gaps, CancellationToken token)
     {
         string[] counters = ["evicted_clients", "client_output_buffer_limit_disconnections"];
         List<DroppedClient> found = [];
-        foreach (var server in traffic.Servers.Where(one => counters.Sum(one.Info.Number) > 0).Take(MostServers))
+        foreach (var server in traffic.Servers.Where(one => counters.Sum(one.Info.Number) > 0).Take(MaxServers))
         {
             try
             {
                 var pod = live.Name with { Name = server.Pod };
-                var log = await live.Api.AskAsync(
+                var log = await live.Api.RequestAsync(
                     (api, limit) => api.ReadLogAsync(pod, ClusterNames.RedisContainer, LogLines, false, limit), token);
                 found.AddRange(Read(server, log).TakeLast(1));
             }

@@ -6,10 +6,10 @@ namespace Slotwise.Tools.Doctor;
 /// <summary>The doctor's report: a verdict, each finding with its remedy, and what could not be checked.</summary>
 static class FindingsText
 {
-    public static string Write(Visit visit, IReadOnlyList<Finding> findings)
+    public static string Write(DoctorReadings readings, IReadOnlyList<Finding> findings)
     {
-        var key = visit.Examination.View.Observation.Key;
-        var gaps = FindGaps(visit.Examination).Concat(visit.Examination.Workload.Gaps).ToList();
+        var key = readings.Examination.View.Observation.Key;
+        var gaps = FindGaps(readings.Examination).Concat(readings.Examination.Workload.Gaps).ToList();
         var counts = string.Join(", ", findings.CountBy(finding => finding.Urgency).Select(count => Count(count.Key, count.Value)));
         var verdict = findings.Any(finding => finding.Urgency != Urgency.Note)
             ? counts
@@ -38,12 +38,12 @@ static class FindingsText
     static IEnumerable<string> FindGaps(Examination exam)
     {
         var seen = exam.View.Observation;
-        var silent = seen.Pods.Where(pod => !exam.Facts.ContainsKey(pod.Name)).Select(pod => pod.Name).ToList();
-        if (silent.Count > 0)
+        var unresponsive = seen.Pods.Where(pod => !exam.Facts.ContainsKey(pod.Name)).Select(pod => pod.Name).ToList();
+        if (unresponsive.Count > 0)
         {
-            yield return silent.Count == seen.Pods.Count
+            yield return unresponsive.Count == seen.Pods.Count
                 ? "everything that only servers report, as none answered"
-                : $"{string.Join(", ", silent)}, which did not answer";
+                : $"{string.Join(", ", unresponsive)}, which did not answer";
         }
 
         if (exam.Facts.Values.Any(facts => facts.Earlier is null))

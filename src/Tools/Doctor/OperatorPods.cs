@@ -7,21 +7,21 @@ static class OperatorPods
     public static ListOptions Selection { get; } = new() { LabelSelector = $"{RedisClusterLabels.Name}=slotwise" };
 
     /// <summary>The namespaces to search: all (null), then the usual ones, for users who may not list all.</summary>
-    public static string?[] PlacesFor(NamespacedName cluster) => [null, cluster.Namespace, "slotwise-system"];
+    public static string?[] NamespacesFor(NamespacedName cluster) => [null, cluster.Namespace, "slotwise-system"];
 
     /// <summary>Finds the running operator pods that watch the cluster's namespace, or none if unreadable.</summary>
     public static async Task<IReadOnlyList<V1Pod>> FindAsync(
         LiveApi api, NamespacedName cluster, CancellationToken cancellationToken)
     {
-        foreach (var place in PlacesFor(cluster))
+        foreach (var ns in NamespacesFor(cluster))
         {
             try
             {
-                var pods = await api.AskAsync(
-                    (client, token) => client.ListAsync<V1Pod>(place, Selection, token), cancellationToken);
-                if (place is null || pods.Items.Count > 0)
+                var pods = await api.RequestAsync(
+                    (client, token) => client.ListAsync<V1Pod>(ns, Selection, token), cancellationToken);
+                if (ns is null || pods.Items.Count > 0)
                 {
-                    return [.. pods.Items.Where(pod => LooksAfter(pod, cluster.Namespace))];
+                    return [.. pods.Items.Where(pod => Watches(pod, cluster.Namespace))];
                 }
             }
             catch (Exception error)
@@ -34,7 +34,7 @@ static class OperatorPods
         return [];
     }
 
-    static bool LooksAfter(V1Pod pod, string ns) => pod is { Metadata.DeletionTimestamp: null, Status.Phase: "Running" }
+    static bool Watches(V1Pod pod, string ns) => pod is { Metadata.DeletionTimestamp: null, Status.Phase: "Running" }
         && pod.Spec?.Containers.FirstOrDefault(container => container.Args is ["run", ..])?.Args is { } args
         && (args.Contains($"--namespace={ns}")
             || !args.Any(arg => arg.StartsWith("--namespace", StringComparison.Ordinal)));

@@ -17,7 +17,7 @@ sealed partial class Redaction
     const string Hidden = DirectiveSecrets.Hidden;
 
     /// <summary>The length below which a text is hidden only as a separate word, and only if from a Secret.</summary>
-    const int Distinctive = 6;
+    const int MinDistinctiveLength = 6;
 
     /// <summary>The texts to hide, longest first, as one may contain another.</summary>
     readonly List<string> _secrets;
@@ -30,24 +30,24 @@ sealed partial class Redaction
             from secret in SecretsOf(seen)
             from entry in secret.Data?.AsEnumerable() ?? []
             where entry.Key != "username"
-            where !BindingSecret.IsOne(secret.Metadata, seen.Key.Name)
-                || seen.NamedSecrets.ContainsKey(secret.Metadata.Name!)
+            where !BindingSecret.IsBindingSecret(secret.Metadata, seen.Key.Name)
+                || seen.ReferencedSecrets.ContainsKey(secret.Metadata.Name!)
                 || entry.Key is "password" or "uri"
             let text = Encoding.UTF8.GetString(entry.Value).Trim()
             from form in (string[])[text, Convert.ToBase64String(entry.Value), .. text.Split('\n').Where(line => line.Length >= 32)]
             select form;
-        var quotable = written.Where(text => text.Length >= Distinctive && text != seen.Key.Name && text != seen.Key.Namespace);
+        var quotable = written.Where(text => text.Length >= MinDistinctiveLength && text != seen.Key.Name && text != seen.Key.Namespace);
         _secrets = [.. stored.Concat(quotable).Where(text => text.Length > 0).Distinct().OrderByDescending(text => text.Length)];
     }
 
-    public static IEnumerable<V1Secret> SecretsOf(ClusterObservation seen) => seen.Objects.Secrets.Concat(seen.NamedSecrets.Values.OfType<V1Secret>());
+    public static IEnumerable<V1Secret> SecretsOf(ClusterObservation seen) => seen.Objects.Secrets.Concat(seen.ReferencedSecrets.Values.OfType<V1Secret>());
 
     public string OfText(string text)
     {
-        text = LastWords().Replace(HashOrKey().Replace(text, Hidden), Hidden);
+        text = LogTail().Replace(HashOrKey().Replace(text, Hidden), Hidden);
         foreach (var secret in _secrets)
         {
-            text = secret.Length >= Distinctive
+            text = secret.Length >= MinDistinctiveLength
                 ? text.Replace(secret, Hidden, StringComparison.Ordinal)
                 : Regex.Replace(text, $@"(?<!\w){Regex.Escape(secret)}(?!\w)", Hidden);
         }
@@ -159,7 +159,7 @@ sealed partial class Redaction
 
     /// <summary>Matches the log tail in a waiting container's message. The bundle has that log, filtered.</summary>
     [GeneratedRegex(@"(?<=\b(CrashLoopBackOff|RunContainerError|CreateContainer(Config)?Error|ImagePullBackOff|ErrImage(Never)?Pull|InvalidImageName): )[^\n]+")]
-    private static partial Regex LastWords();
+    private static partial Regex LogTail();
 
     /// <summary>Matches a password or its hash in ACL rules.</summary>
     [GeneratedRegex("(^| )[><#!]")]

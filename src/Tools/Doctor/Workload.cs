@@ -11,12 +11,12 @@ sealed record Workload(ClusterTraffic Traffic)
     public static readonly Workload None = new(ClusterTraffic.None);
 
     /// <summary>The command timeout. A hung server has already cost this much time.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
-    static readonly TimeSpan SamplesFor = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(1);
 
     /// <summary>The longer budget for when a shard uses more memory than its sampled keys explain.</summary>
-    static readonly TimeSpan SearchesFor = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan SearchTime = TimeSpan.FromSeconds(5);
 
     public IReadOnlyList<LargeKey> LargestKeys { get; init; } = [];
 
@@ -38,10 +38,10 @@ sealed record Workload(ClusterTraffic Traffic)
             return None with { Gaps = [$"commands, keys and clients, which need get on Secret {source.Name}"] };
         }
 
-        await using var sessions = new ServerSessions(login, Patience);
+        await using var sessions = new ServerSessions(login, CommandTimeout);
         var servers = sessions.Of(view, live).FindAll(server => server.Endpoint is not null);
-        var gaps = new Gaps();
-        var traffic = await new TrafficWatch(live.Api, live.Name.Namespace).LookAsync(servers, monitor, gaps, token);
+        var gaps = new DataGaps();
+        var traffic = await new TrafficWatch(live.Api, live.Name.Namespace).PollAsync(servers, monitor, gaps, token);
         servers.RemoveAll(server => traffic.Servers.All(one => one.Pod != server.Pod));
         var growing = FindGrowthAsync(servers, traffic, gaps, token);
         var survey = PlanSurvey(view, gaps);
@@ -55,21 +55,21 @@ sealed record Workload(ClusterTraffic Traffic)
         };
     }
 
-    static KeySurvey PlanSurvey(ClusterView view, Gaps gaps)
+    static KeySurvey PlanSurvey(ClusterView view, DataGaps gaps)
     {
-        var figures = view.Observation.Usage.Figures;
+        var figures = view.Observation.Usage.Metrics;
         var largest = (figures?.Notable ?? []).OrderByDescending(slot => slot.LargestKey).Take(10);
         return new(gaps)
         {
-            Budget = figures?.Unexplained.Any() == true ? SearchesFor : SamplesFor,
-            Suspects = SlotSet.Of([.. largest.Select(slot => slot.Stats.Slot)]),
+            Budget = figures?.Unexplained.Any() == true ? SearchTime : SampleTime,
+            LargeKeySlots = SlotSet.Of([.. largest.Select(slot => slot.Stats.Slot)]),
         };
     }
 
     static async Task<KeyGrowth?> FindGrowthAsync(
-        List<AskedServer> servers, ClusterTraffic traffic, Gaps gaps, CancellationToken token)
+        List<ServerClient> servers, ClusterTraffic traffic, DataGaps gaps, CancellationToken token)
     {
-        if (traffic.Servers.Select(one => KeyGrowth.Suspect(one)).MinBy(one => one?.FullIn) is not { Pod: var pod })
+        if (traffic.Servers.Select(one => KeyGrowth.Detect(one)).MinBy(one => one?.FullIn) is not { Pod: var pod })
         {
             return null;
         }

@@ -33,13 +33,13 @@ static class FailoverCommand
             }
 
             using var api = live.Api.OpenForWriting();
-            var run = new FailoverRun(api, goal, ObserveAsync, Say, TimeProvider.System);
+            var run = new FailoverRun(api, goal, ObserveAsync, Report, TimeProvider.System);
             await output.WriteLineAsync(TextLayout.Fit(await run.RunAsync(token)));
 
-            void Say(string line) => errors.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
+            void Report(string line) => errors.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
 
             async Task<ClusterView> ObserveAsync(CancellationToken limit) =>
-                await live.ObserveAnywayAsync(await live.ReadResourceAsync(limit), limit);
+                await live.ObserveUncheckedAsync(await live.ReadResourceAsync(limit), limit);
         });
         return command;
     }

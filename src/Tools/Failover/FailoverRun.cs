@@ -7,21 +7,21 @@ namespace Slotwise.Tools.Failover;
 /// Requests a handover and waits. On a timeout or Ctrl-C, it withdraws the request or determines its outcome.
 /// </summary>
 /// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
-/// <param name="say">Shows a line of progress.</param>
+/// <param name="report">Shows a line of progress.</param>
 public sealed class FailoverRun(
     IKubernetesApi api,
     FailoverGoal goal,
     Func<CancellationToken, Task<ClusterView>> observe,
-    Action<string> say,
+    Action<string> report,
     TimeProvider time)
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
     /// <summary>The time from the request's removal until the servers have completed or aborted the handover.</summary>
-    static readonly TimeSpan AttemptEndsWithin = 2 * HandoverLimits.Duration;
+    static readonly TimeSpan AttemptTimeout = 2 * HandoverLimits.Timeout;
 
     /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
-    static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
+    static readonly TimeSpan OutcomeTimeout = TimeSpan.FromSeconds(24);
 
     string Cluster => $"{goal.Cluster.Name} -n {goal.Cluster.Namespace}";
 
@@ -38,7 +38,7 @@ public sealed class FailoverRun(
                 : time.GetUtcNow();
             await new HandoverRequest(goal.Candidate.Pod, now).WriteAsync(api, token);
             isRequested = true;
-            say($"Asked the operator to have {goal.Candidate} take over from {goal.Master}.");
+            report($"Asked the operator to have {goal.Candidate} take over from {goal.Master}.");
             return await AwaitSuccessAsync(token);
         }
         catch (KubernetesApiException error) when (error.IsForbidden && !isRequested)
@@ -52,7 +52,7 @@ public sealed class FailoverRun(
             var (isSuccess, outcome) = await WithdrawAsync();
             if (!isSuccess && token.IsCancellationRequested)
             {
-                say($"Interrupted: {outcome}.");
+                report($"Interrupted: {outcome}.");
                 throw;
             }
 
@@ -65,7 +65,7 @@ public sealed class FailoverRun(
 
     async Task<string> AwaitSuccessAsync(CancellationToken token)
     {
-        var poller = new OperatorWaits(observe, say, time)
+        var poller = new OperatorPoller(observe, report, time)
         {
             ReactionTimeout = TimeSpan.FromSeconds(30),
             QuietFor = TimeSpan.FromSeconds(2),
@@ -95,15 +95,15 @@ public sealed class FailoverRun(
 
     async Task<(bool IsSuccess, string Outcome)> WithdrawAsync()
     {
-        say($"Withdrawing the request, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
-        using var limit = new CancellationTokenSource(FindsOutWithin, time);
+        report($"Withdrawing the request, and waiting up to {OutcomeTimeout.TotalSeconds} s for the outcome.");
+        using var limit = new CancellationTokenSource(OutcomeTimeout, time);
         try
         {
             for (var started = time.GetTimestamp(); ; await Task.Delay(Interval, time, limit.Token))
             {
                 var view = await observe(limit.Token);
                 var request = goal.FindRequest(view);
-                if (request is not null && !await request.TryTakeAsync(api, limit.Token))
+                if (request is not null && !await request.TryRemoveAsync(api, limit.Token))
                 {
                     continue;
                 }
@@ -118,7 +118,7 @@ public sealed class FailoverRun(
                     return (false, $"the request is withdrawn, and {goal.DescribeRoles(view)}");
                 }
 
-                if (time.GetElapsedTime(started) > AttemptEndsWithin)
+                if (time.GetElapsedTime(started) > AttemptTimeout)
                 {
                     return (false, $"no request is left to withdraw, and for now {goal.DescribeRoles(view)}: "
                         + $"see kubectl events --for rediscluster.redis.slotwise.dev/{Cluster}");

@@ -80,14 +80,14 @@ static class CompareCommand
     }
 
     static string[] DescribeLeftBehind(long? count) => count is { } left
-        ? [$"{Plural.Grouped(left, "key stays", "keys stay")} behind with this choice, without being compared."]
+        ? [$"{Plural.WithSeparators(left, "key stays", "keys stay")} behind with this choice, without being compared."]
         : [];
 
     static string Describe(ComparisonResult found, bool isSample) => string.Join('\n',
     [
         .. found.Differences.Select(one => $"{one.Key}: {one.What}"),
         .. found.Unproven.Select(key => $"{key}: not proven, as it changed between all reads"),
-        $"{Plural.Grouped(found.Keys, "key of the source was", "keys of the source were")} compared: "
+        $"{Plural.WithSeparators(found.Keys, "key of the source was", "keys of the source were")} compared: "
         + (found is { Differences: [], Unproven: [] }
             ? "both sides have the same keys, values and TTLs"
                 + (isSample ? " in this sample. Other keys were not compared." : ".")

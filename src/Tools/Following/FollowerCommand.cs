@@ -33,7 +33,7 @@ static class FollowerCommand
             {
                 var follower = new Follower(task.Run, task.Follow.SourceName, Source, servers, Orders)
                 {
-                    Ports = SystemPorts.Instance,
+                    Platform = SystemPlatform.Instance,
                     Choice = choice,
                     Log = line => output.WriteLine($"{DateTime.UtcNow:O} {line}"),
                 };
@@ -55,10 +55,10 @@ static class FollowerCommand
                 {
                     using var comparison = new Comparison(Source, servers, token)
                     {
-                        ChecksChoice = result.GetValue(checksChoice),
+                        RequiresMatch = result.GetValue(checksChoice),
                     };
                     return result.GetValue(work) == "check"
-                        ? new PodAnswer(Facts: SourceCheck.Run(Source(), SystemPorts.Instance, token))
+                        ? new PodAnswer(Facts: SourceCheck.Run(Source(), SystemPlatform.Instance, token))
                         : new PodAnswer(await TransferView.ShowAsync(
                             comparison.Progress, () => Task.FromResult(comparison.Run(result.GetValue(sample)))));
                 }
@@ -75,16 +75,16 @@ static class FollowerCommand
     public static SourceAddress ReadSource(RedisClusterFollow follow)
     {
         var address = FollowAddress.Parse(follow.Address);
-        var host = address?.Host ?? Bound("host")!;
-        var port = address?.Port ?? int.Parse(Bound("port")!, CultureInfo.InvariantCulture);
+        var host = address?.Host ?? ReadBinding("host")!;
+        var port = address?.Port ?? int.Parse(ReadBinding("port")!, CultureInfo.InvariantCulture);
         var password = Password(FollowerObjects.PasswordFile, "passwordSecret", follow.PasswordSecret)
-            ?? Bound(Credentials.ClientPasswordKey);
+            ?? ReadBinding(Credentials.ClientPasswordKey);
         var ofSentinel =
             Password(FollowerObjects.SentinelPasswordFile, "sentinel.passwordSecret", follow.Sentinel?.PasswordSecret);
         var roots =
             follow.Tls?.CaSecret is { } given ? Read(JobObjects.RootsFile, "tls.caSecret", given.Name, given.Key)
             : follow is { Tls: not null, Cluster: null } || address is { HasTls: true } ? SystemRoots
-            : Bound(ServerCertificate.AuthoritiesKey);
+            : ReadBinding(ServerCertificate.AuthoritiesKey);
         if (roots is "" && address is not null)
         {
             throw new TransferException(
@@ -96,7 +96,7 @@ static class FollowerCommand
             ServerName = follow.Tls?.ServerName,
             Certificate = follow.Tls?.CertificateSecret is null
                 ? null
-                : new(Shown(ServerCertificate.CertificateKey), Shown(ServerCertificate.PrivateKey)),
+                : new(ReadClientPem(ServerCertificate.CertificateKey), ReadClientPem(ServerCertificate.PrivateKey)),
         };
         return new SourceAddress(new(host, port) { Tls = tls })
         {
@@ -105,11 +105,11 @@ static class FollowerCommand
             SentinelLogin = ofSentinel is null ? null : new(AclUser.Default, ofSentinel),
         };
 
-        string? Bound(string key) => follow.Cluster is { } name
+        string? ReadBinding(string key) => follow.Cluster is { } name
             ? Read($"{FollowerObjects.BindingDirectory}/{key}", "cluster", ClusterNames.BindingSecret(name), key)
             : null;
 
-        string Shown(string key) => Read(
+        string ReadClientPem(string key) => Read(
             $"{FollowerObjects.CertificateDirectory}/{key}",
                 "tls.certificateSecret", follow.Tls.CertificateSecret.Name, key);
     }

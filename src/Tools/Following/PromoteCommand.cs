@@ -30,7 +30,7 @@ static class PromoteCommand
         where.AddTo(command);
         command.SetAction(async (result, token) =>
         {
-            var way = (result.GetValue(stopped), result.GetValue(force)) switch
+            var mode = (result.GetValue(stopped), result.GetValue(force)) switch
             {
                 (true, true) =>
                     throw new UserErrorException("--writers-stopped and --force exclude each other: give one"),
@@ -40,11 +40,11 @@ static class PromoteCommand
             };
             await using var live = where.Open(result, result.GetRequiredValue(name));
             var cluster = await live.ReadResourceAsync(token);
-            var others = way == Promotion.Force ? new() : await Neighbours.ReadAsync(live.Api, cluster, token);
-            foreach (var trap in TrapCheck.Warn(cluster, others))
+            var others = mode == Promotion.Force ? new() : await Neighbours.ReadAsync(live.Api, cluster, token);
+            foreach (var warning in NeighbourCheck.Warn(cluster, others))
             {
                 await result.InvocationConfiguration.Error.WriteLineAsync(
-                    TextLayout.Wrap($"Preflight: {trap}", TextLayout.ErrorWidth));
+                    TextLayout.Wrap($"Preflight: {warning}", TextLayout.ErrorWidth));
             }
 
             using var api = live.Api.OpenForWriting();
@@ -52,14 +52,14 @@ static class PromoteCommand
             {
                 Width = TextLayout.ErrorWidth,
             };
-            var end = await run.RunAsync(way, result.GetValue(accept) ?? [], token);
-            if (end.Reason == "HalfRestored")
+            var outcome = await run.RunAsync(mode, result.GetValue(accept) ?? [], token);
+            if (outcome.Reason == "HalfRestored")
             {
-                throw new UserErrorException($"{live.Name.Name} was {end.Message}");
+                throw new UserErrorException($"{live.Name.Name} was {outcome.Message}");
             }
 
             await result.InvocationConfiguration.Output.WriteLineAsync(
-                TextLayout.Fit($"{live.Name.Name} was {end.Message}."));
+                TextLayout.Fit($"{live.Name.Name} was {outcome.Message}."));
         });
         return command;
     }

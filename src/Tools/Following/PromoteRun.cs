@@ -11,57 +11,57 @@ namespace Slotwise.Tools.Following;
 /// <param name="resource">The resource when the command started.</param>
 public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWriter log, TimeProvider time)
 {
-    static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(30);
-    static readonly TimeSpan IsSeenWithin = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan CompletionTimeout = TimeSpan.FromMinutes(30);
+    static readonly TimeSpan ReactionTimeout = TimeSpan.FromMinutes(1);
     static readonly TimeSpan FailureGracePeriod = TimeSpan.FromSeconds(20);
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
-    static readonly TimeSpan FindsOutWithin = TimeSpan.FromSeconds(24);
+    static readonly TimeSpan OutcomeTimeout = TimeSpan.FromSeconds(24);
 
     readonly NamespacedName _key = NamespacedName.Of(resource);
-    readonly HashSet<string> _said = [];
+    readonly HashSet<string> _reported = [];
 
     string SeeStatus => $"see slotwise status {_key.Name} -n {_key.Namespace}";
 
     /// <returns>The condition Following of the promoted cluster.</returns>
-    public async Task<V1Condition> RunAsync(Promotion way, string[] accepted, CancellationToken token)
+    public async Task<V1Condition> RunAsync(Promotion mode, string[] accepted, CancellationToken token)
     {
         var before = await AwaitCurrentStatusAsync(token);
-        if (FindEnd(before) is { } done)
+        if (FindPromoted(before) is { } done)
         {
             return done;
         }
 
-        AssertFollows(before, way);
-        await TellPreflightAsync(before);
+        AssertFollows(before, mode);
+        await ReportPreflightAsync(before);
 
         // Findings for another promotion mode may not apply to this one.
-        var isSameMode = (before.Spec.Follow!.Promote ?? way) == way;
+        var isSameMode = (before.Spec.Follow!.Promote ?? mode) == mode;
         var hasOpenFindings = Find(before, Conditions.Promotable) is { Reason: Preflight.FindingsOpen };
-        var overridesFindings = way == Promotion.Force || accepted is not [];
+        var overridesFindings = mode == Promotion.Force || accepted is not [];
         if (hasOpenFindings && isSameMode && !overridesFindings)
         {
             throw new UserErrorException($"{_key.Name} is not promoted, because of the findings above");
         }
 
         var ids = string.Join(',', accepted.Prepend(Preflight.AcceptedBy(before)).OfType<string>());
-        var order = Patch(way, readOnly: null, ids == "" ? null : ids);
-        var isOrdered = false;
+        var request = Patch(mode, readOnly: null, ids == "" ? null : ids);
+        var isRequested = false;
         try
         {
-            await ApplyAsync(order, CancellationToken.None);
-            isOrdered = true;
-            await SayAsync(before.Spec.ReadOnly == true ? "spec.readOnly is removed: remove it in Git too." : null);
-            return await AwaitEndAsync(token);
+            await ApplyAsync(request, CancellationToken.None);
+            isRequested = true;
+            await ReportAsync(before.Spec.ReadOnly == true ? "spec.readOnly is removed: remove it in Git too." : null);
+            return await AwaitPromotedAsync(token);
         }
         catch (Exception error) when (error is UserErrorException or OperationCanceledException
-            or KubernetesUnreachableException || (isOrdered && error is KubernetesApiException))
+            or KubernetesUnreachableException || (isRequested && error is KubernetesApiException))
         {
-            var (end, outcome) = await TakeBackAsync(before, order);
+            var (end, outcome) = await WithdrawAsync(before, request);
             if (end is null && token.IsCancellationRequested)
             {
-                await SayAsync($"Interrupted: {outcome}.");
+                await ReportAsync($"Interrupted: {outcome}.");
                 throw;
             }
 
@@ -72,7 +72,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     static V1Condition? Find(RedisCluster cluster, string type) => cluster.Status?.Conditions
         .FirstOrDefault(one => one.Type == type && one.ObservedGeneration == cluster.Metadata.Generation);
 
-    static V1Condition? FindEnd(RedisCluster cluster) =>
+    static V1Condition? FindPromoted(RedisCluster cluster) =>
         Find(cluster, Conditions.Following) is { Reason: "Promoted" or "PromotedByForce" or "HalfRestored" } end
             ? end
             : null;
@@ -88,8 +88,8 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     };
 
     /// <summary>Returns how long to wait in a state. A reported failure may be stale or transient.</summary>
-    static TimeSpan PatienceFor(V1Condition? state) =>
-        state is null ? IsSeenWithin : state.Status == "True" ? EndsWithin : FailureGracePeriod;
+    static TimeSpan TimeoutFor(V1Condition? state) =>
+        state is null ? ReactionTimeout : state.Status == "True" ? CompletionTimeout : FailureGracePeriod;
 
     /// <summary>Waits for the status to reflect the spec, as a script may promote right after changing it.</summary>
     async Task<RedisCluster> AwaitCurrentStatusAsync(CancellationToken token)
@@ -98,13 +98,13 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         var since = time.GetTimestamp();
         while (cluster.Status?.ObservedGeneration != cluster.Metadata.Generation)
         {
-            if (time.GetElapsedTime(since) > IsSeenWithin)
+            if (time.GetElapsedTime(since) > ReactionTimeout)
             {
                 throw new UserErrorException(
                     $"no operator has seen the last change of {_key.Name}, so this command did nothing: {SeeStatus}");
             }
 
-            await SayAsync($"Waiting up to {IsSeenWithin.TotalSeconds} s for the operator to see the changed spec.");
+            await ReportAsync($"Waiting up to {ReactionTimeout.TotalSeconds} s for the operator to see the changed spec.");
             await Task.Delay(Interval, time, token);
             cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, token);
         }
@@ -112,7 +112,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         return cluster;
     }
 
-    void AssertFollows(RedisCluster before, Promotion way)
+    void AssertFollows(RedisCluster before, Promotion mode)
     {
         if (before.Spec.Paused)
         {
@@ -125,7 +125,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
             throw new UserErrorException($"{_key.Name} follows nothing yet: {SeeStatus}");
         }
 
-        if (way != Promotion.Force && state.Status != "True"
+        if (mode != Promotion.Force && state.Status != "True"
             && state.Reason is not ("SourceNotClosed" or "StillReadOnly" or Preflight.FindingsOpen))
         {
             throw new UserErrorException(
@@ -133,13 +133,13 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         }
     }
 
-    async Task<V1Condition> AwaitEndAsync(CancellationToken token)
+    async Task<V1Condition> AwaitPromotedAsync(CancellationToken token)
     {
         V1Condition? last = null;
         for (var since = time.GetTimestamp(); ; await Task.Delay(Interval, time, token))
         {
             var cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, token);
-            if (FindEnd(cluster) is { } end)
+            if (FindPromoted(cluster) is { } end)
             {
                 return end;
             }
@@ -147,21 +147,21 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
             var state = Find(cluster, Conditions.Following);
             since = last?.Status == state?.Status ? since : time.GetTimestamp();
             last = state;
-            if (time.GetElapsedTime(since) > PatienceFor(state))
+            if (time.GetElapsedTime(since) > TimeoutFor(state))
             {
                 throw new UserErrorException(state?.Message ?? "no operator reacts");
             }
 
-            await TellPreflightAsync(cluster);
-            await SayAsync(state?.Message);
+            await ReportPreflightAsync(cluster);
+            await ReportAsync(state?.Message);
         }
     }
 
     /// <summary>Withdraws the request, so that the source does not become read-only unexpectedly later.</summary>
-    async Task<(V1Condition? End, string Outcome)> TakeBackAsync(RedisCluster before, JsonObject order)
+    async Task<(V1Condition? End, string Outcome)> WithdrawAsync(RedisCluster before, JsonObject request)
     {
-        await SayAsync($"Withdrawing the request, and waiting up to {FindsOutWithin.TotalSeconds} s for the outcome.");
-        using var limit = new CancellationTokenSource(FindsOutWithin, time);
+        await ReportAsync($"Withdrawing the request, and waiting up to {OutcomeTimeout.TotalSeconds} s for the outcome.");
+        using var limit = new CancellationTokenSource(OutcomeTimeout, time);
         var earlier = before.Spec.Follow!.Promote;
         var uncertainty = "spec.follow.promote may still be set";
         V1Condition? end = null;
@@ -169,13 +169,13 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         {
             // Restore spec.readOnly only once it is certain that the source still accepts writes.
             var cluster = await ApplyAsync(Patch(earlier, readOnly: null, Preflight.AcceptedBy(before)), limit.Token);
-            while ((end = FindEnd(cluster)) is null)
+            while ((end = FindPromoted(cluster)) is null)
             {
                 var preflight = Find(cluster, Conditions.Promotable);
                 if (preflight is { Reason: not Preflight.Checking })
                 {
                     await ApplyAsync(Patch(earlier, before.Spec.ReadOnly, Preflight.AcceptedBy(before)), limit.Token);
-                    await TellPreflightAsync(cluster);
+                    await ReportPreflightAsync(cluster);
                     return (null, earlier is null
                         ? $"{_key.Name} is not promoted, and goes on following"
                         : $"{_key.Name} is not promoted yet, but spec.follow.promote was set before, and stays");
@@ -186,13 +186,13 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
                 cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, limit.Token);
             }
 
-            await SayAsync("The switchover had come too far to be taken back.");
-            await ApplyAsync(order, limit.Token);
+            await ReportAsync("The switchover had come too far to be taken back.");
+            await ApplyAsync(request, limit.Token);
         }
         catch (Exception error)
             when (error is OperationCanceledException or KubernetesUnreachableException or KubernetesApiException)
         {
-            await SayAsync(error is OperationCanceledException ? null : error.Message);
+            await ReportAsync(error is OperationCanceledException ? null : error.Message);
         }
 
         return (end, $"it is unknown whether {_key.Name} will be promoted, as {uncertainty}: {SeeStatus}");
@@ -201,21 +201,21 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     Task<RedisCluster> ApplyAsync(JsonObject patch, CancellationToken token) =>
         api.MergePatchAsync<RedisCluster>(_key.Namespace, _key.Name, patch, subresource: null, token);
 
-    async Task TellPreflightAsync(RedisCluster cluster)
+    async Task ReportPreflightAsync(RedisCluster cluster)
     {
         var found = Find(cluster, Conditions.Promotable) is { Reason: not Preflight.Checking } preflight
             ? preflight.Message
             : null;
         foreach (var line in found?.Split("; ") ?? [])
         {
-            await SayAsync($"Preflight: {line}");
+            await ReportAsync($"Preflight: {line}");
         }
     }
 
     /// <summary>The width at which lines are wrapped, or null for no wrapping.</summary>
     public int? Width { get; init; }
 
-    Task SayAsync(string? line) => line is not null && _said.Add(line)
+    Task ReportAsync(string? line) => line is not null && _reported.Add(line)
         ? log.WriteLineAsync(TextLayout.Wrap(line, Width))
         : Task.CompletedTask;
 }

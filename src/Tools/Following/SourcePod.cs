@@ -13,7 +13,7 @@ static class SourcePod
         var (ns, name) = NamespacedName.Of(cluster);
         var task = new FollowTask(ns, name, Run: "", cluster.Spec.Follow!);
         var template = FollowerObjects.BuildPod(cluster, task, image, $"redis-{arguments[0]}", arguments);
-        var pod = new TerminalPod(api, new(ns, name), role: arguments[0]);
+        var pod = new HelperPod(api, new(ns, name), role: arguments[0]);
         var manifest = new V1Pod
         {
             Metadata = template.Metadata! with { NamespaceProperty = ns },
@@ -39,11 +39,11 @@ static class SourcePod
                 : null;
             if (task.Follow.HasChoiceOrUrl && answer is { KnowsChoice: false })
             {
-                throw new UserErrorException($"{image}: {FollowerObjects.NeedsNewerImage}, or upgrade the operator");
+                throw new UserErrorException($"{image}: {FollowerObjects.NewerImageHint}, or upgrade the operator");
             }
 
             var hint = task.Follow is { HasChoiceOrUrl: true, Image: not null }
-                ? $"; {FollowerObjects.NeedsNewerImage}"
+                ? $"; {FollowerObjects.NewerImageHint}"
                 : "";
             return answer ?? throw pod.Error($"has ended without an answer ({lines.FirstOrDefault()}{hint})");
         }

@@ -11,12 +11,12 @@ namespace Slotwise.Tools.Keys;
 sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSpan FullIn, bool HasLimit)
 {
     /// <summary>The limit on listed keys. New keys are found by listing the same slots twice.</summary>
-    const int MostListed = 200_000;
-    const int MostOfSlot = 5000;
-    const int MostMeasured = 1000;
+    const int MaxListed = 200_000;
+    const int MaxKeysPerSlot = 5000;
+    const int MaxMeasured = 1000;
 
     /// <summary>The minimum in keys per second. Less is normal churn in most applications.</summary>
-    const int LeastRate = 3;
+    const int MinRate = 3;
     const int ManyKeys = 20_000;
 
     static readonly TimeSpan Soon = TimeSpan.FromDays(1);
@@ -28,29 +28,29 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
     /// RESTORE, as in slot moves and imports.
     /// </summary>
     /// <param name="keyBytes">The size of a new key; null to take it from the server's figures.</param>
-    public static KeyGrowth? Suspect(ServerTraffic server, double? keyBytes = null)
+    public static KeyGrowth? Detect(ServerTraffic server, double? keyBytes = null)
     {
         var info = server.Info;
-        var rate = (CountLasting(info) - CountLasting(server.Earlier)) / server.Seconds;
+        var rate = (CountWithoutTtl(info) - CountWithoutTtl(server.Earlier)) / server.Seconds;
         var bytes = rate * keyBytes ?? Math.Max(
             rate * info.KeyMemory / Math.Max(1, info.KeyCount),
             (info.KeyMemory - server.Earlier.KeyMemory) / server.Seconds);
-        var room = info.MaxMemory > 0 ? Math.Max(0, info.MaxMemory - info.UsedMemory) : info.UsedMemory;
-        var seconds = (room + (info.KeyMemory * info.EvictablePart)) / bytes;
-        return info is { IsMaster: true, EvictablePart: < 1 }
-            && (CountLasting(info) >= ManyKeys || info.KeyMemory >= Math.Max(info.MaxMemory / 10, 16 << 20))
+        var headroom = info.MaxMemory > 0 ? Math.Max(0, info.MaxMemory - info.UsedMemory) : info.UsedMemory;
+        var seconds = (headroom + (info.KeyMemory * info.EvictableFraction)) / bytes;
+        return info is { IsMaster: true, EvictableFraction: < 1 }
+            && (CountWithoutTtl(info) >= ManyKeys || info.KeyMemory >= Math.Max(info.MaxMemory / 10, 16 << 20))
             && server.Rate("restore", "calls") + server.Rate("restore-asking", "calls") == 0
-            && rate >= LeastRate
+            && rate >= MinRate
             && seconds < Soon.TotalSeconds
                 ? new(server.Pod, Prefix: null, rate, TimeSpan.FromSeconds(seconds), info.MaxMemory > 0)
                 : null;
     }
 
     /// <summary>Measures the growth again and finds its prefix. Returns null if it has stopped.</summary>
-    public static async Task<KeyGrowth?> ConfirmAsync(AskedServer server, ServerTraffic first, CancellationToken token)
+    public static async Task<KeyGrowth?> ConfirmAsync(ServerClient server, ServerTraffic first, CancellationToken token)
     {
         var perSlot = Math.Max(1, first.Info.KeyCount / Math.Max(1, server.Slots.Count));
-        var slots = server.Slots.Shuffle().Take((int)(MostListed / perSlot) + 1).ToList();
+        var slots = server.Slots.Shuffle().Take((int)(MaxListed / perSlot) + 1).ToList();
         HashSet<ulong> known = [];
         await ListAsync(key => known.Add(XxHash3.HashToUInt64(key)));
         await Task.Delay(Window, token);
@@ -58,26 +58,26 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
         await ListAsync(key => added.AddRange(known.Add(XxHash3.HashToUInt64(key)) ? [key] : []));
 
         var tally = new SizeTally();
-        var measured = await new ShardSurvey(server, token).MeasureAsync(added.Take(MostMeasured));
+        var measured = await new ShardSurvey(server, token).MeasureAsync(added.Take(MaxMeasured));
         measured.FindAll(key => !key.Expires).ForEach(key => tally.Add(key.Name, key.Bytes, expires: false));
         var (prefix, _) = tally.FindPrefixes().Find(one => one.Sum.Keys > 1 && one.Sum.Bytes >= tally.Total.Bytes / 3);
-        var later = first with { Earlier = first.Info, Info = await server.AskAsync(Info, token) };
+        var later = first with { Earlier = first.Info, Info = await server.QueryAsync(Info, token) };
 
         // slotwise load writes a fixed number of keys.
         return !prefix.AsSpan().StartsWith("slotwise-"u8)
-            && Suspect(later, tally.Total is { Keys: > 0 } all ? all.Bytes / all.Keys : null) is { } growth
+            && Detect(later, tally.Total is { Keys: > 0 } all ? all.Bytes / all.Keys : null) is { } growth
             ? growth with { Prefix = prefix is null ? null : KeyName.Of(prefix) }
             : null;
 
         async Task ListAsync(Action<byte[]> onKey)
         {
-            foreach (var some in slots.Chunk((int)Math.Clamp(MostOfSlot / perSlot, 1, 1000)))
+            foreach (var some in slots.Chunk((int)Math.Clamp(MaxKeysPerSlot / perSlot, 1, 1000)))
             {
-                var questions = some.Select(slot => ClusterCommands.GetKeysInSlot(slot, MostOfSlot));
-                Array.ForEach(await server.AskAsync(questions, token), list => Array.ForEach(list.Words(), onKey));
+                var queries = some.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeysPerSlot));
+                Array.ForEach(await server.QueryAsync(queries, token), list => Array.ForEach(list.ByteStrings(), onKey));
             }
         }
     }
 
-    static long CountLasting(RedisInfo info) => info.Number("db0", "keys") - info.Number("db0", "expires");
+    static long CountWithoutTtl(RedisInfo info) => info.Number("db0", "keys") - info.Number("db0", "expires");
 }

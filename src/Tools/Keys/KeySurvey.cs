@@ -5,52 +5,52 @@ using Slotwise.Tools.Traffic;
 namespace Slotwise.Tools.Keys;
 
 /// <summary>Measures the keys of all shards, each on a replica that is in sync, or else on its master.</summary>
-sealed class KeySurvey(Gaps gaps)
+sealed class KeySurvey(DataGaps gaps)
 {
     /// <summary>Limits memory use: each shard's survey has a prefix table of several megabytes.</summary>
-    const int ShardsAtOnce = 8;
+    const int ParallelShards = 8;
 
     readonly Lock _lock = new();
-    long _asked;
+    long _queried;
 
     /// <summary>The time limit for all shards together, or null to measure every key.</summary>
     public TimeSpan? Budget { get; init; }
 
     /// <summary>Slots that are known to have a large key.</summary>
-    public SlotSet Suspects { get; init; } = SlotSet.Empty;
+    public SlotSet LargeKeySlots { get; init; } = SlotSet.Empty;
 
     public SizeTally Tally { get; } = new();
 
-    public List<AskedServer> Sources { get; } = [];
+    public List<ServerClient> Sources { get; } = [];
 
     /// <summary>The number of keys that the totals are based on.</summary>
     public long Measured { get; private set; }
 
     /// <summary>The number of keys queried so far.</summary>
-    public long Asked => Interlocked.Read(ref _asked);
+    public long Queried => Interlocked.Read(ref _queried);
 
     /// <summary>The memory that the servers use for their keys and tables.</summary>
     public long Memory { get; private set; }
 
-    public async Task RunAsync(IReadOnlyList<AskedServer> servers, CancellationToken token)
+    public async Task RunAsync(IReadOnlyList<ServerClient> servers, CancellationToken token)
     {
         var shards = servers.GroupBy(server => server.Shard).ToList();
-        var budget = Budget / Math.Max(1, Math.Ceiling((double)shards.Count / ShardsAtOnce));
-        var options = new ParallelOptions { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = token };
+        var budget = Budget / Math.Max(1, Math.Ceiling((double)shards.Count / ParallelShards));
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelShards, CancellationToken = token };
         await Parallel.ForEachAsync(shards, options, async (shard, stop) => await AddAsync([.. shard], budget, stop));
     }
 
     /// <summary>Reads the slow log's keys. They are only hints, so a failure is not reported as a gap.</summary>
-    static async Task<List<byte[]>> FindSlowKeysAsync(AskedServer? master, CancellationToken token)
+    static async Task<List<byte[]>> FindSlowKeysAsync(ServerClient? master, CancellationToken token)
     {
         var log = master is { Slots.IsEmpty: false }
-            ? await new Gaps().TryAsync(master, "slow log", () => SlowEntry.ReadAsync(master, new(master), token))
+            ? await new DataGaps().TryAsync(master, "slow log", () => SlowLogEntry.ReadAsync(master, new(master), token))
             : null;
         var keys = (log ?? []).Select(entry => entry.Call.Key).OfType<byte[]>();
         return [.. keys.Where(key => master!.Slots.Contains(SlotHash.Of(key)))];
     }
 
-    async Task AddAsync(List<AskedServer> shard, TimeSpan? budget, CancellationToken token)
+    async Task AddAsync(List<ServerClient> shard, TimeSpan? budget, CancellationToken token)
     {
         var slow = await FindSlowKeysAsync(shard.Find(server => server.IsMaster), token);
         foreach (var server in shard.Where(one => one.IsInSync || one.IsMaster).OrderBy(one => one.IsMaster))
@@ -58,7 +58,7 @@ sealed class KeySurvey(Gaps gaps)
             var survey = await gaps.TryAsync(server, "sizes of keys", () => new ShardSurvey(server, token)
             {
                 SlowKeys = slow,
-            }.RunAsync(budget, Suspects.Intersect(server.Slots), keys => Interlocked.Add(ref _asked, keys)));
+            }.RunAsync(budget, LargeKeySlots.Intersect(server.Slots), keys => Interlocked.Add(ref _queried, keys)));
             if (survey is not null)
             {
                 Add(server, survey);
@@ -69,9 +69,9 @@ sealed class KeySurvey(Gaps gaps)
         gaps.Add(null, $"the keys of shard {shard[0].Shard}, as no master or replica in sync reported them");
     }
 
-    void Add(AskedServer server, ShardSurvey survey)
+    void Add(ServerClient server, ShardSurvey survey)
     {
-        if (!survey.IsFair)
+        if (!survey.IsUnbiased)
         {
             gaps.Add(server.Pod, "no random sample, as most keys have expired or soon will: the sums can be far off");
         }

@@ -9,8 +9,8 @@ namespace Slotwise.Tools.Keys;
 /// <summary><c>slotwise keys NAME</c>: shows which keys use the memory.</summary>
 sealed class KeysCommand
 {
-    static readonly TimeSpan SamplesFor = TimeSpan.FromSeconds(5);
-    static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     readonly ClusterArgument _cluster = new();
     readonly TransferOptions _options = new();
@@ -37,8 +37,8 @@ sealed class KeysCommand
         {
             var report = result.GetValue(_backup) is { } id
                 ? await ReadBackupAsync(result, id, token)
-                : await AskServersAsync(result, token);
-            var width = TextLayout.TerminalWidth ?? TextLayout.Standard;
+                : await QueryServersAsync(result, token);
+            var width = TextLayout.TerminalWidth ?? TextLayout.DefaultWidth;
             _options.Print(result, report, KeysJson.Default.KeysReport, one => one.Write(width).TrimEnd());
             return report is { Total.Keys: 0, Gaps: not [] } ? 1 : 0;
         });
@@ -57,20 +57,20 @@ sealed class KeysCommand
         return KeysReport.OfBackup(backup.Id, tally);
     }
 
-    async Task<KeysReport> AskServersAsync(ParseResult result, CancellationToken token)
+    async Task<KeysReport> QueryServersAsync(ParseResult result, CancellationToken token)
     {
-        await using var pictures = await _cluster.OpenAsUserAsync(result, token);
-        var login = await pictures.FindClientLoginAsync(token);
-        await using var sessions = new ServerSessions(login, ServerSessions.UsualPatience);
-        var gaps = new Gaps();
-        var survey = new KeySurvey(gaps) { Budget = result.GetValue(_all) ? null : SamplesFor };
-        var running = survey.RunAsync(sessions.Of(await pictures.ReadServersAsync(token)), token);
-        while (await Task.WhenAny(running, Task.Delay(ProgressEvery, CancellationToken.None)) != running)
+        await using var reader = await _cluster.OpenAsUserAsync(result, token);
+        var login = await reader.FindClientLoginAsync(token);
+        await using var sessions = new ServerSessions(login, ServerSessions.DefaultTimeout);
+        var gaps = new DataGaps();
+        var survey = new KeySurvey(gaps) { Budget = result.GetValue(_all) ? null : SampleTime };
+        var running = survey.RunAsync(sessions.Of(await reader.ReadServersAsync(token)), token);
+        while (await Task.WhenAny(running, Task.Delay(ProgressInterval, CancellationToken.None)) != running)
         {
-            await result.InvocationConfiguration.Error.WriteLineAsync($"measured {survey.Asked:N0} keys so far");
+            await result.InvocationConfiguration.Error.WriteLineAsync($"measured {survey.Queried:N0} keys so far");
         }
 
         await running;
-        return KeysReport.OfServers($"{pictures.Live.Name}", survey, gaps.Lines);
+        return KeysReport.OfServers($"{reader.Live.Name}", survey, gaps.Lines);
     }
 }

@@ -38,7 +38,7 @@ sealed record KeysReport(
         string[] parts =
         [
             TextLayout.Wrap(
-                $"{Source}: {Plural.Grouped(Total.Keys, "key")}, {ByteText.Of(Total.Bytes)}, "
+                $"{Source}: {Plural.WithSeparators(Total.Keys, "key")}, {ByteText.Of(Total.Bytes)}, "
                 + $"{Columns.Percent(Total.WithoutTtl)} without a TTL\n{Method}\n"
                 + string.Concat(Gaps.Select(gap => $"Missing: {gap}\n")),
                 width),
@@ -64,7 +64,7 @@ sealed record KeysReport(
         (long)Math.Round(sum.Keys),
         (long)sum.Bytes,
         (long)sum.Margin,
-        sum.Keys > 0 ? sum.Lasting / sum.Keys : 0);
+        sum.Keys > 0 ? sum.WithoutTtl / sum.Keys : 0);
 
     static string[] Row(KeyFigures key) =>
         [key.Key, key.Type ?? "-", ByteText.Of(key.Bytes), key.Expires ? "yes" : "no"];

@@ -5,11 +5,11 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Keys;
 
 /// <summary>Measures the keys of one server: all of them if the time suffices, and else a random sample.</summary>
-sealed class ShardSurvey(AskedServer server, CancellationToken token)
+sealed class ShardSurvey(ServerClient server, CancellationToken token)
 {
     /// <summary>The keys per request. A request takes the server about two milliseconds.</summary>
-    const int AtOnce = 1000;
-    const int MostOfSlot = 10 * AtOnce;
+    const int BatchSize = 1000;
+    const int MaxKeysPerSlot = 10 * BatchSize;
 
     readonly Stopwatch _time = new();
     int _pages;
@@ -23,7 +23,7 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
     public double? Weight { get; private set; }
 
     /// <summary>False if the sample is the beginning of a scan, which newer servers order by slot.</summary>
-    public bool IsFair { get; private set; } = true;
+    public bool IsUnbiased { get; private set; } = true;
 
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
@@ -33,27 +33,27 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
     /// Whether sampling with RANDOMKEY is safe. It retries until it finds an unexpired key, which is slow if most have
     /// expired, and never returns on some paused masters if all have.
     /// </summary>
-    bool CanDraw => Tally.Total.Keys >= _pages * AtOnce / 4
+    bool CanSample => Tally.Total.Keys >= _pages * BatchSize / 4
         && (Info.IsReplica || Info.KeyCount > Info.Number("db0", "expires") || Info.Number("db0", "avg_ttl") > 60_000);
 
     /// <param name="budget">Null measures all keys, however long that takes.</param>
     /// <param name="suspects">Slots that are known to have a large key.</param>
     public async Task<ShardSurvey> RunAsync(TimeSpan? budget, SlotSet suspects, Action<int> onKeys)
     {
-        Info = await server.AskAsync(ServerCommands.Info("memory", "keyspace", "replication"), token);
+        Info = await server.QueryAsync(ServerCommands.Info("memory", "keyspace", "replication"), token);
         var keys = Info.Number("db0", "keys");
         _time.Start();
         if (!await ScanAsync(keys, budget, onKeys))
         {
-            IsFair = CanDraw;
-            await (IsFair ? DrawAsync(budget!.Value, onKeys) : Task.CompletedTask);
+            IsUnbiased = CanSample;
+            await (IsUnbiased ? SampleAsync(budget!.Value, onKeys) : Task.CompletedTask);
             Weight = keys / Math.Max(1, Tally.Total.Keys);
             await OfferSuspectsAsync(suspects);
         }
 
-        var details = await server.AskAsync(
+        var details = await server.QueryAsync(
             Tally.Largest.SelectMany(key =>
-                (RedisCommand[])[new("TYPE", key.Name), new("MEMORY", "USAGE", key.Name, "SAMPLES", AtOnce)]),
+                (RedisCommand[])[new("TYPE", key.Name), new("MEMORY", "USAGE", key.Name, "SAMPLES", BatchSize)]),
             token);
         Largest.AddRange(Tally.Largest.Zip(details.Chunk(2), (key, pair) => pair[1].Number() > 0
             ? key with { Type = pair[0].IsError ? null : pair[0].AsText(), Bytes = pair[1].Number() }
@@ -65,9 +65,9 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
     public async Task<List<LargeKey>> MeasureAsync(IEnumerable<byte[]> keys)
     {
         List<LargeKey> measured = [];
-        foreach (var some in keys.Where(key => !FollowKeys.IsOwn(key)).Chunk(AtOnce))
+        foreach (var some in keys.Where(key => !FollowKeys.IsOwn(key)).Chunk(BatchSize))
         {
-            var replies = await server.AskAsync(
+            var replies = await server.QueryAsync(
                 some.SelectMany(key => (RedisCommand[])[new("MEMORY", "USAGE", key), new("PTTL", key)]), token);
             Array.Find(replies, reply => reply.IsError && reply.ErrorCode is not ("MOVED" or "ASK")).ThrowIfError();
             measured.AddRange(some
@@ -83,19 +83,19 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
     {
         for (var cursor = "0"; ;)
         {
-            var page = await server.AskAsync(new RedisCommand("SCAN", cursor, "COUNT", AtOnce), token);
+            var page = await server.QueryAsync(new RedisCommand("SCAN", cursor, "COUNT", BatchSize), token);
             cursor = page.Items[0].AsText() ?? "0";
             _pages++;
-            await AddAsync(page.Items[1].Words(), onKeys);
+            await AddAsync(page.Items[1].ByteStrings(), onKeys);
             var needed = _time.Elapsed.TotalSeconds * Math.Max(1, keys / Math.Max(1, Tally.Total.Keys));
-            if (cursor == "0" || (_time.Elapsed > budget / (CanDraw ? 10 : 1) && needed > 1.5 * budget?.TotalSeconds))
+            if (cursor == "0" || (_time.Elapsed > budget / (CanSample ? 10 : 1) && needed > 1.5 * budget?.TotalSeconds))
             {
                 return cursor == "0";
             }
         }
     }
 
-    async Task DrawAsync(TimeSpan budget, Action<int> onKeys)
+    async Task SampleAsync(TimeSpan budget, Action<int> onKeys)
     {
         var scanned = Tally.Largest.ToList();
         Tally = new();
@@ -103,7 +103,7 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
         _time.Restart();
         do
         {
-            var drawn = await server.AskAsync(Enumerable.Repeat(new RedisCommand("RANDOMKEY"), AtOnce), token);
+            var drawn = await server.QueryAsync(Enumerable.Repeat(new RedisCommand("RANDOMKEY"), BatchSize), token);
             await AddAsync([.. drawn.Select(key => key.ThrowIfError().Bytes.ToArray())], onKeys);
         }
         while (_time.Elapsed < budget);
@@ -120,10 +120,10 @@ sealed class ShardSurvey(AskedServer server, CancellationToken token)
     /// </summary>
     async Task OfferSuspectsAsync(SlotSet suspects)
     {
-        var stats = await server.AskAsync([new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);
+        var stats = await server.QueryAsync([new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);
         var slots = stats[0].Items.ToArray().Select(slot => (int)slot.Items[0].Number()).Union(suspects.Take(10));
-        var lists = await server.AskAsync(slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MostOfSlot)), token);
-        var keys = lists.Where(list => !list.IsError).SelectMany(list => list.Words());
+        var lists = await server.QueryAsync(slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeysPerSlot)), token);
+        var keys = lists.Where(list => !list.IsError).SelectMany(list => list.ByteStrings());
         (await MeasureAsync(keys.Concat(SlowKeys))).ForEach(Tally.Offer);
     }
 }

@@ -9,18 +9,18 @@ namespace Slotwise.Tools.Live;
 sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDisposable
 {
     /// <summary>Longer than a reconcile's timeout, as connections cross the API server, kubelet and runtime.</summary>
-    public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// The wait for the other servers once one has answered, so that a hung one cannot stall the CLI.
     /// </summary>
-    static readonly TimeSpan OthersWithin = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(0.5);
 
-    readonly RedisConnectionPool _pool = new(new RedisConnectionOptions { CommandTimeout = ConnectWithin });
-    readonly CancellationTokenSource _end = new();
+    readonly RedisConnectionPool _pool = new(new RedisConnectionOptions { CommandTimeout = ConnectTimeout });
+    readonly CancellationTokenSource _shutdown = new();
     readonly Dictionary<(string Pod, int Port), (TcpListener Listener, Task Serving)> _ports = [];
     readonly Lock _lock = new();
-    readonly Tunnels _tunnels = new(api.Client, ns);
+    readonly TunnelPool _tunnels = new(api.Client, ns);
 
     /// <summary>The cluster's pods as they were read last.</summary>
     public IReadOnlyList<V1Pod> Pods { get; set; } = [];
@@ -39,7 +39,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         {
             try
             {
-                await Get(pod.Endpoint!.Value, pod.Uid, login).ExecuteAsync([ServerCommands.Ping], ConnectWithin, cancellationToken);
+                await Get(pod.Endpoint!.Value, pod.Uid, login).ExecuteAsync([ServerCommands.Ping], ConnectTimeout, cancellationToken);
                 return true;
             }
             catch (RedisException)
@@ -51,7 +51,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         {
             if (await answer)
             {
-                await Task.WhenAny(Task.WhenAll(answers), Task.Delay(OthersWithin, cancellationToken));
+                await Task.WhenAny(Task.WhenAll(answers), Task.Delay(StragglerTimeout, cancellationToken));
                 return true;
             }
         }
@@ -69,14 +69,14 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
     public async ValueTask DisposeAsync()
     {
         await _pool.DisposeAsync();
-        await _end.CancelAsync();
+        await _shutdown.CancelAsync();
         foreach (var (listener, serving) in _ports.Values)
         {
             await serving;
             listener.Dispose();
         }
 
-        _end.Dispose();
+        _shutdown.Dispose();
         _tunnels.Dispose();
     }
 
@@ -109,7 +109,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
             while (true)
             {
                 connections.RemoveAll(connection => connection.IsCompletedSuccessfully);
-                connections.Add(ForwardAsync(await listener.AcceptSocketAsync(_end.Token), pod, port));
+                connections.Add(ForwardAsync(await listener.AcceptSocketAsync(_shutdown.Token), pod, port));
             }
         }
         catch (Exception error) when (error is OperationCanceledException or SocketException)
@@ -126,9 +126,9 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         try
         {
             // Close the tunnel with its connection, as one direction may still be reading.
-            using var forward = await api.AskAsync((_, end) => _tunnels.ConnectAnewAsync(pod, port, end), _end.Token);
+            using var forward = await api.RequestAsync((_, end) => _tunnels.ConnectNewAsync(pod, port, end), _shutdown.Token);
             isOpen = true;
-            await await Task.WhenAny(local.CopyToAsync(forward, _end.Token), forward.CopyToAsync(local, _end.Token));
+            await await Task.WhenAny(local.CopyToAsync(forward, _shutdown.Token), forward.CopyToAsync(local, _shutdown.Token));
         }
         catch (Exception error) when (error is KubernetesApiException or IOException or OperationCanceledException or KubernetesUnreachableException or UserErrorException)
         {

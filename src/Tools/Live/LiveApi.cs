@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Live;
 sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 {
     /// <summary>The request timeout. Including startup, a command then fails within five seconds.</summary>
-    static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(3);
 
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
@@ -22,7 +22,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     {
         try
         {
-            return await AskAsync((client, token) => client.GetAsync<RedisCluster>(name.Namespace, name.Name, token), cancellationToken);
+            return await RequestAsync((client, token) => client.GetAsync<RedisCluster>(name.Namespace, name.Name, token), cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
@@ -36,7 +36,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     {
         try
         {
-            return await AskAsync((client, token) => client.GetAsync<T>(name.Namespace, name.Name, token), cancellationToken);
+            return await RequestAsync((client, token) => client.GetAsync<T>(name.Namespace, name.Name, token), cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
@@ -60,7 +60,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
         var options = new ListOptions { LabelSelector = $"{label}={cluster.Name}", Limit = null };
         try
         {
-            return await AskAsync((client, token) => client.ListAsync<T>(cluster.Namespace, options, token), cancellationToken);
+            return await RequestAsync((client, token) => client.ListAsync<T>(cluster.Namespace, options, token), cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
@@ -71,13 +71,13 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 
     /// <summary>Sends any request, with the timeout.</summary>
     /// <exception cref="UserErrorException">No answer came in time.</exception>
-    public async Task<T> AskAsync<T>(Func<KubernetesApi, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    public async Task<T> RequestAsync<T>(Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
         // A login may need a person at a browser, so it does not count towards the timeout.
         await configuration.Credentials.GetAsync(cancellationToken);
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var answer = ask(Client, abandon.Token);
-        for (var silent = TimeSpan.Zero; silent < Silence;)
+        var answer = request(Client, abandon.Token);
+        for (var idle = TimeSpan.Zero; idle < IdleTimeout;)
         {
             var used = Environment.CpuUsage.TotalTime;
             if (await Task.WhenAny(answer, Task.Delay(Tick, CancellationToken.None)) == answer)
@@ -86,7 +86,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
             }
 
             // Count only idle ticks. While this process uses CPU, it is reading a long response or is slow itself.
-            silent += Environment.CpuUsage.TotalTime - used < Tick / 25 ? Tick : TimeSpan.Zero;
+            idle += Environment.CpuUsage.TotalTime - used < Tick / 25 ? Tick : TimeSpan.Zero;
         }
 
         await abandon.CancelAsync();

@@ -15,7 +15,7 @@ static class LiveCaches
         var (sets, secrets, maps) = (ListAsync<V1StatefulSet>(), ListAsync<V1Secret>(), ListAsync<V1ConfigMap>());
         var (services, claims) = (ListAsync<V1Service>(), ListAsync<V1PersistentVolumeClaim>());
         var (policies, budgets) = (ListAsync<V1NetworkPolicy>(), ListAsync<V1PodDisruptionBudget>());
-        var named = FindAsync<V1Secret>(ClusterCaches.SecretsNamedBy(cluster));
+        var named = FindAsync<V1Secret>(ClusterCaches.SecretsReferencedBy(cluster));
         var certificates = FindAsync<V1Certificate>(ClusterCaches.CertificatesOf(cluster));
         var gateways = FindAsync<V1Deployment>(ClusterCaches.GatewaysOf(cluster));
         var gatewayPods = cluster.Spec.IsExposed ? await api.ListAsync<V1Pod>(name, RedisClusterLabels.Gateway, cancellationToken) : [];
@@ -30,8 +30,8 @@ static class LiveCaches
         var nodes = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(recordedNodes).Where(node => !string.IsNullOrEmpty(node)).Distinct();
         return new ClusterCaches
         {
-            Clusters = Listed<RedisCluster>.Of([cluster]),
-            Pods = Listed<V1Pod>.Of(pods),
+            Clusters = ListedObjects<RedisCluster>.Of([cluster]),
+            Pods = ListedObjects<V1Pod>.Of(pods),
             StatefulSets = await sets,
             Secrets = await secrets,
             ConfigMaps = await maps,
@@ -39,7 +39,7 @@ static class LiveCaches
             Claims = await claims,
             NetworkPolicies = await policies,
             DisruptionBudgets = await budgets,
-            NamedSecrets = ClusterCaches.SecretsIn(await named),
+            ReferencedSecrets = ClusterCaches.SecretsIn(await named),
             Certificates = await certificates,
             Gateways = await gateways,
             GatewayPods = _ => gatewayPods,
@@ -47,10 +47,10 @@ static class LiveCaches
             Nodes = await FindAsync<V1Node>(nodes.Select(node => new NamespacedName("", node!))),
         };
 
-        async Task<Listed<T>> ListAsync<T>()
-            where T : class, IKubernetesObject<T> => Listed<T>.Of(await api.ListAsync<T>(name, cancellationToken));
+        async Task<ListedObjects<T>> ListAsync<T>()
+            where T : class, IKubernetesObject<T> => ListedObjects<T>.Of(await api.ListAsync<T>(name, cancellationToken));
 
-        async Task<Listed<T>> FindAsync<T>(IEnumerable<NamespacedName> names)
+        async Task<ListedObjects<T>> FindAsync<T>(IEnumerable<NamespacedName> names)
             where T : class, IKubernetesObject<T>
         {
             var found = new SortedDictionary<NamespacedName, T?>();
@@ -66,15 +66,15 @@ static class LiveCaches
                 }
             }
 
-            return new Listed<T>(found);
+            return new ListedObjects<T>(found);
         }
     }
 
     /// <param name="objects">Null for an object that was asked for and does not exist.</param>
-    sealed class Listed<T>(SortedDictionary<NamespacedName, T?> objects) : IObjectCache<T>, INamedObjects<T>
+    sealed class ListedObjects<T>(SortedDictionary<NamespacedName, T?> objects) : IObjectCache<T>, INamedObjects<T>
         where T : class, IKubernetesObject<T>
     {
-        public static Listed<T> Of(IEnumerable<T> items) =>
+        public static ListedObjects<T> Of(IEnumerable<T> items) =>
             new(new(items.ToDictionary(item => NamespacedName.Of(item), T? (item) => item)));
 
         public T? Get(NamespacedName name) => objects.GetValueOrDefault(name);

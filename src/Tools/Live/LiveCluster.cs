@@ -27,7 +27,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         : null;
 
     /// <summary>Describes a running but unresponsive server, or returns null if there is none.</summary>
-    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsSilent) switch
+    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsUnresponsive) switch
     {
         null => null,
         var pod when view.Observation.FindNode(pod.NodeName) is { IsReady: false } =>
@@ -48,48 +48,48 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     /// </exception>
     public async Task<ClusterView> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
-        var view = await ObserveAnywayAsync(cluster, cancellationToken);
-        return FindOutOfReach(view) is { } line ? throw new UserErrorException(line) : view;
+        var view = await ObserveUncheckedAsync(cluster, cancellationToken);
+        return FindUnreachableError(view) is { } line ? throw new UserErrorException(line) : view;
     }
 
     /// <summary>Returns an error message if pods are ready but no server answers, or else null.</summary>
-    public string? FindOutOfReach(ClusterView view) => !view.Observation.IsOutOfReach || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
+    public string? FindUnreachableError(ClusterView view) => !view.Observation.IsUnreachable || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
         : ForwardFailure
             ?? $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or "
             + $"through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, "
             + "and try again";
 
     /// <summary>Like <see cref="ObserveAsync"/>, but succeeds even if no server is reachable.</summary>
-    public async Task<ClusterView> ObserveAnywayAsync(RedisCluster cluster, CancellationToken cancellationToken)
+    public async Task<ClusterView> ObserveUncheckedAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
         ClusterObservation? last = null;
         var archiver = cluster.Spec.IsArchived ? caches.Archivers(cluster) : null;
         IReadOnlyList<V1Pod> pods = [.. caches.Pods.List(), .. archiver?.Pods ?? []];
-        return new ClusterView(await AskAsync(pods, LookAsync) with { UnsearchedMasters = [] });
+        return new ClusterView(await QueryAsync(pods, PollAsync) with { UnsearchedMasters = [] });
 
-        async Task<(ClusterObservation, bool?)> LookAsync()
+        async Task<(ClusterObservation, bool?)> PollAsync()
         {
             if (last is null || await _forwarded!.TryConnectAsync(last, cancellationToken))
             {
-                last = await AskServersAsync();
+                last = await QueryServersAsync();
             }
 
             // Retry once: the first round also opened the connections, which uses most of the timeout on a busy
             // machine.
             var hasAnswered = last.Members.Any() || last.Pods.Any(pod => pod.IsAtGate || pod.IsLoading);
-            last = hasAnswered && !_isForwarding && last.Pods.Any(IsSilent) ? await AskServersAsync() : last;
+            last = hasAnswered && !_isForwarding && last.Pods.Any(IsUnresponsive) ? await QueryServersAsync() : last;
             return (last, hasAnswered || last.Pods.Any(pod => pod.IsRunning) ? hasAnswered : null);
         }
 
         // Assume that the operator has watched the cluster since its creation.
-        Task<ClusterObservation> AskServersAsync() =>
+        Task<ClusterObservation> QueryServersAsync() =>
             new ClusterObserver(caches, Redis, TimeProvider.System)
             {
-                WatchedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch,
-                TriesServices = false,
+                ObservedSince = cluster.Metadata.CreationTimestamp ?? DateTimeOffset.UnixEpoch,
+                ProbesServices = false,
                 Usage = null,
-                Archivers = new(caches, Redis, TimeProvider.System) { Patience = ArchiverObserver.AnswersWithin },
+                Archivers = new(caches, Redis, TimeProvider.System) { MaxWait = ArchiverObserver.ReplyTimeout },
                 Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
             }.ObserveAsync(cluster, cancellationToken);
 
@@ -106,17 +106,17 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     /// Queries the servers directly and, if none answers, through the API server, since pod IPs are mostly unreachable
     /// from outside Kubernetes. The first route that works is kept.
     /// </summary>
-    /// <param name="lookAsync">
+    /// <param name="pollAsync">
     /// Queries via <see cref="Redis"/>. Returns whether any answered; null if none runs.
     /// </param>
-    public async Task<T> AskAsync<T>(IReadOnlyList<V1Pod> pods, Func<Task<(T, bool?)>> lookAsync)
+    public async Task<T> QueryAsync<T>(IReadOnlyList<V1Pod> pods, Func<Task<(T, bool?)>> pollAsync)
     {
         (_forwarded ??= new ForwardedServers(Api, name.Namespace)).Pods = pods;
-        var (seen, hasAnswered) = await lookAsync();
+        var (seen, hasAnswered) = await pollAsync();
         if (hasAnswered == false && !_isRouteKnown && !_forwarded.IsForbidden)
         {
             _isForwarding = true;
-            (seen, hasAnswered) = await lookAsync();
+            (seen, hasAnswered) = await pollAsync();
             _isForwarding = hasAnswered == true;
         }
 
@@ -141,6 +141,6 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         Api.Dispose();
     }
 
-    static bool IsSilent(PodObservation pod) =>
+    static bool IsUnresponsive(PodObservation pod) =>
         pod is { Server: null, IsStarting: false, IsTerminating: false, IsAtGate: false, IsRunning: true, StartProblem: null };
 }

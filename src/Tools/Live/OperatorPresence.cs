@@ -8,8 +8,8 @@ namespace Slotwise.Tools.Live;
 /// </summary>
 sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view)
 {
-    const int ServersAsked = 3;
-    const int Looks = 4;
+    const int ServersQueried = 3;
+    const int MaxPolls = 4;
 
     /// <summary>
     /// The age from which a loopback connection counts. Scripts and port-forwards connect from there briefly, and an
@@ -18,7 +18,7 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
     const int ShortLivedSeconds = 10;
 
     /// <summary>The poll interval. In total, the operator gets 1.5 s to react after a start or a change.</summary>
-    static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.5);
 
     static readonly RedisCommand ClientList = new("CLIENT", "LIST", "TYPE", "normal");
 
@@ -35,26 +35,26 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
     public async Task<string?> FindAbsenceAsync(CancellationToken cancellationToken)
     {
         var key = view.Observation.Key;
-        for (var look = 1; ; look++)
+        for (var poll = 1; ; poll++)
         {
-            var sign = await FindSignAsync(cancellationToken);
-            if (sign is null || look == Looks)
+            var evidence = await FindEvidenceAsync(cancellationToken);
+            if (evidence is null || poll == MaxPolls)
             {
-                return sign is null
+                return evidence is null
                     ? null
-                    : $"no operator looks after {key.Name}: {sign}; start it, or have it watch namespace {key.Namespace} (kubectl get pods -A -l app.kubernetes.io/name=slotwise)";
+                    : $"no operator looks after {key.Name}: {evidence}; start it, or have it watch namespace {key.Namespace} (kubectl get pods -A -l app.kubernetes.io/name=slotwise)";
             }
 
-            await Task.Delay(BetweenLooks, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 
     static string? Field(string[] fields, string name) =>
         fields.FirstOrDefault(field => field.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..].TrimEnd('\r');
 
-    async Task<string?> FindSignAsync(CancellationToken cancellationToken)
+    async Task<string?> FindEvidenceAsync(CancellationToken cancellationToken)
     {
-        var oldest = view.Members.OrderByDescending(member => member.Server.Info.Uptime).Take(ServersAsked);
+        var oldest = view.Members.OrderByDescending(member => member.Server.Info.Uptime).Take(ServersQueried);
         var answers = (await Task.WhenAll(oldest.Select(member => IsConnectedAsync(member, cancellationToken)))).OfType<bool>().ToList();
         if (answers.Count > 0)
         {
@@ -78,7 +78,7 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
             // Our own connection would look like the operator's.
             redis.Forget(member.Pod.Uid);
             var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
-            var reply = (await server.ExecuteAsync([ClientList], ForwardedServers.ConnectWithin, cancellationToken))[0];
+            var reply = (await server.ExecuteAsync([ClientList], ForwardedServers.ConnectTimeout, cancellationToken))[0];
             return reply.IsError ? null : ListsOperator(reply.AsText() ?? "", [.. view.Observation.Pods.Select(pod => pod.Address)]);
         }
         catch (RedisException)
@@ -95,7 +95,7 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
         }
 
         var source = auth.PasswordSecret ?? new SecretKeyReference { Name = ClusterNames.AuthSecret(view.Observation.Key.Name), Key = Credentials.ClientPasswordKey };
-        var secret = view.Observation.NamedSecrets.GetValueOrDefault(source.Name) ?? view.Observation.Objects.Secrets.FirstOrDefault(owned => owned.Metadata.Name == source.Name);
+        var secret = view.Observation.ReferencedSecrets.GetValueOrDefault(source.Name) ?? view.Observation.Objects.Secrets.FirstOrDefault(owned => owned.Metadata.Name == source.Name);
         return Credentials.Read(secret, source.Key) is { } password ? new RedisCredentials(AclUser.Default, password) : null;
     }
 }

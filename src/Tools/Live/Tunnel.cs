@@ -13,15 +13,15 @@ namespace Slotwise.Tools.Live;
 /// </summary>
 sealed class Tunnel(WebSocket socket) : IDisposable
 {
-    const int LongestError = 1024;
+    const int MaxErrorBytes = 1024;
 
-    static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
     readonly byte[] _header = new byte[SpdyFrames.HeaderLength];
 
     // A connection is two streams. The error stream's ID is this one minus 2.
     int _dataStream = -1;
-    bool _isSpent;
+    bool _isClosed;
 
     // This read outlives a connection, because cancelling a read aborts the WebSocket.
     Task? _readingHeader;
@@ -47,21 +47,21 @@ sealed class Tunnel(WebSocket socket) : IDisposable
     public void Dispose() => socket.Dispose();
 
     // A WebSocket that has failed in one direction cancels the other.
-    static bool IsBreak(Exception error, CancellationToken cancellationToken) =>
+    static bool IsDisconnect(Exception error, CancellationToken cancellationToken) =>
         error is WebSocketException or ObjectDisposedException || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 
     async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         while (_left == 0 || _stream != _dataStream)
         {
-            if (_isSpent)
+            if (_isClosed)
             {
                 return 0;
             }
 
             if (_left > 0)
             {
-                await ReadAsideAsync(cancellationToken);
+                await ReadOtherFrameAsync(cancellationToken);
                 continue;
             }
 
@@ -71,7 +71,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
             _left = BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF;
 
             // The data stream always closes before the error stream, even after an error.
-            _isSpent = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0) || _stream == SpdyFrames.GoAway;
+            _isClosed = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0) || _stream == SpdyFrames.GoAway;
         }
 
         var length = buffer.IsEmpty ? 0 : await ReceiveAsync(buffer[..Math.Min(buffer.Length, _left)], cancellationToken);
@@ -80,15 +80,15 @@ sealed class Tunnel(WebSocket socket) : IDisposable
     }
 
     // Reads a non-data frame. Only a reset or an error matters: the rest are replies or belong to old connections.
-    async Task ReadAsideAsync(CancellationToken cancellationToken)
+    async Task ReadOtherFrameAsync(CancellationToken cancellationToken)
     {
-        var content = new byte[Math.Min(_left, LongestError)];
+        var content = new byte[Math.Min(_left, MaxErrorBytes)];
         await ReadExactlyAsync(content, cancellationToken);
         _left -= content.Length;
         var isReset = _stream == SpdyFrames.Reset && BinaryPrimitives.ReadInt32BigEndian(content) == _dataStream;
         if (isReset || _stream == _dataStream - 2)
         {
-            _isSpent = true;
+            _isClosed = true;
             throw new IOException(isReset ? "the container runtime ended the connection" : Encoding.UTF8.GetString(content));
         }
     }
@@ -115,7 +115,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
 
             throw new IOException("the API server closed the connection");
         }
-        catch (Exception error) when (IsBreak(error, cancellationToken))
+        catch (Exception error) when (IsDisconnect(error, cancellationToken))
         {
             throw new IOException(error.Message, error);
         }
@@ -142,7 +142,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
         {
             await socket.SendAsync(frames, WebSocketMessageType.Binary, endOfMessage: true, cancellationToken);
         }
-        catch (Exception error) when (IsBreak(error, cancellationToken))
+        catch (Exception error) when (IsDisconnect(error, cancellationToken))
         {
             throw new IOException(error.Message, error);
         }
@@ -151,12 +151,12 @@ sealed class Tunnel(WebSocket socket) : IDisposable
     // If the pod's side closed first, the tunnel is not reusable: the runtime may be stuck on unread bytes.
     async Task<bool> TryFreeAsync()
     {
-        if (_isSpent)
+        if (_isClosed)
         {
             return false;
         }
 
-        using var deadline = new CancellationTokenSource(EndWithin);
+        using var deadline = new CancellationTokenSource(CloseTimeout);
         try
         {
             await SendAsync((byte[])[.. SpdyFrames.Close(_dataStream), .. SpdyFrames.Close(_dataStream - 2)], deadline.Token);

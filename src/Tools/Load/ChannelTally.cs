@@ -3,12 +3,12 @@ namespace Slotwise.Tools.Load;
 /// <summary>Counts the published, received and missed messages of one channel.</summary>
 sealed class ChannelTally(TimeProvider time)
 {
-    const int MostRemembered = 256;
+    const int MaxRemembered = 256;
 
     readonly Lock _lock = new();
     readonly Queue<(long Number, long At)> _awaited = new();
     readonly Queue<long> _remembered = new();
-    RedisEndpoint? _lastHeardAt;
+    RedisEndpoint? _lastDeliveredBy;
     long _last;
     long _published;
     long _delivered;
@@ -28,15 +28,15 @@ sealed class ChannelTally(TimeProvider time)
         }
     }
 
-    /// <param name="heardAt">The server that delivered the message, or null if it had no subscriber.</param>
-    public void Publish(long number, RedisEndpoint? heardAt)
+    /// <param name="deliveredBy">The server that delivered the message, or null if it had no subscriber.</param>
+    public void Publish(long number, RedisEndpoint? deliveredBy)
     {
         lock (_lock)
         {
             _published++;
-            _interruptions += _lastHeardAt is not null && heardAt != _lastHeardAt ? 1 : 0;
-            _lastHeardAt = heardAt;
-            if (heardAt is null)
+            _interruptions += _lastDeliveredBy is not null && deliveredBy != _lastDeliveredBy ? 1 : 0;
+            _lastDeliveredBy = deliveredBy;
+            if (deliveredBy is null)
             {
                 return;
             }
@@ -62,7 +62,7 @@ sealed class ChannelTally(TimeProvider time)
             }
 
             _remembered.Enqueue(number);
-            if (_remembered.Count > MostRemembered)
+            if (_remembered.Count > MaxRemembered)
             {
                 _remembered.Dequeue();
             }
@@ -84,7 +84,7 @@ sealed class ChannelTally(TimeProvider time)
     }
 
     /// <summary>Counts messages as missed if they have not arrived within the given time of their delivery.</summary>
-    public void GiveUp(TimeSpan after)
+    public void CountMissed(TimeSpan after)
     {
         lock (_lock)
         {

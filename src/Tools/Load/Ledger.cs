@@ -14,7 +14,7 @@ sealed class Ledger
     const int ReadEvery = 8;
 
     /// <summary>The delay between read attempts in the final check.</summary>
-    static readonly TimeSpan BetweenTries = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     readonly ILedgerClient _client;
     readonly LedgerOptions _options;
@@ -34,7 +34,7 @@ sealed class Ledger
             {
                 ShouldHandle = new PredicateBuilder<bool>().HandleResult(isComplete => !isComplete),
                 MaxRetryAttempts = int.MaxValue,
-                Delay = BetweenTries,
+                Delay = RetryDelay,
             })
             .Build();
         _writers = [.. Enumerable.Range(0, options.Writers).Select(writer =>
@@ -48,7 +48,7 @@ sealed class Ledger
     public Task WriteAsync(CancellationToken stop) => Task.WhenAll(_writers.Select((cells, writer) => WriteAsync(cells, writer, stop)));
 
     /// <summary>Reads every value back. Values still unread at cancellation count as unchecked.</summary>
-    public Task CheckAsync(CancellationToken giveUp) => Task.WhenAll(_writers.Select(async cells =>
+    public Task CheckAsync(CancellationToken deadline) => Task.WhenAll(_writers.Select(async cells =>
     {
         await Task.Yield();
         var next = 0;
@@ -61,9 +61,9 @@ sealed class Ledger
         {
             for (; next < cells.Count; next++)
             {
-                if (cells[next].IsWritten && !await TryCheckAsync(cells[next], ReadFrom.Master, giveUp))
+                if (cells[next].IsWritten && !await TryCheckAsync(cells[next], ReadFrom.Master, deadline))
                 {
-                    if (!giveUp.IsCancellationRequested)
+                    if (!deadline.IsCancellationRequested)
                     {
                         return false;
                     }
@@ -77,14 +77,14 @@ sealed class Ledger
     }));
 
     /// <summary>Removes every key, as far as the servers can be reached.</summary>
-    public Task RemoveAsync(CancellationToken giveUp) => Task.WhenAll(_writers.Select(async cells =>
+    public Task RemoveAsync(CancellationToken deadline) => Task.WhenAll(_writers.Select(async cells =>
     {
         await Task.Yield();
-        foreach (var key in cells.Select(cell => cell.Key).Distinct().TakeWhile(_ => !giveUp.IsCancellationRequested))
+        foreach (var key in cells.Select(cell => cell.Key).Distinct().TakeWhile(_ => !deadline.IsCancellationRequested))
         {
             try
             {
-                await _client.ExecuteAsync(new RedisCommand("UNLINK", key), isRead: true, ReadFrom.Master, giveUp);
+                await _client.ExecuteAsync(new RedisCommand("UNLINK", key), isRead: true, ReadFrom.Master, deadline);
             }
             catch (Exception error) when (error is RedisException or OperationCanceledException)
             {
@@ -96,7 +96,7 @@ sealed class Ledger
     async Task WriteAsync(IReadOnlyList<LedgerCell> cells, int writer, CancellationToken stop)
     {
         // Stagger the writers, so that the rate is even.
-        var pace = new Pace(_options.Rate is { } rate ? TimeSpan.FromSeconds((double)_options.Writers / rate) : TimeSpan.Zero, (double)writer / _options.Writers, _time);
+        var pace = new RatePacer(_options.Rate is { } rate ? TimeSpan.FromSeconds((double)_options.Writers / rate) : TimeSpan.Zero, (double)writer / _options.Writers, _time);
         var random = new Random(writer);
         try
         {
@@ -136,7 +136,7 @@ sealed class Ledger
         }
         catch (RedisException error)
         {
-            if (error is RedisConnectionException { MayHaveBeenCarriedOut: true })
+            if (error is RedisConnectionException { MayHaveExecuted: true })
             {
                 cell.MarkUncertain();
             }
@@ -146,14 +146,14 @@ sealed class Ledger
     }
 
     /// <returns>False when it could not be read.</returns>
-    async Task<bool> TryCheckAsync(LedgerCell cell, ReadFrom from, CancellationToken giveUp)
+    async Task<bool> TryCheckAsync(LedgerCell cell, ReadFrom from, CancellationToken deadline)
     {
         var shard = _client.ShardOf(cell.Slot);
         try
         {
             if (from == ReadFrom.Replica)
             {
-                var finding = await cell.CheckAsync(command => ReadAsync(command, from), _time, settles: false);
+                var finding = await cell.CheckAsync(command => ReadAsync(command, from), _time, isFinal: false);
                 if (finding.Verdict == Verdict.Fine)
                 {
                     _tally.Found(cell, finding, shard);
@@ -161,7 +161,7 @@ sealed class Ledger
                 }
             }
 
-            var found = await cell.CheckAsync(command => ReadAsync(command, ReadFrom.Master), _time, settles: true);
+            var found = await cell.CheckAsync(command => ReadAsync(command, ReadFrom.Master), _time, isFinal: true);
             if (from == ReadFrom.Replica && found.Verdict == Verdict.Fine)
             {
                 _tally.Stale();
@@ -175,11 +175,11 @@ sealed class Ledger
             _tally.Failed(error, isWrite: false);
             return false;
         }
-        catch (OperationCanceledException) when (giveUp.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
             return false;
         }
 
-        async Task<RespValue> ReadAsync(RedisCommand command, ReadFrom whom) => (await _client.ExecuteAsync(command, isRead: true, whom, giveUp)).Value;
+        async Task<RespValue> ReadAsync(RedisCommand command, ReadFrom whom) => (await _client.ExecuteAsync(command, isRead: true, whom, deadline)).Value;
     }
 }

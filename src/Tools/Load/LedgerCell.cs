@@ -20,16 +20,16 @@ abstract class LedgerCell(string key)
     public abstract void MarkUncertain();
 
     /// <summary>
-    /// Reads back what was written, and classifies the result. If <paramref name="settles"/> is set, the result will be
+    /// Reads back what was written, and classifies the result. If <paramref name="isFinal"/> is set, the result will be
     /// counted, so later checks do not report it again.
     /// </summary>
-    public abstract Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeProvider time, bool settles);
+    public abstract Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal);
 
     /// <summary>Enqueues an item and drops the oldest beyond the limit, to bound memory use.</summary>
-    protected static void Keep<T>(Queue<T> last, T one, int most)
+    protected static void EnqueueBounded<T>(Queue<T> last, T one, int max)
     {
         last.Enqueue(one);
-        if (last.Count > most)
+        if (last.Count > max)
         {
             last.Dequeue();
         }
@@ -45,5 +45,5 @@ readonly record struct CellResult(Verdict Verdict, int Count, string Text)
     public static readonly CellResult Fine = new(Verdict.Fine, 0, "");
 
     /// <summary>The remembered acknowledgements of the lost writes, oldest first, or null.</summary>
-    public IReadOnlyList<Acknowledgement>? Broken { get; init; }
+    public IReadOnlyList<Acknowledgement>? LostWrites { get; init; }
 }

@@ -53,7 +53,7 @@ sealed class LedgerTally(TimeProvider time)
         {
             RedisServerException refusal => refusal.Code,
             RedisTimeoutException => "time-out",
-            RedisConnectionException { MayHaveBeenCarriedOut: true } => "connection broken",
+            RedisConnectionException { MayHaveExecuted: true } => "connection broken",
             _ => "not reached",
         };
         lock (_lock)
@@ -62,7 +62,7 @@ sealed class LedgerTally(TimeProvider time)
             _firstErrors.TryAdd(kind, $"after {time.GetElapsedTime(_start).TotalSeconds:0.0} s: {error.Message}");
         }
 
-        if (isWrite && error is RedisConnectionException { MayHaveBeenCarriedOut: true })
+        if (isWrite && error is RedisConnectionException { MayHaveExecuted: true })
         {
             Interlocked.Increment(ref _uncertain);
         }
@@ -85,7 +85,7 @@ sealed class LedgerTally(TimeProvider time)
                 _findings.Add($"{finding.Verdict} after {time.GetElapsedTime(_start).TotalSeconds:0.0} s: {cell.Key} (slot {cell.Slot}, shard {shard ?? "unknown"}): {finding.Text}");
             }
 
-            foreach (var broken in finding.Broken ?? [])
+            foreach (var broken in finding.LostWrites ?? [])
             {
                 if (_lostWrites.Count < LostWritesKept)
                 {

@@ -7,10 +7,10 @@ namespace Slotwise.Tools.Load;
 /// <summary><c>slotwise load NAME</c>: writes to a cluster, and verifies every acknowledged write.</summary>
 static class LoadCommand
 {
-    const int MostConnections = 1000;
-    const int MostKeys = 10_000_000;
-    const int MostSeconds = 30 * 24 * 3600;
-    const int HighestRate = 10_000_000;
+    const int MaxConnections = 1000;
+    const int MaxKeys = 10_000_000;
+    const int MaxSeconds = 30 * 24 * 3600;
+    const int MaxRate = 10_000_000;
     const int DefaultConnections = 16;
     const int DefaultRate = 1000;
     const int DefaultKeys = 10_000;
@@ -18,10 +18,10 @@ static class LoadCommand
     public static Command Build()
     {
         var cluster = new ClusterArgument();
-        var seconds = Number("--seconds", "How long to write [default: until Ctrl-C]", "N", 1, MostSeconds);
-        var rate = Number("--rate", $"Total commands per second; 0 for no limit [default: {DefaultRate}]", "R", 0, HighestRate);
-        var connections = Number("--connections", $"How many commands may be on their way at a time [default: {DefaultConnections}]", "N", 1, MostConnections);
-        var keys = Number("--keys", $"How many keys to write, again and again [default: {DefaultKeys}]", "N", 1, MostKeys);
+        var seconds = Number("--seconds", "How long to write [default: until Ctrl-C]", "N", 1, MaxSeconds);
+        var rate = Number("--rate", $"Total commands per second; 0 for no limit [default: {DefaultRate}]", "R", 0, MaxRate);
+        var connections = Number("--connections", $"How many commands may be on their way at a time [default: {DefaultConnections}]", "N", 1, MaxConnections);
+        var keys = Number("--keys", $"How many keys to write, again and again [default: {DefaultKeys}]", "N", 1, MaxKeys);
         var replicaReads = new Option<bool>("--replica-reads") { Description = "Read samples back from replicas" };
         var map = new Option<string[]>("--map")
         {
@@ -101,6 +101,6 @@ static class LoadCommand
         return report;
     }
 
-    static Option<int?> Number(string name, string description, string helpName, int least, int most) =>
-        new Option<int?>(name) { Description = description, HelpName = helpName }.Within(least, most);
+    static Option<int?> Number(string name, string description, string helpName, int min, int max) =>
+        new Option<int?>(name) { Description = description, HelpName = helpName }.Within(min, max);
 }

@@ -8,21 +8,21 @@ namespace Slotwise.Tools.Load;
 /// translates announced addresses to reachable ones. The credentials are null without a password.
 /// </summary>
 sealed class LoadRun(
-    Func<CancellationToken, Task<ClusterPicture>> readAsync,
+    Func<CancellationToken, Task<ClusterSnapshot>> readAsync,
     RedisCredentials? credentials,
     IReadOnlyDictionary<RedisEndpoint, RedisEndpoint> map,
     LedgerOptions options,
     TimeSpan? length,
     TimeProvider time)
 {
-    static readonly TimeSpan ShownEvery = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan ShowInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The final check's timeout: enough for a failover, and the most a user waits after Ctrl-C.</summary>
-    static readonly TimeSpan CheckedWithin = TimeSpan.FromSeconds(25);
+    static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(25);
 
-    static readonly TimeSpan RemovedWithin = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(10);
 
-    volatile ClusterPicture? _picture;
+    volatile ClusterSnapshot? _snapshot;
 
     /// <param name="show">Called about once a second, one call at a time.</param>
     /// <param name="interrupted">Stops the writing. Acknowledged writes are still checked.</param>
@@ -30,9 +30,9 @@ sealed class LoadRun(
     /// <exception cref="UserErrorException">The cluster cannot be reached.</exception>
     public async Task<LedgerReport> RunAsync(Action<LoadProgress> show, CancellationToken interrupted)
     {
-        var picture = await LookAsync(interrupted);
-        await using var client = await ConnectAsync(picture, interrupted);
-        var shards = new PodShards(picture);
+        var snapshot = await RefreshAsync(interrupted);
+        await using var client = await ConnectAsync(snapshot, interrupted);
+        var shards = new PodShards(snapshot);
         var ledger = new Ledger(new ClusterLedgerClient(client, shards.ShardAt), options, time);
         var messages = new PubSubProbe(client, options.Prefix, time);
         LedgerReport Report() => ledger.Report with { PubSub = messages.Report };
@@ -40,17 +40,17 @@ sealed class LoadRun(
         using var timer = length is { } duration ? new CancellationTokenSource(duration, time) : new CancellationTokenSource();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, interrupted);
         using var end = new CancellationTokenSource();
-        var following = shards.FollowAsync(client, LookAsync, time, end.Token);
+        var following = shards.WatchAsync(client, RefreshAsync, time, end.Token);
         await ShowWhileAsync(Task.WhenAll(ledger.WriteAsync(stop.Token), messages.RunAsync(stop.Token)), () => show(new LoadProgress("writing", Report())));
 
-        using var giveUp = new CancellationTokenSource(CheckedWithin, time);
-        await ShowWhileAsync(ledger.CheckAsync(giveUp.Token), () => show(new LoadProgress("reading back", Report())));
+        using var deadline = new CancellationTokenSource(CheckTimeout, time);
+        await ShowWhileAsync(ledger.CheckAsync(deadline.Token), () => show(new LoadProgress("reading back", Report())));
         var report = Report();
 
         // After a failure, keep the keys for investigation.
         if (report.IsClean)
         {
-            using var enough = new CancellationTokenSource(RemovedWithin, time);
+            using var enough = new CancellationTokenSource(CleanupTimeout, time);
             await ShowWhileAsync(ledger.RemoveAsync(enough.Token), () => show(new LoadProgress("removing the keys", report)));
         }
 
@@ -59,22 +59,22 @@ sealed class LoadRun(
         return report;
     }
 
-    async Task<ApplicationClient> ConnectAsync(ClusterPicture picture, CancellationToken cancellationToken)
+    async Task<ApplicationClient> ConnectAsync(ClusterSnapshot snapshot, CancellationToken cancellationToken)
     {
-        var seeds = picture.Seeds;
+        var seeds = snapshot.Seeds;
         if (seeds.Count == 0)
         {
-            throw new UserErrorException($"{ClusterText.Headline(picture)}: no pod has an address yet");
+            throw new UserErrorException($"{ClusterText.Headline(snapshot)}: no pod has an address yet");
         }
 
-        if (picture.Forward is not null && map.Count == 0)
+        if (snapshot.Forward is not null && map.Count == 0)
         {
             await Console.Error.WriteLineAsync("The pods are reached through the API server, which adds to all times.");
         }
 
         var settings = ApplicationClientOptions.Default with
         {
-            Remap = Reach,
+            Remap = MapEndpoint,
 
             // This does what a Service name does for an application: all pod IPs may change at once.
             FindSeedsAsync = FindSeedsAsync,
@@ -86,7 +86,7 @@ sealed class LoadRun(
         catch (RedisException error)
         {
             throw new UserErrorException(
-                $"no server of {ClusterText.Headline(picture)} answers from here ({error.Message}): run this where "
+                $"no server of {ClusterText.Headline(snapshot)} answers from here ({error.Message}): run this where "
                 + "the pods' addresses can be reached, ask for a role that allows get and create on pods/portforward, "
                 + "or forward ports and say so with --map",
                 error);
@@ -94,19 +94,19 @@ sealed class LoadRun(
     }
 
     /// <summary>Reads the cluster, and keeps the result to resolve hostnames to pod addresses.</summary>
-    async Task<ClusterPicture> LookAsync(CancellationToken cancellationToken) => _picture = await readAsync(cancellationToken);
+    async Task<ClusterSnapshot> RefreshAsync(CancellationToken cancellationToken) => _snapshot = await readAsync(cancellationToken);
 
-    RedisEndpoint Reach(RedisEndpoint announced) =>
-        (_picture! with { Forward = null }).Reach(announced) is var reached
+    RedisEndpoint MapEndpoint(RedisEndpoint announced) =>
+        (_snapshot! with { Forward = null }).MapEndpoint(announced) is var reached
         && map.TryGetValue(reached with { Tls = null }, out var given)
             ? given with { Tls = reached.Tls }
-            : _picture!.Reach(announced);
+            : _snapshot!.MapEndpoint(announced);
 
     async Task<IReadOnlyList<RedisEndpoint>> FindSeedsAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return (await LookAsync(cancellationToken)).Seeds;
+            return (await RefreshAsync(cancellationToken)).Seeds;
         }
         catch (Exception error) when (error is not OperationCanceledException && ErrorText.TryDescribe(error) is not null)
         {
@@ -118,7 +118,7 @@ sealed class LoadRun(
     {
         while (!work.IsCompleted)
         {
-            await Task.WhenAny(work, Task.Delay(ShownEvery, time));
+            await Task.WhenAny(work, Task.Delay(ShowInterval, time));
             show();
         }
 
@@ -127,4 +127,4 @@ sealed class LoadRun(
 }
 
 /// <summary>The current phase, and the results so far.</summary>
-sealed record LoadProgress(string Doing, LedgerReport Report);
+sealed record LoadProgress(string Phase, LedgerReport Report);

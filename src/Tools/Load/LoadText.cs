@@ -6,8 +6,8 @@ static class LoadText
     public static string Line(LoadProgress progress)
     {
         var report = progress.Report;
-        return $"{report.Seconds,7:0.0} s  {progress.Doing}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} "
-            + $"lost, {report.Wrong:N0} wrong, {Plural.Grouped(report.ErrorCount, "error")}, gap {LongestGap(report)}";
+        return $"{report.Seconds,7:0.0} s  {progress.Phase}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} "
+            + $"lost, {report.Wrong:N0} wrong, {Plural.WithSeparators(report.ErrorCount, "error")}, gap {LongestGap(report)}";
     }
 
     /// <summary>Returns the report as rows of names and values.</summary>
@@ -15,9 +15,9 @@ static class LoadText
     {
         List<(string, string)> rows =
         [
-            ("acknowledged", $"{Plural.Grouped(report.Acknowledged, "write")} in {report.Seconds:0.0} s "
+            ("acknowledged", $"{Plural.WithSeparators(report.Acknowledged, "write")} in {report.Seconds:0.0} s "
                 + $"({report.Acknowledged / Math.Max(report.Seconds, 0.001):N0}/s), "
-                + $"{Plural.Grouped(report.Checked, "value")} read back"),
+                + $"{Plural.WithSeparators(report.Checked, "value")} read back"),
             ("lost", Number(report.Lost)),
             ("wrong", Number(report.Wrong)),
             ("errors", report.ErrorCount == 0 ? "0" : string.Join(", ", report.Errors.Select(error => $"{Number(error.Value)} {error.Key}"))),
@@ -45,7 +45,7 @@ static class LoadText
         {
             if (count > 0)
             {
-                rows.Add((name, $"{Plural.Grouped(count, noun)} {what}"));
+                rows.Add((name, $"{Plural.WithSeparators(count, noun)} {what}"));
             }
         }
     }
@@ -53,15 +53,15 @@ static class LoadText
     /// <summary>Formats the complete report, including findings.</summary>
     public static string Full(LedgerReport report) =>
         string.Concat(Rows(report)
-            .Select(row => TextLayout.Wrap($"{row.Name,-13}{row.Value}\n", TextLayout.Standard))
+            .Select(row => TextLayout.Wrap($"{row.Name,-13}{row.Value}\n", TextLayout.DefaultWidth))
             .Concat(report.FirstErrors.Select(error => $"  {error.Key} {error.Value}\n"))
             .Concat(report.Findings.Select(finding => $"  {finding}\n")));
 
     /// <summary>Summarizes in one line whether any write was lost, wrong or unreadable.</summary>
     public static string Verdict(LedgerReport report) => report.IsClean
         ? "every acknowledged write is there"
-        : $"{Plural.Grouped(report.Lost, "acknowledged write is", "acknowledged writes are")} lost, "
-            + $"{Plural.Grouped(report.Wrong, "value is", "values are")} wrong, "
+        : $"{Plural.WithSeparators(report.Lost, "acknowledged write is", "acknowledged writes are")} lost, "
+            + $"{Plural.WithSeparators(report.Wrong, "value is", "values are")} wrong, "
             + $"{report.Unchecked:N0} could not be read back";
 
     static string LongestGap(LedgerReport report)

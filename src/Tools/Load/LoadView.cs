@@ -15,7 +15,7 @@ static class LoadView
         }
 
         return new Rows(
-            new Markup($"[bold]{Markup.Escape(progress.Doing)}[/]"),
+            new Markup($"[bold]{Markup.Escape(progress.Phase)}[/]"),
             Text.Empty,
             grid,
             new Rows(progress.Report.Findings.Select(finding => new Markup($"[red]{Markup.Escape(finding)}[/]"))));

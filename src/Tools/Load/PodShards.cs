@@ -11,8 +11,8 @@ sealed class PodShards
     readonly bool _isForwarded;
     volatile Dictionary<RedisEndpoint, string> _shards;
 
-    public PodShards(ClusterPicture picture) =>
-        (_shards, _isForwarded) = (Read(picture), picture.Forward is not null);
+    public PodShards(ClusterSnapshot snapshot) =>
+        (_shards, _isForwarded) = (Read(snapshot), snapshot.Forward is not null);
 
     /// <summary>The name of the shard, or null for an address that no known pod has.</summary>
     public string? ShardAt(RedisEndpoint endpoint) => _shards.GetValueOrDefault(endpoint with { Tls = null });
@@ -21,7 +21,7 @@ sealed class PodShards
     /// Until cancelled, rereads the pods whenever a master has an unknown address. Polls continuously if masters use
     /// hostnames, which survive a pod's replacement, or are reached through the API server.
     /// </summary>
-    public async Task FollowAsync(ApplicationClient client, Func<CancellationToken, Task<ClusterPicture>> readAsync, TimeProvider time, CancellationToken stop)
+    public async Task WatchAsync(ApplicationClient client, Func<CancellationToken, Task<ClusterSnapshot>> readAsync, TimeProvider time, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
@@ -41,16 +41,16 @@ sealed class PodShards
         }
     }
 
-    static Dictionary<RedisEndpoint, string> Read(ClusterPicture picture)
+    static Dictionary<RedisEndpoint, string> Read(ClusterSnapshot snapshot)
     {
         var shards = new Dictionary<RedisEndpoint, string>();
-        foreach (var pod in picture.Pods)
+        foreach (var pod in snapshot.Pods)
         {
             if (pod.Endpoint is { } endpoint)
             {
                 var shard = pod.Shard.ToString(CultureInfo.InvariantCulture);
                 shards[endpoint with { Tls = null }] = shard;
-                shards[new RedisEndpoint(picture.HostOf(pod), endpoint.Port)] = shard;
+                shards[new RedisEndpoint(snapshot.HostOf(pod), endpoint.Port)] = shard;
                 shards[new RedisEndpoint(pod.Server?.Myself.Ip ?? endpoint.Host, endpoint.Port)] = shard;
             }
         }

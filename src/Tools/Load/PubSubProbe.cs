@@ -9,7 +9,7 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
     const int Channels = 8;
 
     /// <summary>The time after which a delivered message that has not arrived counts as missed.</summary>
-    static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(1);
 
     static readonly TimeSpan BetweenMessages = TimeSpan.FromMilliseconds(100);
 
@@ -27,8 +27,8 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
     public async Task RunAsync(CancellationToken stop)
     {
         await Task.WhenAll(_tallies.Select((tally, index) => RunAsync($"{prefix}:channel:{index}", tally, stop)));
-        await Task.Delay(ArrivesWithin, time, CancellationToken.None);
-        Array.ForEach(_tallies, tally => tally.GiveUp(TimeSpan.Zero));
+        await Task.Delay(ArrivalTimeout, time, CancellationToken.None);
+        Array.ForEach(_tallies, tally => tally.CountMissed(TimeSpan.Zero));
     }
 
     async Task RunAsync(string channel, ChannelTally tally, CancellationToken stop)
@@ -56,11 +56,11 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
     {
         try
         {
-            var (reply, server) = await client.AskAsync(new("SPUBLISH", channel, number), RedisCallOptions.Default);
-            var isHeard = reply.TryGetInteger(out var receivers) && receivers > 0;
-            tally.Publish(number, isHeard ? server : null);
-            tally.GiveUp(ArrivesWithin);
-            return isHeard;
+            var (reply, server) = await client.ExecuteWithServerAsync(new("SPUBLISH", channel, number), RedisCallOptions.Default);
+            var isDelivered = reply.TryGetInteger(out var receivers) && receivers > 0;
+            tally.Publish(number, isDelivered ? server : null);
+            tally.CountMissed(ArrivalTimeout);
+            return isDelivered;
         }
         catch (RedisException)
         {

@@ -7,10 +7,10 @@ namespace Slotwise.Tools.Load;
 sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry) : LedgerCell(key)
 {
     /// <summary>How long a value may outlive its TTL: a migration copies the remaining TTL, and takes time.</summary>
-    static readonly TimeSpan Outlives = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan TtlTolerance = TimeSpan.FromSeconds(10);
 
-    const int MostUncertain = 16;
-    const int MostRemembered = 4;
+    const int MaxUncertain = 16;
+    const int MaxRemembered = 4;
 
     readonly string _place = field is null ? key : $"{key}/{field}";
 
@@ -40,15 +40,15 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
     {
         _kept = _sent;
         _acknowledged = _issued;
-        Keep(_remembered, new Acknowledgement(_issued, at, server), MostRemembered);
+        EnqueueBounded(_remembered, new Acknowledgement(_issued, at, server), MaxRemembered);
     }
 
-    public override void MarkUncertain() => Keep(_uncertain, _issued, MostUncertain);
+    public override void MarkUncertain() => EnqueueBounded(_uncertain, _issued, MaxUncertain);
 
-    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeProvider time, bool settles)
+    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
     {
         var age = time.GetElapsedTime(_kept);
-        var reply = await askAsync(field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
+        var reply = await queryAsync(field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
 
         // Unanswered writes may never have run, so the TTL counts from the last acknowledged one.
         if (reply.IsNull && time.GetElapsedTime(_kept) >= expiry)
@@ -72,8 +72,8 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
 
         // A stalled server may have run an unanswered write just now, so that value's age is unknown.
         age = seen == _acknowledged ? age : TimeSpan.Zero;
-        var verdict = Judge(seen);
-        if (verdict == Verdict.Fine && seen is not null && expiry is { } after && await FindExpiryTroubleAsync(askAsync, age, after) is { } trouble)
+        var verdict = Classify(seen);
+        if (verdict == Verdict.Fine && seen is not null && expiry is { } after && await FindExpiryTroubleAsync(queryAsync, age, after) is { } trouble)
         {
             return Settle(Verdict.Wrong, seen, trouble);
         }
@@ -86,19 +86,19 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         {
             var expected = _acknowledged;
             Acknowledgement[]? broken = what == Verdict.Lost ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))] : null;
-            if (settles)
+            if (isFinal)
             {
                 // Accept the found value as the new baseline, so that each loss is reported once.
                 _acknowledged = found is { } number && number <= _issued ? number : 0;
                 _remembered = new(_remembered.Where(known => known.Number <= _acknowledged));
             }
 
-            return new CellResult(what, 1, $"{(broken is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}") { Broken = broken };
+            return new CellResult(what, 1, $"{(broken is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}") { LostWrites = broken };
         }
     }
 
     /// <summary>Classifies the number that was read (null if missing) while no write was in flight.</summary>
-    Verdict Judge(long? seen) => seen switch
+    Verdict Classify(long? seen) => seen switch
     {
         null => _acknowledged == 0 ? Verdict.Fine : Verdict.Lost,
         { } number when number == _acknowledged => Verdict.Fine,
@@ -106,15 +106,15 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         { } number => number < _acknowledged ? Verdict.Lost : Verdict.Wrong,
     };
 
-    async Task<string?> FindExpiryTroubleAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeSpan age, TimeSpan expiry)
+    async Task<string?> FindExpiryTroubleAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeSpan age, TimeSpan expiry)
     {
-        if (age > expiry + Outlives)
+        if (age > expiry + TtlTolerance)
         {
             return $"a value that should have expired {(age - expiry).TotalSeconds:0} s ago";
         }
 
         // PTTL returns -2 if the key expired between the two commands, and -1 if it has no TTL.
-        return (await askAsync(new RedisCommand("PTTL", Key))).TryGetInteger(out var left) && (left == -1 || left > expiry.TotalMilliseconds)
+        return (await queryAsync(new RedisCommand("PTTL", Key))).TryGetInteger(out var left) && (left == -1 || left > expiry.TotalMilliseconds)
             ? $"an expiry of {left} ms instead of at most {expiry.TotalMilliseconds} ms"
             : null;
     }

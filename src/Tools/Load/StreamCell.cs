@@ -13,7 +13,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
     readonly Queue<Acknowledgement> _acknowledged = new();
     readonly Queue<long> _uncertain = new();
     long _issued;
-    long _landed;
+    long _applied;
 
     public override bool IsWritten => _acknowledged.Count > 0;
 
@@ -22,16 +22,16 @@ sealed class StreamCell(string key) : LedgerCell(key)
 
     public override void Acknowledge(DateTimeOffset at, RedisEndpoint? server)
     {
-        _landed++;
-        Keep(_acknowledged, new Acknowledgement(_issued, at, server), Length);
+        _applied++;
+        EnqueueBounded(_acknowledged, new Acknowledgement(_issued, at, server), Length);
     }
 
-    public override void MarkUncertain() => Keep(_uncertain, _issued, Length);
+    public override void MarkUncertain() => EnqueueBounded(_uncertain, _issued, Length);
 
-    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> askAsync, TimeProvider time, bool settles)
+    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
     {
         var present = new SortedSet<long>();
-        var reply = await askAsync(new RedisCommand("XRANGE", Key, "-", "+"));
+        var reply = await queryAsync(new RedisCommand("XRANGE", Key, "-", "+"));
         foreach (var entry in reply.Items.ToArray())
         {
             if (!TryRead(entry, out var number) || number > _issued)
@@ -48,18 +48,18 @@ sealed class StreamCell(string key) : LedgerCell(key)
         // Entries before the oldest one of a full stream were trimmed, not lost.
         var from = present.Count >= Length ? present.Min : 0;
         List<long> known = [.. _acknowledged.Select(acknowledged => acknowledged.Number), .. _uncertain];
-        var strange = present.FirstOrDefault(number => number >= known.DefaultIfEmpty(long.MaxValue).Min() && !known.Contains(number));
+        var unexpected = present.FirstOrDefault(number => number >= known.DefaultIfEmpty(long.MaxValue).Min() && !known.Contains(number));
         var missing = _acknowledged.Where(acknowledged => acknowledged.Number > from && !present.Contains(acknowledged.Number)).ToList();
-        var lost = Math.Max(missing.Count, (int)Math.Min(Length, _landed) - present.Count);
-        if (settles && lost > 0)
+        var lost = Math.Max(missing.Count, (int)Math.Min(Length, _applied) - present.Count);
+        if (isFinal && lost > 0)
         {
             Forget(present);
         }
 
         return lost > 0
-            ? new CellResult(Verdict.Lost, lost, $"{lost} acknowledged entries are missing, of {Math.Min(Length, _landed)} that should be there{First(missing)}") { Broken = missing }
-            : strange > 0
-                ? new CellResult(Verdict.Wrong, 1, $"entry {strange} is there, which had been refused")
+            ? new CellResult(Verdict.Lost, lost, $"{lost} acknowledged entries are missing, of {Math.Min(Length, _applied)} that should be there{First(missing)}") { LostWrites = missing }
+            : unexpected > 0
+                ? new CellResult(Verdict.Wrong, 1, $"entry {unexpected} is there, which had been refused")
                 : CellResult.Fine;
     }
 
@@ -74,7 +74,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
     /// <summary>Accepts the present entries as the new baseline, so that each loss is reported once.</summary>
     void Forget(SortedSet<long> present)
     {
-        _landed = present.Count;
+        _applied = present.Count;
         var there = _acknowledged.Where(acknowledged => present.Contains(acknowledged.Number)).ToList();
         _acknowledged.Clear();
         there.ForEach(_acknowledged.Enqueue);

@@ -9,13 +9,13 @@ namespace Slotwise.Tools.Plan;
 public sealed record Forecast
 {
     /// <summary>What the operator is already waiting for. The actions assume that these waits finish.</summary>
-    public IReadOnlyList<Wait> WaitsFirst { get; init; } = [];
+    public IReadOnlyList<Wait> CurrentWaits { get; init; } = [];
 
     /// <summary>The actions, in the order in which they begin.</summary>
     public IReadOnlyList<ForecastAction> Actions { get; init; } = [];
 
     /// <summary>The waits that remain after the actions, and that time alone does not resolve.</summary>
-    public IReadOnlyList<Wait> WaitsLast { get; init; } = [];
+    public IReadOnlyList<Wait> RemainingWaits { get; init; } = [];
 
     public IReadOnlyList<Refusal> Refusals { get; init; } = [];
 
@@ -36,7 +36,7 @@ public sealed record Forecast
 
     public MovePace? MovePace { get; init; }
 
-    public PodPace? PodPace { get; init; }
+    public PodTimings? PodPace { get; init; }
 
-    public bool HasWork => Actions.Count + WaitsFirst.Count + WaitsLast.Count > 0 || !IsComplete;
+    public bool HasWork => Actions.Count + CurrentWaits.Count + RemainingWaits.Count > 0 || !IsComplete;
 }

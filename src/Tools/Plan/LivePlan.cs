@@ -46,19 +46,19 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         }
 
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken));
-        var forecast = Rehearse(observation, refuse: _ => null, cancellationToken);
+        var forecast = Simulate(observation, refuse: _ => null, cancellationToken);
         var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
-        var (inUse, unsearched) = await ModuleOutlook.SearchAsync(observation, ContextFor(observation), cancellationToken);
+        var (inUse, unsearched) = await ModuleRemovalCheck.SearchAsync(observation, ContextFor(observation), cancellationToken);
         _remarks.AddRange(unsearched is null ? [] : [unsearched]);
         if (inUse is not null)
         {
-            refusals[typeof(SearchForUse)] = inUse;
+            refusals[typeof(SearchModuleUsage)] = inUse;
         }
 
         var (successor, added) = await TryPodsAsync(observation, forecast, cancellationToken);
         if (refusals.Count > 0 || successor is not null)
         {
-            forecast = Rehearse(observation, step => PodOutlook.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
+            forecast = Simulate(observation, step => NewPodDryRun.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
         }
 
         var report = observation.Follower.Report is { Phase: < FollowPhase.Decided } current ? current : null;
@@ -66,24 +66,24 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
             && NeedsSourceCheck(present.Spec.Follow, follow)
             && forecast.Refusals.All(refusal => refusal.Reason != Invalid))
         {
-            forecast = await SourceOutlook.AddAsync(forecast, live, observation.Cluster, report, cancellationToken);
+            forecast = await FollowSourceCheck.AddAsync(forecast, live, observation.Cluster, report, cancellationToken);
         }
         else if (wanted.Spec.Follow is not null && report is not null)
         {
-            forecast = SourceOutlook.AddPreflight(forecast, observation.Cluster, report, facts: null);
+            forecast = FollowSourceCheck.AddPreflight(forecast, observation.Cluster, report, facts: null);
         }
 
         var view = new ClusterView(observation);
         forecast = await ReferenceCheck.AddAsync(
             forecast, live, SpecReferences.StillNeeded(view), file, cancellationToken);
-        if (RestartLosses.ChangesPods(forecast))
+        if (ManualChangeWarnings.ChangesPods(forecast))
         {
-            var facts = await new ServerQuestions(live.Redis, view).AskSettingsAsync(cancellationToken);
-            _remarks.AddRange(RestartLosses.Warn(forecast, view, present, facts));
+            var facts = await new DoctorQueries(live.Redis, view).QuerySettingsAsync(cancellationToken);
+            _remarks.AddRange(ManualChangeWarnings.Warn(forecast, view, present, facts));
         }
 
         var others = await Neighbours.ReadAsync(live.Api, wanted, cancellationToken);
-        _remarks.AddRange(TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}."));
+        _remarks.AddRange(NeighbourCheck.Warn(wanted, others).Select(one => $"Warning: {one}."));
         if (forecast.Actions.Any(action => action.Step is MoveSlots { Search.HasTimeSeries: true }))
         {
             _remarks.Add("Time series were not searched. The operator refuses to move any with compaction rules.");
@@ -110,13 +110,13 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
             != old with { PodAnnotations = follow.PodAnnotations, Env = follow.Env, Keys = follow.Keys };
 
     /// <summary>Whether the error is the user's RBAC, not an admission rule that would stop the operator too.</summary>
-    static bool LacksRight(string message) => ((string[])["get", "create", "patch"])
+    static bool LacksPermission(string message) => ((string[])["get", "create", "patch"])
         .Any(verb => message.Contains($"cannot {verb} resource", StringComparison.Ordinal));
 
     ClusterObservation WithSecrets(ClusterObservation observation)
     {
-        var named = new SortedDictionary<string, V1Secret?>(observation.NamedSecrets.ToDictionary(), StringComparer.Ordinal);
-        foreach (var name in ClusterCaches.SecretsNamedBy(observation.Cluster))
+        var named = new SortedDictionary<string, V1Secret?>(observation.ReferencedSecrets.ToDictionary(), StringComparer.Ordinal);
+        foreach (var name in ClusterCaches.SecretsReferencedBy(observation.Cluster))
         {
             if (file?.FindSecret(name) is { } applied)
             {
@@ -124,13 +124,13 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
             }
         }
 
-        return observation with { NamedSecrets = named };
+        return observation with { ReferencedSecrets = named };
     }
 
-    Forecast Rehearse(ClusterObservation observation, Func<IStep, Refusal?> refuse, CancellationToken cancellationToken)
+    Forecast Simulate(ClusterObservation observation, Func<IStep, Refusal?> refuse, CancellationToken cancellationToken)
     {
-        var end = Environment.CpuUsage.TotalTime + Rehearsal.Longest;
-        return Rehearsal.Run(observation, present, refuse, mayGoOn: () =>
+        var end = Environment.CpuUsage.TotalTime + PlanSimulation.CpuTimeLimit;
+        return PlanSimulation.Run(observation, present, refuse, mayContinue: () =>
         {
             cancellationToken.ThrowIfCancellationRequested();
             return Environment.CpuUsage.TotalTime < end;
@@ -142,9 +142,9 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var (ns, name) = NamespacedName.Of(present);
         try
         {
-            return patch.Count == 0 ? present : await live.Api.AskAsync((client, token) => client.MergePatchAsync<RedisCluster>(ns, name, patch, subresource: null, token), cancellationToken);
+            return patch.Count == 0 ? present : await live.Api.RequestAsync((client, token) => client.MergePatchAsync<RedisCluster>(ns, name, patch, subresource: null, token), cancellationToken);
         }
-        catch (KubernetesApiException error) when (error.IsForbidden && LacksRight(error.Message))
+        catch (KubernetesApiException error) when (error.IsForbidden && LacksPermission(error.Message))
         {
             _remarks.Add("You may not patch the RedisCluster, so admission webhooks and policies were not asked about the change.");
             return ResourcePatch.Apply(present, patch);
@@ -155,7 +155,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
     {
         var view = await live.ObserveAsync(wanted, cancellationToken);
         var trouble = LiveCluster.FindHungServer(view)
-            ?? await live.FindMissingOperatorAsync(new ClusterView(view.Observation.Under(present)), cancellationToken);
+            ?? await live.FindMissingOperatorAsync(new ClusterView(view.Observation.WithResource(present)), cancellationToken);
         return trouble is null ? view.Observation : throw new UserErrorException(trouble);
     }
 
@@ -165,19 +165,19 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
     /// <summary>Dry-runs the creation of replacement pods and of added pods.</summary>
     async Task<(Refusal? Successor, Refusal? Added)> TryPodsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
     {
-        if (!PodOutlook.HasNewPods(forecast))
+        if (!NewPodDryRun.HasNewPods(forecast))
         {
             return default;
         }
 
-        if (!await live.Api.AskAsync((client, token) => PodOutlook.MayAskAsync(client, observation.Key.Namespace, token), cancellationToken))
+        if (!await live.Api.RequestAsync((client, token) => NewPodDryRun.MayCreatePodsAsync(client, observation.Key.Namespace, token), cancellationToken))
         {
             _remarks.Add("You may not create pods, so it was not checked whether the API server admits the new ones.");
             return default;
         }
 
         var context = ContextFor(observation);
-        return (await PodOutlook.RefuseSuccessorAsync(forecast, context, cancellationToken), await PodOutlook.RefuseAddedAsync(forecast, observation, context, cancellationToken));
+        return (await NewPodDryRun.RefuseSuccessorAsync(forecast, context, cancellationToken), await NewPodDryRun.RefuseAddedAsync(forecast, observation, context, cancellationToken));
     }
 
     /// <summary>Dry-runs the steps that only the API server can validate, one of each type.</summary>
@@ -200,7 +200,7 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
                 continue;
             }
 
-            if (LacksRight(refused.Message))
+            if (LacksPermission(refused.Message))
             {
                 _remarks.Add(DescribeSkipped(step));
             }

@@ -42,12 +42,12 @@ static class NewClusterPlan
         var others = await Neighbours.ReadAsync(live.Api, wanted, token);
         forecast = forecast with
         {
-            Refusals = [.. TrapCheck.Refuse(wanted, others)],
-            Remarks = [.. forecast.Remarks, shape, .. TrapCheck.Warn(wanted, others).Select(one => $"Warning: {one}.")],
+            Refusals = [.. NeighbourCheck.Refuse(wanted, others)],
+            Remarks = [.. forecast.Remarks, shape, .. NeighbourCheck.Warn(wanted, others).Select(one => $"Warning: {one}.")],
         };
         forecast = await ReferenceCheck.AddAsync(forecast, live, SpecReferences.Of(wanted), file, token);
         return spec.Follow is null
             ? forecast
-            : await SourceOutlook.AddAsync(forecast, live, wanted, report: null, token);
+            : await FollowSourceCheck.AddAsync(forecast, live, wanted, report: null, token);
     }
 }

@@ -19,9 +19,9 @@ static class PlanJson
             ["name"] = cluster.Name,
             ["result"] = forecast.Refusals.Count > 0 ? "refused" : forecast.HasWork ? "changes" : "nothing",
             ["complete"] = forecast.IsComplete,
-            ["waitsFirst"] = List(forecast.WaitsFirst, wait => Reason(wait.Reason, wait.Message)),
+            ["waitsFirst"] = List(forecast.CurrentWaits, wait => Reason(wait.Reason, wait.Message)),
             ["steps"] = List(forecast.Actions, Step),
-            ["waitsLast"] = List(forecast.WaitsLast, wait => Reason(wait.Reason, wait.Message)),
+            ["waitsLast"] = List(forecast.RemainingWaits, wait => Reason(wait.Reason, wait.Message)),
             ["refusals"] = List(forecast.Refusals, refusal => Reason(refusal.Reason, refusal.Message)),
             ["refusedMoves"] = List(forecast.RefusedMoves, Move),
             ["missing"] = List(forecast.Missing, Missing),
@@ -39,9 +39,9 @@ static class PlanJson
             ["seconds"] = Seconds(forecast.Duration),
             ["pace"] = new JsonObject
             {
-                ["pods"] = forecast.PodPace is { } pods ? new JsonObject { ["startSeconds"] = Seconds(pods.Start), ["endSeconds"] = Seconds(pods.End) } : null,
+                ["pods"] = forecast.PodPace is { } pods ? new JsonObject { ["startSeconds"] = Seconds(pods.Start), ["endSeconds"] = Seconds(pods.Stop) } : null,
                 ["moves"] = forecast.MovePace is { } moves
-                    ? new JsonObject { ["slots"] = moves.Size.Slots, ["keys"] = moves.Size.Keys, ["bytes"] = moves.Size.Bytes, ["seconds"] = Seconds(moves.Took) }
+                    ? new JsonObject { ["slots"] = moves.Size.Slots, ["keys"] = moves.Size.Keys, ["bytes"] = moves.Size.Bytes, ["seconds"] = Seconds(moves.Duration) }
                     : null,
             },
             ["remarks"] = List(forecast.Remarks, remark => remark),
@@ -67,7 +67,7 @@ static class PlanJson
         ["slots"] = move.Size.Slots,
         ["keys"] = move.Size.Keys,
         ["bytes"] = move.Size.Bytes,
-        ["roomBytes"] = move.Room,
+        ["roomBytes"] = move.Headroom,
         ["fits"] = move.Fits,
     };
 

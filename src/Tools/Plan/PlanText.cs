@@ -10,14 +10,14 @@ static class PlanText
         var width = $"{forecast.Actions.Count}".Length;
         string[][] parts =
         [
-            Section("The operator waits already, and this plan assumes that the wait ends:", forecast.WaitsFirst.Select(wait => $"{wait.Reason}: {wait.Message}")),
+            Section("The operator waits already, and this plan assumes that the wait ends:", forecast.CurrentWaits.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"For {cluster} the operator would:", forecast.Actions.Select((action, index) => $"{$"{index + 1}".PadLeft(width)}. {Describe(action)}")),
-            Section("It would then wait:", forecast.WaitsLast.Select(wait => $"{wait.Reason}: {wait.Message}")),
+            Section("It would then wait:", forecast.RemainingWaits.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"Refused for {cluster}:", forecast.Refusals.Select(refusal => $"{refusal.Reason}: {refusal.Message}")),
             Section(
                 "So these slots stay:",
                 forecast.RefusedMoves.Select(
-                    move => $"{Plural.Grouped(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: "
+                    move => $"{Plural.WithSeparators(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: "
                         + $"{Describe(move)}")),
             forecast.Actions.Count > 0 ? [Summarize(forecast), DescribeDuration(forecast)] : [],
             forecast is { HasWork: false, Refusals.Count: 0 } ? [$"Nothing to do for {cluster}."] : [],
@@ -37,28 +37,28 @@ static class PlanText
 
     static string Describe(ForecastMove move) => $"{Describe(move.Size)}, " + move switch
     {
-        { Room: null } => "no memory limit",
-        { Fits: true } => $"fits into {ByteText.Of(move.Room.Value)}",
-        _ => $"does not fit into {ByteText.Of(move.Room.Value)}",
+        { Headroom: null } => "no memory limit",
+        { Fits: true } => $"fits into {ByteText.Of(move.Headroom.Value)}",
+        _ => $"does not fit into {ByteText.Of(move.Headroom.Value)}",
     };
 
     static string Describe(MoveSize size) =>
-        size.Bytes == 0 ? "no keys" : $"about {Plural.Grouped(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
+        size.Bytes == 0 ? "no keys" : $"about {Plural.WithSeparators(size.Keys, "key")} and {ByteText.Of(size.Bytes)}";
 
     static string Summarize(Forecast forecast)
     {
         var totals = PlanTotals.Of(forecast);
         (long Number, string Text)[] parts =
         [
-            (totals.Objects, $"{Plural.Grouped(totals.Objects, "object")} written"),
-            (totals.PodsAdded, $"{Plural.Grouped(totals.PodsAdded, "pod")} added"),
-            (totals.PodsReplaced, $"{Plural.Grouped(totals.PodsReplaced, "pod")} replaced"),
-            (totals.PodsRemoved, $"{Plural.Grouped(totals.PodsRemoved, "pod")} removed"),
-            (totals.Handovers, Plural.Grouped(totals.Handovers, "handover")),
-            (totals.Moved.Slots, $"{Plural.Grouped(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
+            (totals.Objects, $"{Plural.WithSeparators(totals.Objects, "object")} written"),
+            (totals.PodsAdded, $"{Plural.WithSeparators(totals.PodsAdded, "pod")} added"),
+            (totals.PodsReplaced, $"{Plural.WithSeparators(totals.PodsReplaced, "pod")} replaced"),
+            (totals.PodsRemoved, $"{Plural.WithSeparators(totals.PodsRemoved, "pod")} removed"),
+            (totals.Handovers, Plural.WithSeparators(totals.Handovers, "handover")),
+            (totals.Moved.Slots, $"{Plural.WithSeparators(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
         ];
         var texts = parts.Where(part => part.Number > 0).Select(part => part.Text);
-        return $"In all: {string.Join(", ", texts.DefaultIfEmpty(Plural.Grouped(forecast.Actions.Count, "step")))}.";
+        return $"In all: {string.Join(", ", texts.DefaultIfEmpty(Plural.WithSeparators(forecast.Actions.Count, "step")))}.";
     }
 
     static string DescribeDuration(Forecast forecast)
@@ -67,14 +67,14 @@ static class PlanText
         if (forecast.Actions.Any(action => action.Pods.Count > 0))
         {
             paces.Add(forecast.PodPace is { } pods
-                ? $"a pod took {Describe(pods.Start + pods.End)}"
+                ? $"a pod took {Describe(pods.Start + pods.Stop)}"
                 : "no pod start was timed yet");
         }
 
         if (forecast.Actions.Any(action => action.Move is not null))
         {
             paces.Add(forecast.MovePace is { } moves
-                ? $"{Plural.Grouped(moves.Size.Slots, "slot")} with {Describe(moves.Size)} took {Describe(moves.Took)}"
+                ? $"{Plural.WithSeparators(moves.Size.Slots, "slot")} with {Describe(moves.Size)} took {Describe(moves.Duration)}"
                 : "no move of slots was timed in this cluster yet");
         }
 

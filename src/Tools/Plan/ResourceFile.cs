@@ -12,7 +12,7 @@ namespace Slotwise.Tools.Plan;
 sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, IReadOnlyList<V1Secret> Secrets)
 {
     /// <summary>The size limit in characters. Rendered charts with all their CRDs have a few million.</summary>
-    const int Longest = 32 << 20;
+    const int MaxLength = 32 << 20;
 
     static readonly KubernetesKind Wanted = KubernetesKind.Of<RedisCluster>();
 
@@ -45,9 +45,9 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
             var buffer = new char[16 << 10];
             while (await reader.ReadAsync(buffer, cancellationToken).AsTask().WaitAsync(cancellationToken) is > 0 and var length)
             {
-                if (text.Append(buffer, 0, length).Length > Longest)
+                if (text.Append(buffer, 0, length).Length > MaxLength)
                 {
-                    throw new IOException($"it is longer than {Longest >> 20} MiB");
+                    throw new IOException($"it is longer than {MaxLength >> 20} MiB");
                 }
             }
 

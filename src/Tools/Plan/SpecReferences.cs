@@ -38,12 +38,12 @@ static class SpecReferences
     /// </summary>
     public static IReadOnlyList<SpecReference> StillNeeded(ClusterView view)
     {
-        var isPromoted = WriteState.Of(view).Now.Stage is FollowStage.Cleaning or FollowStage.Promoted;
+        var isPromoted = WriteState.Of(view).Current.Stage is FollowStage.Cleaning or FollowStage.Promoted;
         var isBound = view.Observation.Objects.Claims.Any(claim =>
             claim.Status?.Phase == "Bound" && claim.Spec?.StorageClassName == view.Spec.Storage?.StorageClassName);
         var spec = view.Spec with
         {
-            RestoreFrom = RestoreState.Of(view).IsClosed ? view.Spec.RestoreFrom : null,
+            RestoreFrom = RestoreState.Of(view).IsLocked ? view.Spec.RestoreFrom : null,
             Follow = isPromoted ? null : view.Spec.Follow,
             Storage = isBound ? null : view.Spec.Storage,
         };
@@ -56,7 +56,7 @@ static class SpecReferences
         var name = cluster.Metadata.Name!;
         string?[] secrets =
         [
-            .. TrapCheck.NeededSecrets(cluster),
+            .. NeighbourCheck.NeededSecrets(cluster),
             ClusterNames.BindingSecret(name),
             .. from user in cluster.Spec.Users
                where user.Binding == true
@@ -83,8 +83,8 @@ static class SpecReferences
         .. To($"{field}.volume.claimName", Claim, store.Volume?.ClaimName),
         .. ToKey($"{field}.encryptionSecret", store.EncryptionSecret),
         .. To($"{field}.s3.caSecret", Secret, store.S3?.CaSecret?.Name, ServerCertificate.AuthoritiesKey),
-        .. ToLogins($"{field}.s3.credentialsSecret", JobObjects.Logins(store with { Azure = null })),
-        .. ToLogins($"{field}.azure.credentialsSecret", JobObjects.Logins(store with { S3 = null })),
+        .. ToLogins($"{field}.s3.credentialsSecret", JobObjects.CredentialVariables(store with { Azure = null })),
+        .. ToLogins($"{field}.azure.credentialsSecret", JobObjects.CredentialVariables(store with { S3 = null })),
     ];
 
     static IEnumerable<SpecReference> OfJob(string field, JobSettings? job) => job is null ? [] :

@@ -15,13 +15,13 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
     {
         await using var ports = new LocalPorts(port);
         var secrets = new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, cancellationToken), tls);
-        var pods = new ClusterPods(api, cluster, text);
+        var pods = new PodWatcher(api, cluster, text);
         await pods.ListAsync(cancellationToken);
 
-        using var tunnels = new Tunnels(api.Client, cluster.Namespace);
-        var dialer = new PodDialer(api, tunnels, cluster, tls, await api.AskAsync((_, token) => secrets.GetEndpointsAsync(token), cancellationToken));
-        var members = new LiveMembers(cluster, pods, dialer);
-        var trouble = await TryOutAsync(members, cancellationToken);
+        using var tunnels = new TunnelPool(api.Client, cluster.Namespace);
+        var dialer = new PodDialer(api, tunnels, cluster, tls, await api.RequestAsync((_, token) => secrets.GetEndpointsAsync(token), cancellationToken));
+        var members = new AnyServerDialer(cluster, pods, dialer);
+        var trouble = await ProbeAsync(members, cancellationToken);
 
         var addresses = new LocalAddresses(cluster, pods, ports);
         text.WriteInstructions(ports.First, secrets.Password);
@@ -40,7 +40,7 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
                 await using var server = await (pod is null ? members.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
                 await new Relay(client, server, addresses).RunAsync(CancellationToken.None, stop);
             }
-            catch (Exception error) when ((error is PodAwayException ? error.Message : ErrorText.TryDescribe(error)) is { } line)
+            catch (Exception error) when ((error is PodUnreachableException ? error.Message : ErrorText.TryDescribe(error)) is { } line)
             {
                 // Closing, unlike an error reply, makes every client try again.
                 text.Warn(line);
@@ -49,14 +49,14 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
     }
 
     // Returns why no server answers yet. A cluster that is just starting is no error.
-    static async Task<string?> TryOutAsync(LiveMembers members, CancellationToken cancellationToken)
+    static async Task<string?> ProbeAsync(AnyServerDialer members, CancellationToken cancellationToken)
     {
         try
         {
             await using var server = await members.ConnectAsync(cancellationToken);
             return null;
         }
-        catch (PodAwayException error)
+        catch (PodUnreachableException error)
         {
             return error.Message;
         }

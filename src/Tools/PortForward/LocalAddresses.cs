@@ -3,7 +3,7 @@ using Slotwise.Redis.Relays;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>Maps a server's hostname or address to its pod's local port.</summary>
-sealed class LocalAddresses(NamespacedName cluster, ClusterPods pods, LocalPorts ports) : IAddressBook
+sealed class LocalAddresses(NamespacedName cluster, PodWatcher pods, LocalPorts ports) : IAddressBook
 {
     public async ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken) =>
         (PodNamed(hostname) ?? (hostname.Length == 0 ? await pods.FindAtAsync(ip, cancellationToken) : null)) is { } pod ? ports.Of(pod) : null;

@@ -14,7 +14,7 @@ sealed class LocalPorts : IAsyncDisposable
 {
     static readonly TimeSpan AfterFailedAccept = TimeSpan.FromMilliseconds(100);
 
-    readonly CancellationTokenSource _end = new();
+    readonly CancellationTokenSource _shutdown = new();
     readonly List<Socket> _first = [];
     readonly Dictionary<string, Socket> _ofPods = [];
     readonly List<Task> _accepting = [];
@@ -57,7 +57,7 @@ sealed class LocalPorts : IAsyncDisposable
         {
             if (!_ofPods.TryGetValue(pod, out var listener))
             {
-                _end.Token.ThrowIfCancellationRequested();
+                _shutdown.Token.ThrowIfCancellationRequested();
                 try
                 {
                     listener = _ofPods[pod] = Listen(IPAddress.Loopback, 0);
@@ -78,7 +78,7 @@ sealed class LocalPorts : IAsyncDisposable
     /// <summary>Closes all connections.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
+        await _shutdown.CancelAsync();
         Task accepting;
         lock (_ofPods)
         {
@@ -125,11 +125,11 @@ sealed class LocalPorts : IAsyncDisposable
 
     async Task AcceptAsync(Socket listener, string? pod)
     {
-        while (!_end.IsCancellationRequested)
+        while (!_shutdown.IsCancellationRequested)
         {
             try
             {
-                _ = ServeAsync(await listener.AcceptAsync(_end.Token), pod);
+                _ = ServeAsync(await listener.AcceptAsync(_shutdown.Token), pod);
             }
             catch (SocketException error)
             {
@@ -149,9 +149,9 @@ sealed class LocalPorts : IAsyncDisposable
         try
         {
             socket.NoDelay = true;
-            await _serve!(client, pod, _end.Token);
+            await _serve!(client, pod, _shutdown.Token);
         }
-        catch (Exception error) when (!_end.IsCancellationRequested)
+        catch (Exception error) when (!_shutdown.IsCancellationRequested)
         {
             _text!.Warn($"a connection failed unexpectedly: {error}");
         }

@@ -8,9 +8,9 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>Connects to the server of a pod through the API server, with TLS where the cluster has it.</summary>
-sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, RedisTls? tls, ServerEndpoints endpoints)
+sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, RedisTls? tls, ServerEndpoints endpoints)
 {
-    static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The minimum interval for rereading the TLS Secrets after a failure.</summary>
     static readonly TimeSpan EndpointsCacheTime = TimeSpan.FromSeconds(2);
@@ -23,12 +23,12 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
     ServerEndpoints _endpoints = endpoints;
 
     /// <summary>Returns a connection on which the server has answered.</summary>
-    /// <exception cref="PodAwayException">The pod or its server is not there.</exception>
+    /// <exception cref="PodUnreachableException">The pod or its server is not there.</exception>
     /// <exception cref="UserErrorException">A permission is missing, or the TLS handshake fails.</exception>
     public async Task<Stream> DialAsync(string pod, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(ConnectWithin);
+        deadline.CancelAfter(ConnectTimeout);
         try
         {
             return await DialAnyEndpointAsync(pod, deadline.Token);
@@ -39,7 +39,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         }
         catch (KubernetesApiException error) when (!error.IsUnauthorized)
         {
-            throw Away(pod, error.Code == HttpStatusCode.NotFound ? "it does not run" : error.Message, error);
+            throw Unreachable(pod, error.Code == HttpStatusCode.NotFound ? "it does not run" : error.Message, error);
         }
         catch (RedisConnectionException error) when (IsAboutTls(error))
         {
@@ -50,18 +50,18 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         }
         catch (RedisConnectionException error)
         {
-            throw Away(pod, error.IsRefused ? $"nobody listens on port {error.Endpoint.Port}" : error.InnerException!.Message, error);
+            throw Unreachable(pod, error.IsRefused ? $"nobody listens on port {error.Endpoint.Port}" : error.InnerException!.Message, error);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Away(pod, $"no answer within {ConnectWithin.TotalSeconds} s", error);
+            throw Unreachable(pod, $"no answer within {ConnectTimeout.TotalSeconds} s", error);
         }
     }
 
     static bool IsAboutTls(RedisConnectionException error) =>
         error.InnerException is AuthenticationException or CryptographicException || error.InnerException?.InnerException is CryptographicException;
 
-    async Task<Stream> GreetAsync(Stream server, RedisEndpoint endpoint, CancellationToken cancellationToken)
+    async Task<Stream> HandshakeAsync(Stream server, RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
@@ -71,7 +71,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
                 await ((SslStream)server).AuthenticateAsClientAsync(_loaded.GetOrAdd(endpoint, endpoint.Tls.For), cancellationToken);
             }
 
-            await Knock.AskAsync(server, cancellationToken);
+            await ConnectionProbe.VerifyAsync(server, cancellationToken);
             return server;
         }
         catch
@@ -81,7 +81,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         }
     }
 
-    PodAwayException Away(string pod, string cause, Exception error) =>
+    PodUnreachableException Unreachable(string pod, string cause, Exception error) =>
         new($"pod {pod} cannot be reached ({cause}): if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}", error);
 
     // TLS may have been switched on or off, or its CA changed, since the Secrets were read.
@@ -90,7 +90,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
         var tried = _endpoints;
         try
         {
-            return await tried.AskAsync(pod, pod, endpoint => DialAsync(pod, endpoint, cancellationToken));
+            return await tried.QueryAsync(pod, pod, endpoint => DialAsync(pod, endpoint, cancellationToken));
         }
         catch (RedisConnectionException) when (tls is null)
         {
@@ -100,7 +100,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
                 throw;
             }
 
-            return await current.AskAsync(pod, pod, endpoint => DialAsync(pod, endpoint, cancellationToken));
+            return await current.QueryAsync(pod, pod, endpoint => DialAsync(pod, endpoint, cancellationToken));
         }
     }
 
@@ -125,7 +125,7 @@ sealed class PodDialer(LiveApi api, Tunnels tunnels, NamespacedName cluster, Red
     {
         try
         {
-            return await tunnels.ConnectAsync(pod, endpoint.Port, (server, token) => GreetAsync(server, endpoint, token), cancellationToken);
+            return await tunnels.ConnectAsync(pod, endpoint.Port, (server, token) => HandshakeAsync(server, endpoint, token), cancellationToken);
         }
         catch (Exception error) when (error is IOException or AuthenticationException or CryptographicException)
         {

@@ -26,14 +26,14 @@ static class ReplaceCommand
             }
 
             using var api = live.Api.OpenForWriting();
-            var run = new ReplaceRun(api, goal, ObserveAsync, Say, TimeProvider.System);
+            var run = new ReplaceRun(api, goal, ObserveAsync, Report, TimeProvider.System);
             await result.InvocationConfiguration.Output.WriteLineAsync(TextLayout.Fit(await run.RunAsync(token)));
 
-            void Say(string line) =>
+            void Report(string line) =>
                 result.InvocationConfiguration.Error.WriteLine(TextLayout.Wrap(line, TextLayout.ErrorWidth));
 
             async Task<ClusterView> ObserveAsync(CancellationToken limit) =>
-                await live.ObserveAnywayAsync(await live.ReadResourceAsync(limit), limit);
+                await live.ObserveUncheckedAsync(await live.ReadResourceAsync(limit), limit);
         });
         return command;
     }

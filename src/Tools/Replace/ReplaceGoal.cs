@@ -29,7 +29,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
                 $"{pod.Name} has the only copy of its keys: set spec.replicasPerShard to 1 first",
             _ when view.HasVolume(pod) && claim is null =>
                 $"{pod.Name} has no PVC with the label {RedisClusterLabels.Cluster}={key.Name}: label its PVC first",
-            _ => ClaimDeletion.AskConsent(replacement.Decide(view), replacement)?.Message,
+            _ => ClaimDeletion.RequestConsent(replacement.Decide(view), replacement)?.Message,
         };
         return objection is null ? new ReplaceGoal(key, pod, claim) : throw new UserErrorException(objection);
     }

@@ -5,20 +5,20 @@ namespace Slotwise.Tools.Replace;
 
 /// <summary>Requests a replacement and waits. If the run stops early, it says that the request remains.</summary>
 /// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
-/// <param name="say">Shows a line of progress.</param>
+/// <param name="report">Shows a line of progress.</param>
 public sealed class ReplaceRun(
     IKubernetesApi api,
     ReplaceGoal goal,
     Func<CancellationToken, Task<ClusterView>> observe,
-    Action<string> say,
+    Action<string> report,
     TimeProvider time)
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     /// <summary>Long enough to provision a new node and copy a large shard.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
+    static readonly TimeSpan CompletionTimeout = TimeSpan.FromMinutes(30);
 
-    string WhatStays =>
+    string PendingRequestAdvice =>
         $"The operator goes on: see slotwise status {goal.Cluster.Name} -n {goal.Cluster.Namespace}. If it has not "
         + $"begun, withdraw the request with kubectl annotate pod {goal.Pod.Name} -n {goal.Cluster.Namespace} "
         + $"{PodAnnotations.Replace}-";
@@ -27,7 +27,7 @@ public sealed class ReplaceRun(
     public async Task<string> RunAsync(CancellationToken token)
     {
         await RequestAsync(goal.Pod, token);
-        say($"Asked the operator to replace {goal.Pod.Name}"
+        report($"Asked the operator to replace {goal.Pod.Name}"
             + (goal.Claim is null ? "." : $", and to delete PVC {goal.Claim.Metadata.Name}."));
         try
         {
@@ -35,13 +35,13 @@ public sealed class ReplaceRun(
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested)
         {
-            say($"Interrupted. {WhatStays}");
+            report($"Interrupted. {PendingRequestAdvice}");
             throw;
         }
         catch (Exception error)
             when (error is UserErrorException or KubernetesUnreachableException or KubernetesApiException)
         {
-            throw new UserErrorException($"{error.Message}. {WhatStays}", error);
+            throw new UserErrorException($"{error.Message}. {PendingRequestAdvice}", error);
         }
     }
 
@@ -61,8 +61,8 @@ public sealed class ReplaceRun(
     async Task<string> AwaitSuccessAsync(CancellationToken token)
     {
         var asked = goal.Pod.Uid;
-        var poller = new OperatorWaits(observe, say, time) { ReactionTimeout = TimeSpan.FromSeconds(45) };
-        while (poller.Elapsed < Patience)
+        var poller = new OperatorPoller(observe, report, time) { ReactionTimeout = TimeSpan.FromSeconds(45) };
+        while (poller.Elapsed < CompletionTimeout)
         {
             var view = await poller.PollAsync(Interval, token);
             if (goal.FindSuccess(view) is { } success)
@@ -82,6 +82,6 @@ public sealed class ReplaceRun(
             }
         }
 
-        throw new UserErrorException($"gave up waiting after {Patience.TotalMinutes} minutes");
+        throw new UserErrorException($"gave up waiting after {CompletionTimeout.TotalMinutes} minutes");
     }
 }

@@ -88,7 +88,7 @@ sealed class RestoreCommand
         RefuseBoth(result, _keys, _slots);
         RefuseBoth(result, _backup, _time);
         RefuseBoth(result, _id, _time);
-        if (result.GetValue(_time) is { } time && RestoreTime.FindMistake(time) is { } mistake)
+        if (result.GetValue(_time) is { } time && RestoreTime.FindError(time) is { } mistake)
         {
             throw new UserErrorException($"{_time.Name} \"{time}\" {mistake}");
         }
@@ -111,13 +111,13 @@ sealed class RestoreCommand
                 restore.Spec, result.InvocationConfiguration.Error, isTerminal, TimeProvider.System, token);
         }
 
-        var ordered = new OrderedRestore(writer, result.InvocationConfiguration.Error, TimeProvider.System)
+        var run = new RedisRestoreRun(writer, result.InvocationConfiguration.Error, TimeProvider.System)
         {
             IsApproved = result.GetValue(_yes),
-            Answers = Console.IsInputRedirected ? null : Console.In,
+            Input = Console.IsInputRedirected ? null : Console.In,
             Keys = new(api, cluster, result.InvocationConfiguration.Error),
         };
-        var status = await ordered.RunAsync(restore, token);
+        var status = await run.RunAsync(restore, token);
 
         // Not wrapped, as it may end with a command.
         await result.InvocationConfiguration.Output.WriteLineAsync(result.GetValue(_output) == "json"

@@ -36,9 +36,9 @@ sealed class ClusterArgument(bool isOptional = false)
     }
 
     /// <summary>As <see cref="OpenAsync"/>, but reads the password of a user of the spec from its Secret.</summary>
-    public async Task<ClusterPictures> OpenAsUserAsync(ParseResult result, CancellationToken token)
+    public async Task<ClusterReader> OpenAsUserAsync(ParseResult result, CancellationToken token)
     {
-        if (_login.FindBareUser(result) is not { } user)
+        if (_login.FindUserWithoutPassword(result) is not { } user)
         {
             return await OpenAsync(result, token);
         }
@@ -46,14 +46,14 @@ sealed class ClusterArgument(bool isOptional = false)
         var tls = await _login.FindTlsAsync(result, token);
         var live = _where.Open(result, result.GetRequiredValue(_name));
         var secrets = new ClusterSecrets(live.Api.Client, await live.ReadResourceAsync(token), tls);
-        return new ClusterPictures(live) { Tls = tls, Login = await secrets.ReadLoginAsync(user, token) };
+        return new ClusterReader(live) { Tls = tls, Login = await secrets.ReadLoginAsync(user, token) };
     }
 
     /// <summary>Creates the cluster reader, without sending a request.</summary>
-    public async Task<ClusterPictures> OpenAsync(ParseResult result, CancellationToken cancellationToken)
+    public async Task<ClusterReader> OpenAsync(ParseResult result, CancellationToken cancellationToken)
     {
         var tls = await _login.FindTlsAsync(result, cancellationToken);
         var login = await _login.FindAsync(result, cancellationToken);
-        return new ClusterPictures(_where.Open(result, result.GetRequiredValue(_name))) { Tls = tls, Login = login };
+        return new ClusterReader(_where.Open(result, result.GetRequiredValue(_name))) { Tls = tls, Login = login };
     }
 }

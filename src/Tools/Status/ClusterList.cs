@@ -26,19 +26,19 @@ static class ClusterList
     }
 
     /// <summary>Returns the state. In a terminal, a message that is too long is replaced by its reason.</summary>
-    static string State(ClusterPicture picture)
+    static string State(ClusterSnapshot snapshot)
     {
-        var state = ClusterText.State(picture).ReplaceLineEndings(" ");
+        var state = ClusterText.State(snapshot).ReplaceLineEndings(" ");
         return state.Length > TextLayout.TerminalWidth
-            ? (ClusterText.FindTelling(picture) ?? picture.Condition("Ready"))?.Reason ?? state
+            ? (ClusterText.FindStateCondition(snapshot) ?? snapshot.Condition("Ready"))?.Reason ?? state
             : state;
     }
 
     static string[] Line(RedisCluster cluster)
     {
         var age = TimeProvider.System.GetUtcNow() - cluster.Metadata.CreationTimestamp;
-        var picture = new ClusterPicture(cluster, []) { Age = age };
-        var state = picture.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + State(picture);
+        var snapshot = new ClusterSnapshot(cluster, []) { Age = age };
+        var state = snapshot.IsDeleting ? "being deleted" : (cluster.Spec.Paused ? "paused; " : "") + State(snapshot);
         return [cluster.Metadata.NamespaceProperty!, cluster.Metadata.Name!, $"{cluster.Status?.DesiredShards ?? cluster.Spec.Shards}", cluster.Status?.Ready ?? "-", cluster.Status?.Slots ?? "-", state];
     }
 }

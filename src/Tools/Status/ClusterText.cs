@@ -6,122 +6,122 @@ static class ClusterText
     static readonly string[] ConditionOrder = ["Ready", "Reconciling", "Stalled", "SlotsCovered", "ReplicasInSync", "Balanced", "QuorumSafe"];
 
     /// <summary>The conditions that describe the state better than Ready does, when they are True.</summary>
-    static readonly string[] TellingConditions = ["Stalled", "Reconciling"];
+    static readonly string[] StateConditions = ["Stalled", "Reconciling"];
 
     /// <summary>Summarizes the spec in one line.</summary>
-    public static string Headline(ClusterPicture picture)
+    public static string Headline(ClusterSnapshot snapshot)
     {
-        var name = NamespacedName.Of(picture.Resource);
-        var replicas = picture.Spec.ReplicasPerShard;
-        var state = picture.IsDeleting ? ", being deleted" : picture.Spec.Paused ? ", paused" : "";
-        var shape = $"{Count(picture.Spec.Shards, "shard")} with {Count(replicas, "replica")}";
-        return $"{name}: {shape}{(picture.Spec.Shards == 1 ? "" : " each")}, {picture.Spec.Image}{state}";
+        var name = NamespacedName.Of(snapshot.Resource);
+        var replicas = snapshot.Spec.ReplicasPerShard;
+        var state = snapshot.IsDeleting ? ", being deleted" : snapshot.Spec.Paused ? ", paused" : "";
+        var shape = $"{Count(snapshot.Spec.Shards, "shard")} with {Count(replicas, "replica")}";
+        return $"{name}: {shape}{(snapshot.Spec.Shards == 1 ? "" : " each")}, {snapshot.Spec.Image}{state}";
     }
 
     /// <summary>Summarizes the progress in one line, which changes while a cluster forms.</summary>
-    public static string Progress(ClusterPicture picture)
+    public static string Progress(ClusterSnapshot snapshot)
     {
-        if (picture.Moves?.TimeLeft is not null && picture.Condition("Stalled") is not { Status: "True" })
+        if (snapshot.Moves?.TimeLeft is not null && snapshot.Condition("Stalled") is not { Status: "True" })
         {
             // While slots move, the rest of the operator's message repeats these figures.
-            return $"slots moved {Moves(picture)}: {State(picture).Split(": ")[0]}";
+            return $"slots moved {Moves(snapshot)}: {State(snapshot).Split(": ")[0]}";
         }
 
         List<string> parts =
-            [Of("pods ready", picture.ReadyPods, picture.WantedPods), Of("slots", picture.Slots, SlotSet.SlotCount)];
-        if (!picture.IsRedisHidden && picture.WantedReplicas > 0)
+            [Of("pods ready", snapshot.ReadyPods, snapshot.WantedPods), Of("slots", snapshot.Slots, SlotSet.SlotCount)];
+        if (!snapshot.IsReadyButUnreachable && snapshot.WantedReplicas > 0)
         {
-            parts.Add(Of("in sync", picture.ReplicasInSync, picture.WantedReplicas));
+            parts.Add(Of("in sync", snapshot.ReplicasInSync, snapshot.WantedReplicas));
         }
 
-        if (Moves(picture) is { } moves)
+        if (Moves(snapshot) is { } moves)
         {
             parts.Add($"slots moved {moves}");
         }
 
-        return $"{string.Join(", ", parts)}: {State(picture)}";
+        return $"{string.Join(", ", parts)}: {State(snapshot)}";
     }
 
     /// <summary>How far slots have moved, how fast, and how long it will take; null while none move.</summary>
-    public static string? Moves(ClusterPicture picture) => picture.Moves switch
+    public static string? Moves(ClusterSnapshot snapshot) => snapshot.Moves switch
     {
-        null => picture.SlotsToMove is { } left ? $"({left} left)" : null,
+        null => snapshot.SlotsToMove is { } left ? $"({left} left)" : null,
         { SlotsPerSecond: null } moves => Fraction(moves),
         { TimeLeft: { } left } moves => $"{Fraction(moves)}, {moves.SlotsPerSecond:0}/s, {Duration(left)} left",
         var moves => $"{Fraction(moves)}, none moves at the moment",
     };
 
-    public static V1Condition? FindTelling(ClusterPicture picture) =>
-        TellingConditions.Select(picture.Condition).FirstOrDefault(condition => condition is { Status: "True" });
+    public static V1Condition? FindStateCondition(ClusterSnapshot snapshot) =>
+        StateConditions.Select(snapshot.Condition).FirstOrDefault(condition => condition is { Status: "True" });
 
     /// <summary>What the operator says that it does or waits for.</summary>
-    public static string State(ClusterPicture picture)
+    public static string State(ClusterSnapshot snapshot)
     {
-        if (picture.IsReady)
+        if (snapshot.IsReady)
         {
-            return picture.Condition("Stalled") is { Status: "True" } stalled
-                ? $"stalled: {Words(stalled)}"
+            return snapshot.Condition("Stalled") is { Status: "True" } stalled
+                ? $"stalled: {MessageOf(stalled)}"
                 : "ready";
         }
 
-        if (picture.Resource.Status is null or { ObservedGeneration: < 0 })
+        if (snapshot.Resource.Status is null or { ObservedGeneration: < 0 })
         {
-            return UsualStart.Covers(picture.Age)
+            return NormalStartup.IsRecent(snapshot.Age)
                 ? "waiting for the operator"
                 : "not looked at by the operator yet (is it running?)";
         }
 
-        if (picture.Resource.Status.ObservedGeneration != picture.Resource.Metadata.Generation)
+        if (snapshot.Resource.Status.ObservedGeneration != snapshot.Resource.Metadata.Generation)
         {
             return "awaiting the operator";
         }
 
-        if (FindTelling(picture) is { } telling)
+        if (FindStateCondition(snapshot) is { } condition)
         {
-            return Words(telling);
+            return MessageOf(condition);
         }
 
-        return picture.Condition("Ready") is { } ready ? Words(ready) : "not ready";
+        return snapshot.Condition("Ready") is { } ready ? MessageOf(ready) : "not ready";
     }
 
     /// <summary>The conditions, a line each, in the order in which they matter.</summary>
-    public static IReadOnlyList<(V1Condition Condition, string Line)> Conditions(ClusterPicture picture)
+    public static IReadOnlyList<(V1Condition Condition, string Line)> Conditions(ClusterSnapshot snapshot)
     {
-        var conditions = picture.Resource.Status?.Conditions ?? [];
+        var conditions = snapshot.Resource.Status?.Conditions ?? [];
         var width = conditions.Select(condition => condition.Type.Length).DefaultIfEmpty().Max();
         return
         [
             .. from condition in conditions
                orderby (uint)Array.IndexOf(ConditionOrder, condition.Type), condition.Type
                let value = condition.Status switch { "True" => "yes", "False" => "no", _ => "?" }
-               select (condition, $"{condition.Type.PadRight(width)}  {value,-3}  {Words(condition)}".TrimEnd()),
+               select (condition, $"{condition.Type.PadRight(width)}  {value,-3}  {MessageOf(condition)}".TrimEnd()),
         ];
     }
 
     /// <summary>Lists the pods that cannot start, and any memory skew between shards, one per line.</summary>
-    public static IReadOnlyList<string> Troubles(ClusterPicture picture) =>
+    public static IReadOnlyList<string> Problems(ClusterSnapshot snapshot) =>
     [
-        .. from pod in picture.Pods where pod.Trouble is not null select $"{pod.Name}: {pod.Trouble}",
-        .. picture is { IsReady: true, Skew: { IsNotable: true } skew } ? [skew.InBytes] : Array.Empty<string>(),
+        .. from pod in snapshot.Pods where pod.StartProblem is not null select $"{pod.Name}: {pod.StartProblem}",
+        .. snapshot is { IsReady: true, Skew: { IsNotable: true } skew } ? [skew.MemoryText] : Array.Empty<string>(),
     ];
 
-    public static string Table(ClusterPicture picture, int width) =>
-        TextLayout.Table([ShardRow.Headings, .. ShardRow.BuildAll(picture).Select(row => row.Cells)], width);
+    public static string Table(ClusterSnapshot snapshot, int width) =>
+        TextLayout.Table([ShardRow.Headings, .. ShardRow.BuildAll(snapshot).Select(row => row.Cells)], width);
 
     /// <summary>Formats the complete state.</summary>
-    public static string Full(ClusterPicture picture, int? width = null)
+    public static string Full(ClusterSnapshot snapshot, int? width = null)
     {
-        var details = Conditions(picture).Select(condition => condition.Line).Concat(Troubles(picture)).Select(line => $"  {line}\n");
-        var notice = picture.IsRedisHidden ? $"{NotReachable}\n" : "";
-        return TextLayout.Wrap($"{Headline(picture)}\n{Progress(picture)}\n\n{string.Concat(details)}\n", width)
-            + Table(picture, width ?? TextLayout.Standard)
+        var details = Conditions(snapshot).Select(condition => condition.Line).Concat(Problems(snapshot)).Select(line => $"  {line}\n");
+        var notice = snapshot.IsReadyButUnreachable ? $"{NotReachable}\n" : "";
+        return TextLayout.Wrap($"{Headline(snapshot)}\n{Progress(snapshot)}\n\n{string.Concat(details)}\n", width)
+            + Table(snapshot, width ?? TextLayout.DefaultWidth)
             + TextLayout.Wrap(notice, width);
     }
 
     /// <summary>Explains why some table cells are empty.</summary>
     public const string NotReachable = "No server answers from here, so this is the operator's last report.";
 
-    static string Words(V1Condition condition) => string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;
+    static string MessageOf(V1Condition condition) => string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;
 
     static string Fraction(MoveProgress moves) => $"{moves.Moved}/{moves.Moved + moves.Remaining}";
 

@@ -3,10 +3,10 @@ using Spectre.Console;
 namespace Slotwise.Tools.Status;
 
 /// <summary>
-/// Polls a cluster and shows changes until cancelled. With <paramref name="readyWithin"/>, it returns once the cluster
+/// Polls a cluster and shows changes until cancelled. With <paramref name="readyTimeout"/>, it returns once the cluster
 /// is ready, and fails after that time.
 /// </summary>
-sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsync, TimeProvider time, TimeSpan? readyWithin)
+sealed class ClusterWatch(Func<CancellationToken, Task<ClusterSnapshot>> readAsync, TimeProvider time, TimeSpan? readyTimeout)
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
@@ -18,7 +18,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
     public async Task WriteLinesAsync(TextWriter output, CancellationToken cancellationToken)
     {
         string? written = null;
-        ClusterPicture? last = null;
+        ClusterSnapshot? last = null;
         void Write(string line)
         {
             if (line != written)
@@ -29,11 +29,11 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
             }
         }
 
-        var isReady = await LookAsync(
-            picture =>
+        var isReady = await PollAsync(
+            snapshot =>
             {
-                last = picture;
-                Write(ClusterText.Progress(picture));
+                last = snapshot;
+                Write(ClusterText.Progress(snapshot));
             },
             Write,
             cancellationToken);
@@ -42,43 +42,43 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
             await output.WriteAsync("\n" + ClusterText.Full(last));
         }
 
-        await EndAsync(isReady, last, output);
+        await FinishAsync(isReady, last, output);
     }
 
     /// <summary>Shows a view that is redrawn in place.</summary>
     /// <exception cref="UserErrorException">The cluster was not ready in time.</exception>
     public async Task ShowLiveAsync(CancellationToken cancellationToken)
     {
-        ClusterPicture? last = null;
+        ClusterSnapshot? last = null;
         var isReady = false;
         await AnsiConsole.Live(new Text("")).Overflow(VerticalOverflow.Crop).Cropping(VerticalOverflowCropping.Bottom).StartAsync(async screen =>
-            isReady = await LookAsync(
-                picture =>
+            isReady = await PollAsync(
+                snapshot =>
                 {
-                    last = picture;
-                    var view = LiveView.Build(picture);
-                    var isWaiting = readyWithin is not null && !picture.IsReady;
+                    last = snapshot;
+                    var view = LiveView.Build(snapshot);
+                    var isWaiting = readyTimeout is not null && !snapshot.IsReady;
                     screen.UpdateTarget(isWaiting ? new Rows(view, new Text($"Waited {Elapsed().Trim()}")) : view);
                 },
                 trouble => screen.UpdateTarget(new Text(trouble)),
                 cancellationToken));
-        await EndAsync(isReady, last, Console.Out);
+        await FinishAsync(isReady, last, Console.Out);
     }
 
     /// <returns>Whether the cluster became ready. Always false for an indefinite watch.</returns>
-    async Task<bool> LookAsync(Action<ClusterPicture> show, Action<string> showTrouble, CancellationToken cancellationToken)
+    async Task<bool> PollAsync(Action<ClusterSnapshot> show, Action<string> showTrouble, CancellationToken cancellationToken)
     {
         var wasRead = false;
         try
         {
-            while (readyWithin is null || time.GetElapsedTime(_start) < readyWithin)
+            while (readyTimeout is null || time.GetElapsedTime(_start) < readyTimeout)
             {
                 try
                 {
-                    var picture = await readAsync(cancellationToken);
+                    var snapshot = await readAsync(cancellationToken);
                     wasRead = true;
-                    show(picture with { Moves = _moves.Observe(picture.Resource.Status?.Operation) });
-                    if (readyWithin is not null && picture.IsReady)
+                    show(snapshot with { Moves = _moves.Observe(snapshot.Resource.Status?.Operation) });
+                    if (readyTimeout is not null && snapshot.IsReady)
                     {
                         return true;
                     }
@@ -92,7 +92,7 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
                 await Task.Delay(Interval, time, cancellationToken);
             }
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested && readyWithin is null)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested && readyTimeout is null)
         {
             // Ctrl-C is the normal way to stop a watch, but it fails a wait for readiness.
         }
@@ -100,13 +100,13 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterPicture>> readAsyn
         return false;
     }
 
-    async Task EndAsync(bool isReady, ClusterPicture? last, TextWriter output)
+    async Task FinishAsync(bool isReady, ClusterSnapshot? last, TextWriter output)
     {
         if (isReady)
         {
             await output.WriteLineAsync($"Ready after {Elapsed().Trim()}.");
         }
-        else if (readyWithin is not null)
+        else if (readyTimeout is not null)
         {
             throw new UserErrorException($"not Ready after {Elapsed().Trim()}: {(last is null ? "it could not be read" : ClusterText.State(last))}");
         }

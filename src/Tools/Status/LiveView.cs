@@ -8,42 +8,42 @@ static class LiveView
 {
     const int BarWidth = 32;
 
-    public static IRenderable Build(ClusterPicture picture)
+    public static IRenderable Build(ClusterSnapshot snapshot)
     {
-        List<IRenderable> rows = [new Markup($"[bold]{Markup.Escape(ClusterText.Headline(picture))}[/]"), Text.Empty, Progress(picture), Text.Empty];
-        rows.Add(new Markup(picture.IsReady ? "[green]ready[/]" : $"[yellow]{Markup.Escape(ClusterText.State(picture))}[/]"));
-        rows.AddRange(ClusterText.Troubles(picture).Select(trouble => new Markup($"[red]{Markup.Escape(trouble)}[/]")));
-        rows.AddRange([Text.Empty, Table(picture)]);
-        if (picture.IsRedisHidden)
+        List<IRenderable> rows = [new Markup($"[bold]{Markup.Escape(ClusterText.Headline(snapshot))}[/]"), Text.Empty, Progress(snapshot), Text.Empty];
+        rows.Add(new Markup(snapshot.IsReady ? "[green]ready[/]" : $"[yellow]{Markup.Escape(ClusterText.State(snapshot))}[/]"));
+        rows.AddRange(ClusterText.Problems(snapshot).Select(trouble => new Markup($"[red]{Markup.Escape(trouble)}[/]")));
+        rows.AddRange([Text.Empty, Table(snapshot)]);
+        if (snapshot.IsReadyButUnreachable)
         {
             rows.Add(new Markup($"[dim]{ClusterText.NotReachable}[/]"));
         }
 
         // The message of Reconciling is already shown above.
         rows.Add(Text.Empty);
-        rows.AddRange(ClusterText.Conditions(picture).Where(item => item.Condition.Type != "Reconciling")
+        rows.AddRange(ClusterText.Conditions(snapshot).Where(item => item.Condition.Type != "Reconciling")
             .Select(item => new Markup($"[{Color(item.Condition)}]{Markup.Escape(TextLayout.Fit(item.Line))}[/]")));
         return new Rows(rows);
     }
 
-    static Grid Progress(ClusterPicture picture)
+    static Grid Progress(ClusterSnapshot snapshot)
     {
         var grid = new Grid().AddColumn(new GridColumn().NoWrap()).AddColumn(new GridColumn().NoWrap()).AddColumn();
-        AddBar(grid, "pods ready", picture.ReadyPods, picture.WantedPods);
-        if (!picture.IsRedisHidden)
+        AddBar(grid, "pods ready", snapshot.ReadyPods, snapshot.WantedPods);
+        if (!snapshot.IsReadyButUnreachable)
         {
-            AddBar(grid, "servers joined", picture.JoinedServers, picture.WantedPods);
+            AddBar(grid, "servers joined", snapshot.JoinedServers, snapshot.WantedPods);
         }
 
-        AddBar(grid, "slots", picture.Slots, SlotSet.SlotCount);
-        if (picture.WantedReplicas > 0 && !picture.IsRedisHidden)
+        AddBar(grid, "slots", snapshot.Slots, SlotSet.SlotCount);
+        if (snapshot.WantedReplicas > 0 && !snapshot.IsReadyButUnreachable)
         {
-            AddBar(grid, "replicas in sync", picture.ReplicasInSync, picture.WantedReplicas);
+            AddBar(grid, "replicas in sync", snapshot.ReplicasInSync, snapshot.WantedReplicas);
         }
 
-        if (picture.Moves is { } moves)
+        if (snapshot.Moves is { } moves)
         {
-            AddBar(grid, "slots moved", moves.Moved, moves.Moved + moves.Remaining, ClusterText.Moves(picture));
+            AddBar(grid, "slots moved", moves.Moved, moves.Moved + moves.Remaining, ClusterText.Moves(snapshot));
         }
 
         return grid;
@@ -59,10 +59,10 @@ static class LiveView
             new Text(text ?? $"{have}/{want}"));
     }
 
-    static Table Table(ClusterPicture picture)
+    static Table Table(ClusterSnapshot snapshot)
     {
         var table = new Table().Border(TableBorder.Simple).AddColumns([.. ShardRow.Headings.Select(heading => new TableColumn($"[dim]{heading}[/]"))]);
-        foreach (var row in ShardRow.BuildAll(picture))
+        foreach (var row in ShardRow.BuildAll(snapshot))
         {
             table.AddRow([.. row.Cells.Select(cell => new Text(cell))]);
         }

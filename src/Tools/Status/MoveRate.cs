@@ -18,7 +18,7 @@ sealed class MoveRate(TimeProvider time)
     /// <summary>The shortest time over which a rate is computed.</summary>
     static readonly TimeSpan ShortestSpan = TimeSpan.FromSeconds(1);
 
-    readonly Queue<(long At, int Remaining)> _looks = new();
+    readonly Queue<(long At, int Remaining)> _samples = new();
     DateTimeOffset? _started;
     int _moved;
     int? _last;
@@ -37,18 +37,18 @@ sealed class MoveRate(TimeProvider time)
             _started = operation.StartTime;
             _moved = 0;
             _last = null;
-            _looks.Clear();
+            _samples.Clear();
         }
 
         _moved += (_last ?? remaining) - remaining;
         _last = remaining;
-        _looks.Enqueue((time.GetTimestamp(), remaining));
-        while (_looks.Count > 2 && time.GetElapsedTime(_looks.Peek().At) > Window)
+        _samples.Enqueue((time.GetTimestamp(), remaining));
+        while (_samples.Count > 2 && time.GetElapsedTime(_samples.Peek().At) > Window)
         {
-            _looks.Dequeue();
+            _samples.Dequeue();
         }
 
-        var first = _looks.Peek();
+        var first = _samples.Peek();
         var span = time.GetElapsedTime(first.At);
         var rate = span < ShortestSpan ? (double?)null : (first.Remaining - remaining) / span.TotalSeconds;
         return new MoveProgress(_moved, remaining, rate, rate > 0 ? TimeSpan.FromSeconds(remaining / rate.Value) : null);

@@ -9,15 +9,15 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
     public IReadOnlyList<string> Cells => [Index, Master, Replicas, Slots, Keys, Memory];
 
     /// <summary>Builds a row for each desired or still existing shard, ordered by index.</summary>
-    public static IReadOnlyList<ShardRow> BuildAll(ClusterPicture picture)
+    public static IReadOnlyList<ShardRow> BuildAll(ClusterSnapshot snapshot)
     {
-        var indices = Enumerable.Range(0, picture.Spec.Shards).Union(picture.Pods.Select(pod => pod.Shard)).Order();
-        return [.. indices.Select(index => picture.IsRedisReachable ? BuildFromRedis(picture, index) : BuildFromReport(picture, index))];
+        var indices = Enumerable.Range(0, snapshot.Spec.Shards).Union(snapshot.Pods.Select(pod => pod.Shard)).Order();
+        return [.. indices.Select(index => snapshot.IsRedisReachable ? BuildFromRedis(snapshot, index) : BuildFromReport(snapshot, index))];
     }
 
-    static ShardRow BuildFromRedis(ClusterPicture picture, int index)
+    static ShardRow BuildFromRedis(ClusterSnapshot snapshot, int index)
     {
-        var pods = picture.Pods.Where(pod => pod.Shard == index).ToList();
+        var pods = snapshot.Pods.Where(pod => pod.Shard == index).ToList();
         // While the cluster forms, servers without slots also report as masters, so pick the one with most slots.
         var master = pods.Where(pod => pod.Server is { Myself.IsMaster: true }).MaxBy(pod => pod.Server!.Myself.Slots.Count);
         var replicas = pods.Where(pod => pod != master).Select(pod => $"{pod.Name} {Describe(pod, master)}");
@@ -31,9 +31,9 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
             server is null ? Unknown : ByteText.Of(server.Info.UsedMemory));
     }
 
-    static ShardRow BuildFromReport(ClusterPicture picture, int index)
+    static ShardRow BuildFromReport(ClusterSnapshot snapshot, int index)
     {
-        var shard = picture.Resource.Status?.Shards.FirstOrDefault(candidate => candidate.Index == index);
+        var shard = snapshot.Resource.Status?.Shards.FirstOrDefault(candidate => candidate.Index == index);
         return new ShardRow(
             Number(index),
             shard?.Master ?? Unknown,
@@ -43,7 +43,7 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
             Unknown);
     }
 
-    static string Describe(PodPicture pod, PodPicture? master) => pod.Server switch
+    static string Describe(PodSnapshot pod, PodSnapshot? master) => pod.Server switch
     {
         null => pod.IsReady ? "(no answer)" : "(not ready)",
         { Myself.IsMaster: true } => "(joining)",

@@ -41,8 +41,8 @@ static class StatusCommand
             await using var reader = await cluster.OpenAsync(result, cancellationToken);
             if (isOnce)
             {
-                var picture = await reader.ReadAsync(cancellationToken);
-                await output.WriteAsync(ClusterText.Full(picture, TextLayout.TerminalWidth));
+                var snapshot = await reader.ReadAsync(cancellationToken);
+                await output.WriteAsync(ClusterText.Full(snapshot, TextLayout.TerminalWidth));
                 return 0;
             }
 

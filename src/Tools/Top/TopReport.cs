@@ -13,18 +13,18 @@ sealed record TopReport(
     IReadOnlyList<ClientFigures> Clients,
     IReadOnlyList<string> Gaps)
 {
-    const int MostRows = 20;
+    const int MaxRows = 20;
 
     /// <summary>The cost from which housekeeping commands are listed, in microseconds per second.</summary>
-    const int NotableUpkeep = 10_000;
+    const int NotableHousekeeping = 10_000;
 
     public static TopReport Of(string cluster, ClusterTraffic traffic, IReadOnlyList<string> gaps) => new(
         cluster,
         [.. traffic.Servers.GroupBy(server => server.Shard).Select(OfShard).OfType<ShardLoad>()],
-        [.. FindCommands(traffic).Take(MostRows)],
-        [.. FindHotKeys(traffic).Take(MostRows)],
-        [.. FindSlowCalls(traffic).Take(MostRows)],
-        [.. FindClients(traffic).Take(MostRows)],
+        [.. FindCommands(traffic).Take(MaxRows)],
+        [.. FindHotKeys(traffic).Take(MaxRows)],
+        [.. FindSlowCalls(traffic).Take(MaxRows)],
+        [.. FindClients(traffic).Take(MaxRows)],
         [.. gaps, .. FindUnlinked(traffic)]);
 
     static IEnumerable<string> FindUnlinked(ClusterTraffic traffic) =>
@@ -50,7 +50,7 @@ sealed record TopReport(
             master.Shard,
             master.Pod,
             Math.Round(master.Commands + servers.Sum(server => server.Reads.Sum(name => server.Rate(name, "calls")))),
-            master.Processor,
+            master.CpuCores,
             master.Info.UsedMemory,
             master.Info.MaxMemory,
             reads > 0 ? hits / reads : null,
@@ -66,14 +66,14 @@ sealed record TopReport(
         group (Calls: server.Rate(name, "calls"), Time: server.Rate(name, "usec")) by name into command
         let calls = command.Sum(one => one.Calls)
         let time = command.Sum(one => one.Time)
-        where calls > 0 && (time > NotableUpkeep || !Call.IsUpkeep(command.Key))
+        where calls > 0 && (time > NotableHousekeeping || !CommandCall.IsHousekeeping(command.Key))
         orderby time descending
-        select new CommandFigures(Call.TitleOf(command.Key), calls, time / 1e6, time / calls);
+        select new CommandFigures(CommandCall.TitleOf(command.Key), calls, time / 1e6, time / calls);
 
     static IEnumerable<HotKey> FindHotKeys(ClusterTraffic traffic) =>
         from server in traffic.Servers
         from key in server.HotKeys ?? []
-        orderby key.Share * server.Processor descending, key.Frequency descending
+        orderby key.Share * server.CpuCores descending, key.Frequency descending
         select key;
 
     static IEnumerable<SlowCalls> FindSlowCalls(ClusterTraffic traffic) =>
@@ -82,7 +82,7 @@ sealed record TopReport(
             (entry.Call.Name, entry.Key, Client: traffic.Describe(entry.Address, entry.IsOwn ? "" : entry.ClientName)))
         let calls = new SlowCalls(
             server.Pod,
-            Call.TitleOf(same.Key.Name),
+            CommandCall.TitleOf(same.Key.Name),
             same.Key.Key,
             same.Key.Client,
             same.Count(),

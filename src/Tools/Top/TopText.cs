@@ -4,14 +4,14 @@ namespace Slotwise.Tools.Top;
 
 static class TopText
 {
-    const int UsualRows = 5;
+    const int DefaultRows = 5;
 
     /// <param name="height">
     /// The terminal's height, or null for no limit. The busiest shards and first rows stay.
     /// </param>
     public static string Write(TopReport report, int width, int? height)
     {
-        var (shards, rows) = (Math.Min(report.Shards.Count, height ?? int.MaxValue), UsualRows);
+        var (shards, rows) = (Math.Min(report.Shards.Count, height ?? int.MaxValue), DefaultRows);
         var text = Write(report, width, shards, rows);
         while (text.Count('\n') >= height && shards + rows > 2)
         {

@@ -37,11 +37,11 @@ sealed record ClientEntry(string Line)
     /// <summary>Whether the connection belongs to replication, the operator, its Jobs or the CLI.</summary>
     public bool IsOwn => Field("flags").AsSpan().ContainsAny('M', 'S')
         || Field("user").StartsWith("slotwise-", StringComparison.Ordinal)
-        || Name == AskedServer.ClientName;
+        || Name == ServerClient.ClientName;
 
-    public static async Task<List<ClientEntry>> ReadAsync(AskedServer server, CancellationToken token)
+    public static async Task<List<ClientEntry>> ReadAsync(ServerClient server, CancellationToken token)
     {
-        var list = (await server.AskAsync(new RedisCommand("CLIENT", "LIST"), token)).AsText() ?? "";
+        var list = (await server.QueryAsync(new RedisCommand("CLIENT", "LIST"), token)).AsText() ?? "";
         return [.. list.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(one => new ClientEntry($" {one} "))];
     }
 

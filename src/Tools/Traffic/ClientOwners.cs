@@ -7,11 +7,11 @@ namespace Slotwise.Tools.Traffic;
 sealed class ClientOwners(LiveApi api, string ns)
 {
     /// <summary>The limit on IP lookups per poll. Each makes the API server scan all pods.</summary>
-    const int MostSearches = 8;
+    const int MaxLookups = 8;
 
     readonly Dictionary<string, string> _owners = new(StringComparer.Ordinal);
     readonly HashSet<string> _listed = new(StringComparer.Ordinal);
-    string? _obstacle;
+    string? _failure;
 
     /// <summary>The owners by IP address. An address without a pod maps to itself, or is missing.</summary>
     public IReadOnlyDictionary<string, string> Known => _owners;
@@ -22,14 +22,14 @@ sealed class ClientOwners(LiveApi api, string ns)
             ? $"{(peer.Address.IsIPv4MappedToIPv6 ? peer.Address.MapToIPv4() : peer.Address)}"
             : "localhost";
 
-    public async Task LearnAsync(IEnumerable<string> addresses, Gaps gaps, CancellationToken token)
+    public async Task ResolveAsync(IEnumerable<string> addresses, DataGaps gaps, CancellationToken token)
     {
         var hosts = addresses.CountBy(HostOf).OrderByDescending(host => host.Value).Select(host => host.Key).ToList();
         var unknown = hosts.Where(host => host != "localhost" && !_owners.ContainsKey(host));
         try
         {
             await (unknown.Any() ? ListAsync(ns, token) : Task.CompletedTask);
-            foreach (var host in unknown.Take(_obstacle is null ? MostSearches : 0))
+            foreach (var host in unknown.Take(_failure is null ? MaxLookups : 0))
             {
                 // The other clients are likely in the same namespace.
                 var pods = await ReadAsync(null, $"status.podIP={host}", token);
@@ -39,14 +39,14 @@ sealed class ClientOwners(LiveApi api, string ns)
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
         {
-            _obstacle = error is KubernetesApiException { IsForbidden: true }
+            _failure = error is KubernetesApiException { IsForbidden: true }
                 ? "ask for a ClusterRole that allows list on pods"
                 : line;
         }
 
-        if (_obstacle is not null && unknown.Any())
+        if (_failure is not null && unknown.Any())
         {
-            gaps.Add(null, $"the pods of clients in other namespaces: {_obstacle}");
+            gaps.Add(null, $"the pods of clients in other namespaces: {_failure}");
         }
     }
 
@@ -61,7 +61,7 @@ sealed class ClientOwners(LiveApi api, string ns)
     async Task<List<V1Pod>> ReadAsync(string? name, string selector, CancellationToken token)
     {
         var options = new ListOptions { FieldSelector = selector, Limit = null, ResourceVersion = "0" };
-        var list = await api.AskAsync((client, limit) => client.ListAsync<V1Pod>(name, options, limit), token);
+        var list = await api.RequestAsync((client, limit) => client.ListAsync<V1Pod>(name, options, limit), token);
         var pods = list.Items
             .Where(pod => pod is { Spec.HostNetwork: not true, Status: { Phase: "Running", PodIP: not null } })
             .ToList();

@@ -4,14 +4,14 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Traffic;
 
 /// <summary>Finds one server's hot keys by the cheapest means that the server has. It changes no setting.</summary>
-sealed class HotKeySearch(AskedServer server)
+sealed class HotKeySearch(ServerClient server)
 {
     /// <summary>The approximate number of commands per second that HOTKEYS samples.</summary>
     const int Samples = 1000;
 
     /// <summary>The keys per request. A request blocks clients for less than a millisecond.</summary>
-    const int AtOnce = 1000;
-    const int ScansPerLook = 4;
+    const int BatchSize = 1000;
+    const int ScansPerPoll = 4;
 
     /// <summary>An LFU counter that means tens of thousands of accesses, with the default lfu-log-factor.</summary>
     const int HotFrequency = 50;
@@ -23,10 +23,10 @@ sealed class HotKeySearch(AskedServer server)
     byte[][] _frequent = [];
 
     /// <summary>Returns the hot keys, or null if only MONITOR could find them.</summary>
-    public async Task<List<HotKey>?> FindAsync(RedisInfo info, TimeSpan window, Gaps gaps, CancellationToken token)
+    public async Task<List<HotKey>?> FindAsync(RedisInfo info, TimeSpan window, DataGaps gaps, CancellationToken token)
     {
         var countsAccesses = info["maxmemory_policy"]?.EndsWith("-lfu", StringComparison.Ordinal) == true;
-        var means = await server.AskAsync(
+        var means = await server.QueryAsync(
             [new("COMMAND", "INFO", "HOTKEYS"), new("CONFIG", "GET", SlotStats.Directive)], token);
         return !info.IsValkey && means[0].Items is [{ IsNull: false }] ? await TrackAsync(info, window, token)
             : means[1].Entry(SlotStats.Directive).AsText() is not (null or "no" or "" or "mem")
@@ -39,9 +39,9 @@ sealed class HotKeySearch(AskedServer server)
     async Task<List<HotKey>> TrackAsync(RedisInfo info, TimeSpan window, CancellationToken token)
     {
         var ratio = Math.Max(1, info.Number("instantaneous_ops_per_sec") / Samples);
-        await server.AskAsync([new("HOTKEYS", "START", "METRICS", 1, "CPU", "DURATION", 1, "SAMPLE", ratio)], token);
+        await server.QueryAsync([new("HOTKEYS", "START", "METRICS", 1, "CPU", "DURATION", 1, "SAMPLE", ratio)], token);
         await Task.Delay(window, token);
-        var found = (await server.AskAsync(Results, token)).Items is [var first, ..] ? first : RespValue.Null;
+        var found = (await server.QueryAsync(Results, token)).Items is [var first, ..] ? first : RespValue.Null;
         var all = Math.Max(1.0, found.Entry("all-commands-all-slots-us").Number());
         return
         [
@@ -54,11 +54,11 @@ sealed class HotKeySearch(AskedServer server)
     async Task<List<HotKey>> CompareSlotsAsync(bool countsAccesses, TimeSpan window, CancellationToken token)
     {
         // Reading all slots would cost 1 % of the server's time. A hot slot soon reaches the top of the list.
-        var question = new RedisCommand("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 256);
+        var query = new RedisCommand("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 256);
         var statistics = ServerCommands.Info("commandstats");
-        var before = await server.AskAsync([question, statistics], token);
+        var before = await server.QueryAsync([query, statistics], token);
         await Task.Delay(window, token);
-        var after = await server.AskAsync([statistics, question], token);
+        var after = await server.QueryAsync([statistics, query], token);
         var all = Math.Max(1.0, Spent(after[0]) - Spent(before[1]));
         var hot = from slot in after[1].ThrowIfError().Items.ToArray()
                   join earlier in before[0].Items.ToArray() on slot.Items[0] equals earlier.Items[0]
@@ -86,28 +86,28 @@ sealed class HotKeySearch(AskedServer server)
     /// <summary>Returns a hot slot's only active key, or null if several are active or it has too many keys.</summary>
     async Task<string?> FindInSlotAsync(int slot, bool countsAccesses, CancellationToken token)
     {
-        var keys = (await server.AskAsync(new RedisCommand("CLUSTER", "GETKEYSINSLOT", slot, AtOnce), token)).Words();
-        var uses = await AskUsesAsync(keys.Length < AtOnce ? keys : [], countsAccesses ? "FREQ" : "IDLETIME", token);
+        var keys = (await server.QueryAsync(new RedisCommand("CLUSTER", "GETKEYSINSLOT", slot, BatchSize), token)).ByteStrings();
+        var uses = await QueryUsageAsync(keys.Length < BatchSize ? keys : [], countsAccesses ? "FREQ" : "IDLETIME", token);
         return uses.FindAll(use => countsAccesses ? use.Number >= HotFrequency : use.Number <= 1) is [var only]
             ? KeyName.Of(only.Key)
             : null;
     }
 
     /// <summary>Scans LFU counters. Each poll resumes at the last cursor, and keeps the hottest keys.</summary>
-    async Task<List<HotKey>?> ScanAsync(RedisInfo info, Gaps gaps, CancellationToken token)
+    async Task<List<HotKey>?> ScanAsync(RedisInfo info, DataGaps gaps, CancellationToken token)
     {
-        var uses = await AskUsesAsync(_frequent, "FREQ", token);
-        for (var scans = 0; scans == 0 || (scans < ScansPerLook && _cursor != "0"); scans++)
+        var uses = await QueryUsageAsync(_frequent, "FREQ", token);
+        for (var scans = 0; scans == 0 || (scans < ScansPerPoll && _cursor != "0"); scans++)
         {
-            var page = await server.AskAsync(new RedisCommand("SCAN", _cursor, "COUNT", AtOnce), token);
+            var page = await server.QueryAsync(new RedisCommand("SCAN", _cursor, "COUNT", BatchSize), token);
             _cursor = page.Items[0].AsText() ?? "0";
-            uses.AddRange(await AskUsesAsync(page.Items[1].Words(), "FREQ", token));
+            uses.AddRange(await QueryUsageAsync(page.Items[1].ByteStrings(), "FREQ", token));
         }
 
-        var isPartial = info.KeyCount > ScansPerLook * AtOnce;
+        var isPartial = info.KeyCount > ScansPerPoll * BatchSize;
         if (isPartial)
         {
-            gaps.Add(server.Pod, $"hot keys beyond {ScansPerLook * AtOnce:N0} keys per poll: add --monitor 1");
+            gaps.Add(server.Pod, $"hot keys beyond {ScansPerPoll * BatchSize:N0} keys per poll: add --monitor 1");
         }
 
         var hot = uses.Where(use => use.Number >= HotFrequency)
@@ -121,9 +121,9 @@ sealed class HotKeySearch(AskedServer server)
             : hot.ConvertAll(use => new HotKey(server.Pod, KeyName.Of(use.Key), "LFU") { Frequency = use.Number });
     }
 
-    async Task<List<(byte[] Key, long Number)>> AskUsesAsync(byte[][] keys, string kind, CancellationToken token)
+    async Task<List<(byte[] Key, long Number)>> QueryUsageAsync(byte[][] keys, string kind, CancellationToken token)
     {
-        var replies = await server.AskAsync(keys.Select(key => new RedisCommand("OBJECT", kind, key)), token);
+        var replies = await server.QueryAsync(keys.Select(key => new RedisCommand("OBJECT", kind, key)), token);
         Array.Find(replies, reply => reply.ErrorCode == "NOPERM").ThrowIfError();
         return
         [

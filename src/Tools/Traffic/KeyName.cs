@@ -6,11 +6,11 @@ namespace Slotwise.Tools.Traffic;
 /// <summary>Escapes key names for display. All but printable ASCII is written as <c>\xNN</c>.</summary>
 static class KeyName
 {
-    public static string Of(ReadOnlySpan<byte> key) => KeyText.Quote(key, SizeTally.LongestName)[1..^1]
+    public static string Of(ReadOnlySpan<byte> key) => KeyText.Quote(key, SizeTally.MaxNameLength)[1..^1]
         .Replace(" ", @"\x20", StringComparison.Ordinal)
         .Replace("'", @"\x27", StringComparison.Ordinal);
 
-    public static bool IsCut(string name) => name.EndsWith("...", StringComparison.Ordinal);
+    public static bool IsTruncated(string name) => name.EndsWith("...", StringComparison.Ordinal);
 
     /// <summary>Undoes <see cref="Of"/>, and the escapes of MONITOR.</summary>
     public static byte[] ToBytes(string name)

@@ -8,14 +8,14 @@ namespace Slotwise.Tools.Traffic;
 static partial class MonitorSample
 {
     /// <summary>Stops the sample early on a busy server.</summary>
-    const int MostCommands = 5000;
-    const int MostBytes = 4 << 20;
+    const int MaxCommands = 5000;
+    const int MaxBytes = 4 << 20;
 
     /// <summary>Common commands have their first key within this many words.</summary>
-    const int MostWords = 12;
+    const int MaxArguments = 12;
 
     public static async Task<List<HotKey>> TakeAsync(
-        AskedServer server, CommandTable table, TimeSpan time, CancellationToken token)
+        ServerClient server, CommandTable table, TimeSpan time, CancellationToken token)
     {
         var lines = (await ListenAsync(server, time, token)).Split("\r\n")[..^1];
         if (lines is [['-', .. var error], ..])
@@ -24,7 +24,7 @@ static partial class MonitorSample
         }
 
         var commands = lines
-            .Select(line => Word().Matches(line).Take(MostWords).Select(word => KeyName.ToBytes(word.Value[1..^1])))
+            .Select(line => Word().Matches(line).Take(MaxArguments).Select(word => KeyName.ToBytes(word.Value[1..^1])))
             .Select(Enumerable.ToArray)
             .Where(words => words.Length > 0);
         var calls = await table.DescribeAsync([.. commands], token);
@@ -35,7 +35,7 @@ static partial class MonitorSample
         ];
     }
 
-    static async Task<string> ListenAsync(AskedServer server, TimeSpan time, CancellationToken token)
+    static async Task<string> ListenAsync(ServerClient server, TimeSpan time, CancellationToken token)
     {
         await using var connection = await server.ConnectAsync(token);
         await using var stream = connection.TakeStream();
@@ -47,8 +47,8 @@ static partial class MonitorSample
         try
         {
             await stream.WriteAsync("MONITOR\r\n"u8.ToArray(), end.Token);
-            while (lines < MostCommands
-                && text.Length < MostBytes
+            while (lines < MaxCommands
+                && text.Length < MaxBytes
                 && await stream.ReadAsync(buffer, end.Token) is > 0 and var count)
             {
                 lines += buffer.AsSpan(0, count).Count((byte)'\n');

@@ -7,7 +7,7 @@ sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo 
 
     public IReadOnlyList<ClientEntry> Clients { get; init; } = [];
 
-    public IReadOnlyList<SlowEntry> SlowLog { get; init; } = [];
+    public IReadOnlyList<SlowLogEntry> SlowLog { get; init; } = [];
 
     /// <summary>Its replication offset.</summary>
     public long? Offset { get; init; }
@@ -26,7 +26,7 @@ sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo 
     public double Commands => Rate("total_commands_processed");
 
     /// <summary>The CPU use of its main thread, in cores.</summary>
-    public double Processor => Info.ProcessorSecondsSince(Earlier) / Seconds;
+    public double CpuCores => Info.CpuSecondsSince(Earlier) / Seconds;
 
     public double Rate(string field) => Math.Max(0, Info.Number(field) - Earlier.Number(field)) / Seconds;
 

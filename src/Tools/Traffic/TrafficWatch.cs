@@ -10,12 +10,12 @@ sealed class TrafficWatch(LiveApi api, string ns)
     static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     /// <summary>How long client owners are cached. IP addresses get reused by other pods.</summary>
-    static readonly TimeSpan OwnersLast = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan OwnersCacheTime = TimeSpan.FromMinutes(1);
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("default", "commandstats", "debug");
     static readonly RedisCommand<RedisInfo> Replication = ServerCommands.Info("replication");
 
-    Dictionary<AskedServer, (CommandTable Table, HotKeySearch HotKeys)> _servers = [];
+    Dictionary<ServerClient, (CommandTable Table, HotKeySearch HotKeys)> _servers = [];
     (ClientOwners Names, long Since) _owners = (new(api, ns), TimeProvider.System.GetTimestamp());
 
     public static Option<int?> NewMonitorOption() => new Option<int?>("--monitor")
@@ -25,8 +25,8 @@ sealed class TrafficWatch(LiveApi api, string ns)
     }.Within(1, 10);
 
     /// <param name="monitor">For how many seconds MONITOR may run; null for not at all.</param>
-    public async Task<ClusterTraffic> LookAsync(
-        IReadOnlyList<AskedServer> servers, int? monitor, Gaps gaps, CancellationToken token)
+    public async Task<ClusterTraffic> PollAsync(
+        IReadOnlyList<ServerClient> servers, int? monitor, DataGaps gaps, CancellationToken token)
     {
         _servers = servers.ToDictionary(one => one, one => _servers.GetValueOrDefault(one, (new(one), new(one))));
         var readings = await Task.WhenAll(
@@ -35,14 +35,14 @@ sealed class TrafficWatch(LiveApi api, string ns)
             from one in servers.Zip(readings)
             where one.Second is not null
             select AddOffsetAsync(one.First, one.Second, gaps, token));
-        if (TimeProvider.System.GetElapsedTime(_owners.Since) > OwnersLast)
+        if (TimeProvider.System.GetElapsedTime(_owners.Since) > OwnersCacheTime)
         {
             _owners = (new(api, ns), TimeProvider.System.GetTimestamp());
         }
 
         var addresses = answered.SelectMany(server => server.Applications.Select(client => client.Now.Address)
             .Concat(server.SlowLog.Where(entry => !entry.IsOwn).Select(entry => entry.Address)));
-        await _owners.Names.LearnAsync(addresses, gaps, token);
+        await _owners.Names.ResolveAsync(addresses, gaps, token);
         return new(answered, _owners.Names.Known);
     }
 
@@ -51,9 +51,9 @@ sealed class TrafficWatch(LiveApi api, string ns)
 
     /// <summary>Adds the replication offset. All servers are queried at once, so offsets are comparable.</summary>
     static async Task<ServerTraffic> AddOffsetAsync(
-        AskedServer server, ServerTraffic traffic, Gaps gaps, CancellationToken token) => traffic with
+        ServerClient server, ServerTraffic traffic, DataGaps gaps, CancellationToken token) => traffic with
         {
-            Offset = (await gaps.TryAsync(server, "lag", () => server.AskAsync(Replication, token)))?.MasterOffset,
+            Offset = (await gaps.TryAsync(server, "lag", () => server.QueryAsync(Replication, token)))?.MasterOffset,
         };
 
     static async Task<List<string>> FindReadsAsync(ServerTraffic server, CommandTable table, CancellationToken token)
@@ -65,10 +65,10 @@ sealed class TrafficWatch(LiveApi api, string ns)
         return [.. calls.Where(call => call.Flags.Contains("readonly")).Select(call => call.Name)];
     }
 
-    async Task<ServerTraffic> ReadAsync(AskedServer server, int? monitor, Gaps gaps, CancellationToken token)
+    async Task<ServerTraffic> ReadAsync(ServerClient server, int? monitor, DataGaps gaps, CancellationToken token)
     {
         var (table, search) = _servers[server];
-        var earlier = await server.AskAsync(Info, token);
+        var earlier = await server.QueryAsync(Info, token);
         var window = Task.Delay(Window, token);
         var earlierClients = await ReadClientsAsync();
         var hot = await gaps.TryAsync(server, "hot keys", async () =>
@@ -76,11 +76,11 @@ sealed class TrafficWatch(LiveApi api, string ns)
             : IsIdle(earlier) ? []
             : await search.FindAsync(earlier, Window, gaps, token));
         await window;
-        var traffic = new ServerTraffic(server.Pod, server.Shard, earlier, await server.AskAsync(Info, token));
+        var traffic = new ServerTraffic(server.Pod, server.Shard, earlier, await server.QueryAsync(Info, token));
         var reads = await gaps.TryAsync(server, "list of reads", () => FindReadsAsync(traffic, table, token)) ?? [];
         var clients = await ReadClientsAsync();
         var master = clients.Find(client => client.IsMaster)?.Address;
-        var log = await gaps.TryAsync(server, "slow log", () => SlowEntry.ReadAsync(server, table, token)) ?? [];
+        var log = await gaps.TryAsync(server, "slow log", () => SlowLogEntry.ReadAsync(server, table, token)) ?? [];
         return traffic with
         {
             EarlierClients = earlierClients,

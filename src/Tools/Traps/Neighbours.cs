@@ -28,8 +28,8 @@ public sealed record Neighbours
     {
         var (ns, name) = NamespacedName.Of(cluster);
         var unread = new ConcurrentBag<string>();
-        var named = ClusterCaches.SecretsNamedBy(cluster).Select(secret => secret.Name);
-        var secrets = FindAsync<V1Secret>(named.Union(TrapCheck.NeededSecrets(cluster)));
+        var named = ClusterCaches.SecretsReferencedBy(cluster).Select(secret => secret.Name);
+        var secrets = FindAsync<V1Secret>(named.Union(NeighbourCheck.NeededSecrets(cluster)));
         var maps = FindAsync<V1ConfigMap>([ClusterNames.ConfigMap(name)]);
         var ofOthers = $"{RedisClusterLabels.Cluster}!={name}";
         var sets = ListAsync<V1StatefulSet>(ofOthers);
@@ -37,7 +37,7 @@ public sealed record Neighbours
         var services = await ListAsync<V1Service>(ofOthers);
         var pods = await Task.WhenAll(
             from service in services
-            where TrapCheck.Selects(service, TrapCheck.PodLabels(cluster))
+            where NeighbourCheck.Selects(service, NeighbourCheck.PodLabels(cluster))
             let terms = service.Spec!.Selector!.Select(label => $"{label.Key}={label.Value}")
             select ListAsync<V1Pod>(
                 $"{string.Join(',', terms)},{RedisClusterLabels.ManagedBy}!={RedisClusterLabels.ManagedByValue}"));
@@ -56,7 +56,7 @@ public sealed record Neighbours
             where T : class, IKubernetesObject<T> => TryAsync<T>(async () =>
             {
                 var options = new ListOptions { LabelSelector = selector, Limit = null };
-                return (await api.AskAsync((client, limit) => client.ListAsync<T>(ns, options, limit), token)).Items;
+                return (await api.RequestAsync((client, limit) => client.ListAsync<T>(ns, options, limit), token)).Items;
             });
 
         Task<IReadOnlyList<T>> FindAsync<T>(IEnumerable<string> names)

@@ -139,7 +139,7 @@ public sealed class MockBucketTests : IDisposable
 
         store.Delete("file", default);
 
-        Assert.Equal(isKept, store.KeepsDeleted);
+        Assert.Equal(isKept, store.KeepsDeletedVersions);
     }
 
     [Fact]

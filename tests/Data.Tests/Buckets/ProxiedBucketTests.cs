@@ -117,7 +117,7 @@ public sealed class ProxiedBucketTests : IAsyncLifetime
     public async Task An_archived_backup_stops_nothing_and_keeps_its_pin(bool isRecordReadable)
     {
         await using var cluster = await LocalCluster.StartAsync("redis 7.0");
-        var pinning = new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner) { PinsItself = true };
+        var pinning = new Backup(cluster.ListAsync, _store.Store, "shop", TestStore.Owner) { StartsPinned = true };
         var old = await pinning.RunAsync(default);
         await (isRecordReadable ? _store.BackUpAsync(cluster) : Task.CompletedTask);
         _proxy.Answer = ask => ask.Is("GET", $"{old.Id}/manifest") ? Error(403, "InvalidObjectState") : PassOn(ask);

@@ -57,7 +57,7 @@ sealed class DrawnStore(Random random)
     {
         StoredKeys? found = null;
         TransferException.Catch(() =>
-            found = Find(RestoreChoice.Choose(new() { TakesSeconds = random.Next(2) == 0 }, Contents).Point));
+            found = Find(RestoreChoice.Choose(new() { AcceptsSeconds = random.Next(2) == 0 }, Contents).Point));
         return found;
     }
 
@@ -152,7 +152,7 @@ sealed class DrawnStore(Random random)
 
         var now = HistoryTime.Of(_now);
         var from = _histories.Find(one => one.Owner == _owner)?.Outline.Ranges[0].From ?? now;
-        var outline = HistoryOutline.Empty with { Ranges = [new(from, now)], ArchivedUntil = now };
+        var outline = HistorySummary.Empty with { Ranges = [new(from, now)], ArchivedUntil = now };
         _histories.RemoveAll(one => one.Owner == _owner);
         _histories.Add(new ClusterHistory(HistoryNames.IdOf(_owner), "shop", _owner, Encrypted: false, outline)
         {

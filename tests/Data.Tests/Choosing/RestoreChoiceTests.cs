@@ -17,7 +17,7 @@ public sealed class RestoreChoiceTests
             var wanted = store.Stored.FindAll(one => (takesSeconds || !one.IsSecond)
                 && one.At == one.Keys.WrittenAt && !one.Keys.Writes.Overlaps(store.GivenUp));
 
-            var request = new LatestRequest { TakesSeconds = takesSeconds };
+            var request = new LatestRequest { AcceptsSeconds = takesSeconds };
             RestoreChoice choice = null!;
             var refusal = TransferException.Catch(() => choice = RestoreChoice.Choose(request, store.Contents));
 
@@ -29,9 +29,9 @@ public sealed class RestoreChoiceTests
 
             var chosen = store.Find(choice.Point);
             var (fuller, newer, undone) = choice.Point.Keys is not null
-                ? choice.PassedOver
+                ? choice.Skipped
                 : RestoreChoice.Review(choice.Point with { Keys = chosen.Keys.Count }, request, store.Contents)
-                    .PassedOver;
+                    .Skipped;
             var later = store.Stored.FindAll(one => one.Keys.WrittenAt > chosen.Keys.WrittenAt);
 
             // Of a history, only the last second is compared.
@@ -63,7 +63,7 @@ public sealed class RestoreChoiceTests
 
         await rig.Cluster.RunAsync("SET", "day", "tomorrow");
         await BackUpAsync();
-        var passedOver = (await RecoverAsync(wantsSecond: true, "tomorrow")).Chosen.PassedOver;
+        var passedOver = (await RecoverAsync(wantsSecond: true, "tomorrow")).Chosen.Skipped;
         Assert.Contains($"goes on from {old.Id}, and that is older than the history", passedOver.Newer);
 
         Task BackUpAsync() => new Backups.Backup(rig.Cluster.ListAsync, rig.Files.Store, "shop", successor)
@@ -153,7 +153,7 @@ public sealed class RestoreChoiceTests
     }
 
     /// <summary>A new cluster recovers, may get a write, and makes a backup.</summary>
-    static async Task<PassedOver> SucceedAsync(
+    static async Task<SkippedPoints> SucceedAsync(
         ArchiveRig rig, RestoreSource source, string[]? keys = null, string? month = null)
     {
         // The time of a cluster's creation has whole seconds.
@@ -171,6 +171,6 @@ public sealed class RestoreChoiceTests
         {
             RestoredFrom = restore.FindOrigin("shop", "orders"),
         }.RunAsync(default);
-        return restore.Chosen.PassedOver;
+        return restore.Chosen.Skipped;
     }
 }

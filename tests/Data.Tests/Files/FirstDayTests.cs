@@ -39,7 +39,7 @@ public sealed class FirstDayTests : FilesTest
         }
 
         await ShellAsync("rm -r deep");
-        await cluster.Masters.First().ExecuteAsync(new RestoreMark(id, 0, 10, 0, 0, 0).Write);
+        await cluster.Masters.First().ExecuteAsync(new RestoreProgressMarker(id, 0, 10, 0, 0, 0).Write);
         await TestStore.FailsAsync(Failure.NoSuchBackup, "has no backup", StartsEmptyAsync(Store.Store));
 
         async Task<bool> StartsEmptyAsync(IStore store, string name = "orders", string? of = null)

@@ -100,7 +100,7 @@ public sealed class NewFormatTests : FilesTest
         {
             var file = Store.Add(bad);
             Assert.Throws<TransferException>(
-                () => file.ReadKeys(reader => Survey.Read(file, reader, new(new(10), 1 << 20, 0)), null, default));
+                () => file.ReadKeys(reader => FileSurvey.Read(file, reader, new(new(10), 1 << 20, 0)), null, default));
         }
     }
 
@@ -112,7 +112,7 @@ public sealed class NewFormatTests : FilesTest
 
     static byte[] ForFollower(RdbValue value, int version)
     {
-        using var payload = new Payload(new Target(new RdbVersion(version), 1 << 20, 0));
+        using var payload = new ValueBuffer(new ImportTarget(new RdbVersion(version), 1 << 20, 0));
         payload.Fill(value);
         return payload.ToArgument();
     }

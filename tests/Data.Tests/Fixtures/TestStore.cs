@@ -21,7 +21,7 @@ sealed class TestStore : IDisposable
 
     public List<string> Ids => [.. new BackupCatalogue(Store, default).List("", _ => { }).Select(backup => backup.Id)];
 
-    public HistoryMoment NewestSecond => FindLatest(new() { TakesSeconds = true }).Moment!;
+    public HistoryMoment NewestSecond => FindLatest(new() { AcceptsSeconds = true }).Moment!;
 
     public static async Task FailsAsync(Failure reason, string words, Task work)
     {
@@ -46,7 +46,7 @@ sealed class TestStore : IDisposable
     public Task<ImportResult?> RestoreAsync(LocalCluster cluster, string id = "latest", string? of = null) =>
         new Restore(new Import(cluster.ListAsync), new(Store, Key) { Id = id, Cluster = of }).RunAsync(default);
 
-    public Retained? Keep(int? last, int? days = null, BackupOwner? owner = null, int daysLater = 0) =>
+    public RetainedBackups? Keep(int? last, int? days = null, BackupOwner? owner = null, int daysLater = 0) =>
         new Retention(last, days).Apply(Store, owner ?? Owner, DateTimeOffset.UtcNow.AddDays(daysLater), default);
 
     public RdbFile Add(byte[] content)

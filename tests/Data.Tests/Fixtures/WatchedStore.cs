@@ -10,9 +10,9 @@ sealed class WatchedStore(IStore store, Action<int> before) : IStore
 
     public int Points => _points;
 
-    public string Place => store.Place;
+    public string Location => store.Location;
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token) => Next(store).List(start, token);
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token) => Next(store).List(prefix, token);
 
     public long SizeOf(string name, CancellationToken token) => Next(store).SizeOf(name, token);
 
@@ -20,11 +20,11 @@ sealed class WatchedStore(IStore store, Action<int> before) : IStore
     {
         using var stored = Next(store).Read(file, token);
         var bytes = new MemoryStream(new BinaryReader(stored).ReadBytes((int)file.Size));
-        return new Source(buffer => Next(bytes).Read(buffer));
+        return new SourceStream(buffer => Next(bytes).Read(buffer));
     }
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
-        Next(store).Write(name, largestSize, file => write(new Sink(bytes => Next(file).Write(bytes))), token);
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
+        Next(store).Write(name, maxSize, file => write(new SinkStream(bytes => Next(file).Write(bytes))), token);
 
     public void Delete(string name, CancellationToken token) => Next(store).Delete(name, token);
 

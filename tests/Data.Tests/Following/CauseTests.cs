@@ -19,13 +19,13 @@ public sealed class CauseTests
         await standby.KillAsync();
         await using var emptied = await LocalCluster.StartSingleAsync("redis 7.0");
         link.Server = emptied.Endpoint;
-        standby.Orders = new() { Approval = asked.Question };
+        standby.Orders = new() { Approval = asked.ApprovalToken };
         var next = await standby.Start()
-            .AwaitAsync(report => report is { Question: null } or { Reason: nameof(Failure.SourceLostKeys) });
+            .AwaitAsync(report => report is { ApprovalToken: null } or { Reason: nameof(Failure.SourceLostKeys) });
 
         Assert.Equal("copy", await standby.GetAsync("last"));
-        Assert.NotEqual(asked.Question, next.Question);
-        standby.Orders = new() { Approval = next.Question };
+        Assert.NotEqual(asked.ApprovalToken, next.ApprovalToken);
+        standby.Orders = new() { Approval = next.ApprovalToken };
         await standby.AssertEqualsAsync(emptied);
     }
 
@@ -54,7 +54,7 @@ public sealed class CauseTests
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
         await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
         using var store = new TestStore();
-        var backup = new Backup(standby.Cluster.ListAsync, store.Store, "shop", TestStore.Owner) { IsOfStandby = true };
+        var backup = new Backup(standby.Cluster.ListAsync, store.Store, "shop", TestStore.Owner) { IsStandby = true };
 
         var report = await standby.Start().AwaitAsync(Failure.SourceUnreachable);
 
@@ -71,8 +71,8 @@ public sealed class CauseTests
         await standby.KillAsync();
         var afterLoss = new Backup(standby.Cluster.ListAsync, store.Store, "shop", TestStore.Owner)
         {
-            IsOfStandby = true,
-            Orders = new() { LostAt = SystemPorts.Instance.Now },
+            IsStandby = true,
+            Protection = new() { LostAt = SystemPlatform.Instance.Now },
         };
         await TestStore.FailsAsync(Failure.ClusterIncomplete, "only a part", afterLoss.RunAsync(default));
     }

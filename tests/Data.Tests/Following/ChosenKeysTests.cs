@@ -39,7 +39,7 @@ public sealed class ChosenKeysTests
         await using var source = await LocalCluster.StartSingleAsync(server, replicas);
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
         await source.SendAsync($"ACL SETUSER default {right}; SET in:n 7; SELECT 1; MSET in:n 1 out 1");
-        Assert.Equal(2, (await standby.Choose(1, "in:*").Start().CatchUpAsync()).LeftBehind);
+        Assert.Equal(2, (await standby.Choose(1, "in:*").Start().CatchUpAsync()).ExcludedKeys);
         Assert.EndsWith("1 key moves, and 2 stay behind", (await standby.CheckSourceAsync()).Description);
 
         // The stream does not repeat its SELECT for a follower that resumes.
@@ -102,14 +102,14 @@ public sealed class ChosenKeysTests
         await standby.Start().CatchUpAsync();
         await source.SendAsync("SELECT 1; MSET in:a 1 out 1; SELECT 5; SETRANGE large 30000000 x; SELECT 0");
         Assert.Contains("spec.follow.database", (await standby.AwaitAsync(Failure.UnsupportedData)).Problem);
-        var stopped = SystemPorts.Instance.Now;
+        var stopped = SystemPlatform.Instance.Now;
         await source.SendAsync("SET mine 2");
         await LocalCluster.UntilAsync(async () => await standby.GetAsync("mine") == "2");
         Assert.True((await standby.AwaitAsync(report => report.At > stopped.AddSeconds(1))).SyncedAt < stopped);
 
         await standby.KillAsync();
         var named = await standby.Choose(0).Start().CatchUpAsync();
-        Assert.Equal((0, 3, true), (named.Recopies, named.LeftBehind, named.IsShared));
+        Assert.Equal((0, 3, true), (named.Recopies, named.ExcludedKeys, named.IsShared));
 
         await AssertRefusedAsync("database: 2: the source has no key there: name one that has keys (0, 1, 5)", 2);
         await AssertRefusedAsync("has no such database", 99);
@@ -120,7 +120,7 @@ public sealed class ChosenKeysTests
         await standby.KillAsync();
         var asked = await standby.Choose(1, "in:*").Start().AwaitAsync(Failure.TargetHasKeys);
         Assert.Equal("2", await standby.GetAsync("mine"));
-        standby.Orders = new() { Approval = asked.Question };
+        standby.Orders = new() { Approval = asked.ApprovalToken };
         await AssertChosenAsync(standby, source);
 
         async Task AssertRefusedAsync(string words, int database, params string[] patterns)
@@ -163,10 +163,10 @@ public sealed class ChosenKeysTests
 
         // The third reading shows that the second has not taken the neighbour for a writer.
         await source.RunAsync("CONFIG", "RESETSTAT");
-        standby.Orders = new() { IsOver = true, WatchesSource = true };
+        standby.Orders = new() { IsPromoted = true, WatchesSource = true };
         await LocalCluster.UntilAsync(async () => await source.CountCallsAsync("scan") >= 3);
         await source.RunAsync("INCR", "late");
-        Assert.Contains("chosen keys", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+        Assert.Contains("chosen keys", (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
     }
 
     [Theory(Explicit = true)]
@@ -197,8 +197,8 @@ public sealed class ChosenKeysTests
         await using var source = await LocalCluster.StartSingleAsync("redis 8.8");
         await source.SendAsync("HSET in:plain a 1; HSET in:brief a 1 b 1; HEXPIRE in:brief 900 FIELDS 1 a");
         var address = new SourceAddress(source.Endpoint) { Choice = new(null, ["in:*"]) };
-        using var finder = new SourceFinder(() => address, SystemPorts.Instance, default);
-        var reading = await Task.Run(() => new ChosenReading(finder.Find(), () => { }, SystemPorts.Instance, default));
+        using var finder = new SourceFinder(() => address, SystemPlatform.Instance, default);
+        var reading = await Task.Run(() => new KeyDigest(finder.Find(), () => { }, SystemPlatform.Instance, default));
 
         await source.SendAsync($"HPEXPIRE in:brief 20 FIELDS 1 a; {commands}");
         await LocalCluster.UntilAsync(async () => (await source.InfoAsync(0))["expired_subkeys"] == "1");
@@ -218,9 +218,9 @@ public sealed class ChosenKeysTests
         await standby.PromoteAsync(closesSource: false);
 
         await source.SendAsync("SET mine 2");
-        standby.Orders = new() { IsOver = true, WatchesSource = true };
+        standby.Orders = new() { IsPromoted = true, WatchesSource = true };
 
-        Assert.Contains(words, (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+        Assert.Contains(words, (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
     }
 
     [Fact(Explicit = true)]
@@ -237,12 +237,12 @@ public sealed class ChosenKeysTests
         var former = await source.Masters.First().ExecuteAsync(ClusterCommands.MyId);
         await source.RunOnAsync(1, "CLUSTER", "SETSLOT", 3300, "IMPORTING", former);
         await source.RunOnAsync(1, "CLUSTER", "SETSLOT", 3300, "NODE", id);
-        await LocalCluster.UntilAsync(async () => (await ReadMarkAsync()).History != before.History);
+        await LocalCluster.UntilAsync(async () => (await ReadMarkAsync()).ReplicationId != before.ReplicationId);
 
         Assert.NotEqual(0, (await ReadMarkAsync()).Database);
 
-        async Task<Mark> ReadMarkAsync() =>
-            Mark.Parse((await standby.AskAsync(new("GET", FollowKeys.Mark(3300)))).AsText()!);
+        async Task<SlotMark> ReadMarkAsync() =>
+            SlotMark.Parse((await standby.AskAsync(new("GET", FollowKeys.Mark(3300)))).AsText()!);
     }
 
     /// <summary>With a receipt, the source could follow back unasked, and would lose its other keys.</summary>

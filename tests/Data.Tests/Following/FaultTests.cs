@@ -59,8 +59,8 @@ public sealed class FaultTests
         await source.FillAsync(500);
         await using var writer = new CountingWriter(command => client.ExecuteAsync(command));
         await standby.Start().CatchUpAsync();
-        await LocalCluster.UntilAsync(async () => (await source.InfoAsync(2)).Readers == 1);
-        Assert.Equal(0, (await source.InfoAsync(0)).Readers);
+        await LocalCluster.UntilAsync(async () => (await source.InfoAsync(2)).StreamReaders == 1);
+        Assert.Equal(0, (await source.InfoAsync(0)).StreamReaders);
 
         // The replica that takes over lacks the last writes.
         await standby.Cluster.RunOnAsync(2, "CONFIG", "SET", "masterauth", "wrong");
@@ -157,7 +157,7 @@ public sealed class FaultTests
         await using var pool = new RedisConnectionPool();
         await using var writer = new CountingWriter(async command =>
             (await pool.Get(source.Endpoint, $"{source.Endpoint}", null)
-                .ExecuteAsync([command], Blocking.AnswerWithin, default))[0]);
+                .ExecuteAsync([command], Blocking.ReplyTimeout, default))[0]);
         await standby.Start().CatchUpAsync();
 
         // As in the middle of a failover: two servers lead, and the writes of one would be left behind.
@@ -167,7 +167,7 @@ public sealed class FaultTests
             report => report.Reason == $"{Failure.SourceNotClosed}" && report.Problem!.Contains("failing over"));
         standby.Orders = new();
         await source.RunOnAsync(1, "REPLICAOF", "127.0.0.1", source.Endpoint.Port);
-        await LocalCluster.UntilAsync(async () => (await source.InfoAsync(1)).Readers == 1);
+        await LocalCluster.UntilAsync(async () => (await source.InfoAsync(1)).StreamReaders == 1);
 
         await source.RunAsync("CLIENT", "PAUSE", 60_000, "WRITE");
         await standby.CatchUpAsync();

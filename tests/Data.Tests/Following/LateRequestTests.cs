@@ -33,7 +33,7 @@ public sealed class LateRequestTests
 
         var report = await standby.AwaitAsync(report => $"{report.Problem}".Contains("--accept late-opening"));
         await source.RunAsync("SET", "a", 1);
-        await standby.PromoteAsync(accepted: Hazard.LateOpening.IdIn(report.Run));
+        await standby.PromoteAsync(accepted: Hazard.LateReopening.IdIn(report.Run));
         Assert.Equal("1", await standby.GetAsync("a"));
     }
 

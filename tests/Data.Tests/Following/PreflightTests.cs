@@ -86,8 +86,8 @@ public sealed class PreflightTests
         var promoted = await standby.PromoteAsync(closesSource: false, Hazard.Writers.IdIn(run));
 
         Assert.Equal(SourceWrites.Seen, promoted.LastWrites);
-        standby.Orders = new() { IsOver = true, WatchesSource = true };
-        Assert.Contains("new writes", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+        standby.Orders = new() { IsPromoted = true, WatchesSource = true };
+        Assert.Contains("new writes", (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
     }
 
     [Theory]
@@ -96,20 +96,20 @@ public sealed class PreflightTests
     public async Task Neither_a_save_nor_expiry_hides_a_write_or_looks_like_one(string server, bool saves)
     {
         await using var source = await LocalCluster.StartSingleAsync(server);
-        using var finder = new SourceFinder(() => new(source.Endpoint), SystemPorts.Instance, default);
-        var counters = new WriteCounters(SystemPorts.Instance, default);
+        using var finder = new SourceFinder(() => new(source.Endpoint), SystemPlatform.Instance, default);
+        var counters = new WriteCounters(SystemPlatform.Instance, default);
         await source.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 0);
         foreach (var expected in new[] { SourceWrites.None, SourceWrites.Seen })
         {
             await source.RunAsync("HSETEX", "hash", "PX", 100, "FIELDS", 2, "a", 1, "b", 2);
-            await Task.Run(() => counters.Look(finder.Find()));
+            await Task.Run(() => counters.Poll(finder.Find()));
 
             await source.RunAsync("DEBUG", "SET-ACTIVE-EXPIRE", 1);
             await LocalCluster.UntilAsync(async () => await source.CountAsync() == 0);
             await source.RunAsync(expected == SourceWrites.Seen ? "INCR" : "GET", "counter");
             await source.RunOnAsync(0, saves ? "SAVE" : "PING");
 
-            Assert.Equal(expected, await Task.Run(() => counters.Look(finder.Find())));
+            Assert.Equal(expected, await Task.Run(() => counters.Poll(finder.Find())));
         }
     }
 
@@ -136,7 +136,7 @@ public sealed class PreflightTests
     {
         var report = new FollowReport("run") { Warnings = ["clients send MSET across slots, which a cluster refuses"] };
 
-        var open = AcrossSlots.Inherit(report).OpenHazards(accepted: null, closesSource: true);
+        var open = CrossSlotDetector.Inherit(report).UnacceptedHazards(accepted: null, closesSource: true);
 
         Assert.Equal("across-slots-mset", Assert.Single(open).Kind);
     }

@@ -36,7 +36,7 @@ public sealed class RecoveryTests
         var asked = await standby.Start().AwaitAsync(Failure.SourceLostKeys);
 
         Assert.Equal((FollowPhase.Decided, "1"), (asked.Phase, await standby.GetAsync("a")));
-        standby.Orders = new() { Approval = asked.Question };
+        standby.Orders = new() { Approval = asked.ApprovalToken };
         await standby.AwaitAsync(report => report.Phase == FollowPhase.Promoted);
         Assert.Equal("older", await standby.GetAsync("a"));
     }

@@ -20,12 +20,12 @@ public sealed class RecreatedSourceTests
     {
         await using var source = await StartAsync(busPort, user);
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
-        standby.Orders = new() { IsOver = true, KeepsClosed = Token, Former = new("deleted", "23456") };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = Token, Former = new("deleted", "23456") };
 
         var report = await standby.Start().AwaitAsync(report => report.Former is not null);
 
         Assert.Equal(isClosed ? Token + 1 : 0, await ReadBarAsync(source));
-        Assert.Equal(isClosed, report.FoundOpen is not null);
+        Assert.Equal(isClosed, report.WritableSourceWarning is not null);
         Assert.Equal(new(_uid, "23456"), report.Former);
     }
 
@@ -34,12 +34,12 @@ public sealed class RecreatedSourceTests
     {
         await using var source = await StartAsync("23456", "anybody");
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
-        standby.Orders = new() { IsOver = true, KeepsClosed = Token, Former = new("deleted", "23456") };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = Token, Former = new("deleted", "23456") };
         await Task.Delay(TimeSpan.FromSeconds(182));
 
         var report = await standby.Start().AwaitAsync(report => report.Former is { IsReopened: true });
 
-        Assert.Contains("set spec.readOnly", report.FoundOpen);
+        Assert.Contains("set spec.readOnly", report.WritableSourceWarning);
         Assert.Equal(0, await ReadBarAsync(source));
     }
 

@@ -51,7 +51,7 @@ public sealed class RestartedSourceTests
 
         var report = await standby.Start().PromoteAsync(closesSource: false);
 
-        Assert.Contains("would take writes again after a restart", report.Unsaved);
+        Assert.Contains("would take writes again after a restart", report.UnsavedConfigWarning);
         await source.RunAsync("ACL", "SETUSER", "default", "+config|rewrite");
         await AwaitBarInFileAsync(source.Nodes[0].Server);
     }
@@ -64,7 +64,7 @@ public sealed class RestartedSourceTests
     {
         await using var source = await LocalCluster.StartAsync(server, 3);
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
-        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
         var old = source.Nodes[source.ShardOf(SlotHash.Of("a"))].Server;
         await AwaitBarInFileAsync(old);
         await old.KillAsync();
@@ -84,7 +84,7 @@ public sealed class RestartedSourceTests
         var old = source.Nodes[source.ShardOf(SlotHash.Of("a"))].Server;
         await using var service = new SlowLink(old.Endpoint);
         await using var standby = await Standby.MakeAsync(service.Endpoint, shards: 1);
-        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
         await AwaitBarInFileAsync(old);
         await Task.Delay(TimeSpan.FromSeconds(1));
 
@@ -113,7 +113,7 @@ public sealed class RestartedSourceTests
         await using SlowLink service = new(old.Endpoint), pod = new(old.Endpoint);
         await source.RunOnAsync(0, "CONFIG", "SET", "cluster-announce-port", pod.Endpoint.Port);
         await using var standby = await Standby.MakeAsync(service.Endpoint, shards: 1);
-        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
         await AwaitBarInFileAsync(old);
         await Task.Delay(TimeSpan.FromSeconds(1));
 
@@ -141,7 +141,7 @@ public sealed class RestartedSourceTests
             $"{await source.RunOnAsync(0, "CLUSTER", "NODES")}".Contains($":{link.Endpoint.Port}@"));
         await using var stranger = await LocalCluster.StartAsync("redis 7.0");
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
-        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = (await standby.Start().PromoteAsync()).Token };
         await AwaitBarInFileAsync(source.Nodes[1].Server);
 
         link.Server = stranger.Endpoint;

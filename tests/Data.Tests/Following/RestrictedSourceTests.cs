@@ -78,7 +78,7 @@ public sealed class RestrictedSourceTests
     {
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0", replicas: 1);
         var address = new ServerAddress("old", source.Endpoint, null, null);
-        using var server = await Server.ConnectAsync(address, SystemPorts.Instance, default);
+        using var server = await Server.ConnectAsync(address, SystemPlatform.Instance, default);
         using var reader = await Task.Run(() => new KeyReader(server, default));
         await source.SendAsync("CONFIG SET repl-ping-replica-period 9999; ACL SETUSER default -memory");
         Assert.True(await ReadAsync());
@@ -92,7 +92,7 @@ public sealed class RestrictedSourceTests
         async Task<bool> ReadAsync()
         {
             var verdicts = new List<bool>();
-            await Task.Run(() => reader.ReadWithPlaces(["a"u8.ToArray()], _ => { }, verdicts.Add));
+            await Task.Run(() => reader.ReadWithPositions(["a"u8.ToArray()], _ => { }, verdicts.Add));
             return Assert.Single(verdicts);
         }
     }
@@ -146,7 +146,7 @@ public sealed class RestrictedSourceTests
         await using var source = await LocalCluster.StartAsync(
             "redis 7.0", 1, 0, "--cluster-announce-hostname", "localhost", "--cluster-announce-ip", address,
             "--cluster-preferred-endpoint-type", preferred);
-        using var finder = new SourceFinder(() => new(source.Endpoint), SystemPorts.Instance, default);
+        using var finder = new SourceFinder(() => new(source.Endpoint), SystemPlatform.Instance, default);
 
         Assert.Equal(host, (await Task.Run(finder.Find))[0].Master.Endpoint.Host);
     }

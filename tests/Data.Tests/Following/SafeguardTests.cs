@@ -36,7 +36,7 @@ public sealed class SafeguardTests
         standby.Orders = new() { Approval = "true", HandedOver = ReadOnlyMarker.FirstToken };
         var report = await AssertAsync(secured, "right", Failure.TargetHasKeys, "slotwise.dev/replace-keys=yes-");
 
-        standby.Orders = new() { Approval = report.Question };
+        standby.Orders = new() { Approval = report.ApprovalToken };
         Assert.Equal(FollowPhase.Streaming, (await standby.CatchUpAsync()).Phase);
         await source.RunAsync("RENAME", "key:1", "renamed");
         await source.RunAsync("SET", "", "a key with an empty name");
@@ -77,8 +77,8 @@ public sealed class SafeguardTests
         await standby.Start().AwaitAsync(report => report.At > asked.At.AddSeconds(2) && report.Reason == asked.Reason);
         Assert.Equal(before, await Contents.DescribeAsync(standby.Cluster.Masters));
         Assert.Equal(1, await standby.Cluster.Masters.First().ExecuteAsync(ServerCommands.FunctionLibraryCount));
-        standby.Orders = new() { Approval = asked.Question };
-        Assert.Null((await standby.AssertEqualsAsync(restarted)).Question);
+        standby.Orders = new() { Approval = asked.ApprovalToken };
+        Assert.Null((await standby.AssertEqualsAsync(restarted)).ApprovalToken);
     }
 
     [Fact]
@@ -202,7 +202,7 @@ public sealed class SafeguardTests
         await standby.Cluster.RunAsync("DEBUG", "POPULATE", 200, "old", 100_000);
         await standby.Cluster.RunAsync("CONFIG", "SET", "maxmemory", "36mb");
 
-        standby.Orders = new() { Approval = (await standby.Start().AwaitAsync(Failure.TargetHasKeys)).Question };
+        standby.Orders = new() { Approval = (await standby.Start().AwaitAsync(Failure.TargetHasKeys)).ApprovalToken };
 
         await standby.AssertEqualsAsync(source);
     }

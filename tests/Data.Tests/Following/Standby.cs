@@ -41,7 +41,7 @@ sealed class Standby(LocalCluster cluster, ApplicationClient client, RedisEndpoi
         var stop = new CancellationTokenSource();
         var follower = new Follower(_run, $"{Source.Endpoint}", () => Source, cluster.ListAsync, () => Orders)
         {
-            Ports = SystemPorts.Instance,
+            Platform = SystemPlatform.Instance,
             Choice = Source.Choice,
             Log = line => _output.WriteLine($"{DateTime.UtcNow:mm:ss.fff} {line}"),
         };
@@ -78,13 +78,13 @@ sealed class Standby(LocalCluster cluster, ApplicationClient client, RedisEndpoi
 
     public Task<FollowReport> CatchUpAsync()
     {
-        var now = SystemPorts.Instance.Now;
+        var now = SystemPlatform.Instance.Now;
         return AwaitAsync(report => report.SyncedAt >= now);
     }
 
     /// <summary>As the operator does once clients cannot read.</summary>
     public async Task ClearRestoreAsync() =>
-        Orders = new() { HiddenFor = (await AwaitAsync(report => report.CanCatchUp)).CatchesUpSince };
+        Orders = new() { ReadsBlockedFor = (await AwaitAsync(report => report.CanCatchUp)).CatchesUpSince };
 
     public Task<FollowReport> PromoteAsync(bool closesSource = true, string? accepted = null)
     {
@@ -93,11 +93,11 @@ sealed class Standby(LocalCluster cluster, ApplicationClient client, RedisEndpoi
     }
 
     public Task<SourceFacts> CheckSourceAsync() =>
-        Task.Run(() => SourceCheck.Run(Source, SystemPorts.Instance, default));
+        Task.Run(() => SourceCheck.Run(Source, SystemPlatform.Instance, default));
 
     public async Task<ComparisonResult> CompareAsync(int? sample = null)
     {
-        using var comparison = new Comparison(() => Source, cluster.ListAsync, default) { ChecksChoice = true };
+        using var comparison = new Comparison(() => Source, cluster.ListAsync, default) { RequiresMatch = true };
         return (await Workers.RunAsync([sample], 1, (count, _) => comparison.Run(count), default))[0];
     }
 

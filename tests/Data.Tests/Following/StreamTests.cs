@@ -208,7 +208,7 @@ public sealed class StreamTests
 
         var report = await standby.AwaitAsync(Failure.UnsupportedData);
         Assert.Contains("ran EVAL", report.Problem);
-        standby.Orders = new() { Approval = report.Question };
+        standby.Orders = new() { Approval = report.ApprovalToken };
         Assert.Equal((1, "1"), ((await standby.CatchUpAsync()).Recopies, await standby.GetAsync("unnamed")));
     }
 }

@@ -25,7 +25,7 @@ public sealed class SwitchOverTests
         await using var writer = new CountingWriter(command => source.Masters.First().ExecuteAsync(command));
         Assert.Equal(phase, (await standby.Start().CatchUpAsync()).Phase);
 
-        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.PromoteAsync()).Token };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = (await standby.PromoteAsync()).Token };
 
         await writer.AwaitRoundsAsync(2);
         await writer.AssertArrivedAsync(standby.AskAsync);
@@ -63,13 +63,13 @@ public sealed class SwitchOverTests
         link.IsSilent = true;
         await standby.AwaitAsync(Failure.SourceUnreachable);
         link.IsSilent = false;
-        standby.Orders = new() { IsOver = true, KeepsClosed = (await standby.PromoteAsync()).Token };
+        standby.Orders = new() { IsPromoted = true, KeepsClosed = (await standby.PromoteAsync()).Token };
         await writer.AssertArrivedAsync(standby.AskAsync);
 
         await using var restarted = await LocalCluster.StartSingleAsync("redis 7.0");
         link.Server = restarted.Endpoint;
         await source.Nodes[0].Server.KillAsync();
-        Assert.Contains("had restarted", (await standby.AwaitAsync(report => report.FoundOpen is not null)).FoundOpen);
+        Assert.Contains("had restarted", (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
         await Assert.ThrowsAsync<RedisServerException>(() => restarted.RunAsync("SET", "a", 1));
     }
 

@@ -75,7 +75,7 @@ public sealed class TranslatorTests
             new StreamCommand(words[0], [.. words.Select(Encoding.ASCII.GetBytes)], words.Length, index + 1),
             [.. words.Where(word => word[^1] == '}').Select(Encoding.ASCII.GetBytes)],
             IsOnHash: words[0][0] == 'H'));
-        var context = new LogContext(0, 0, IsOfCluster: false, hasLateTtls);
+        var context = new LogContext(0, 0, IsClusterSource: false, hasLateTtls);
         return Translator.Translate(entries, context, choice ?? KeyChoice.None);
     }
 

@@ -32,11 +32,11 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
 
     public ArchiveOrders Orders { get; set; } = new();
 
-    public ArchiveLimits Limits { get; set; } = new() { SegmentSeconds = 1, RetriesAfter = TimeSpan.FromSeconds(1) };
+    public ArchiveLimits Limits { get; set; } = new() { SegmentSeconds = 1, RetryDelay = TimeSpan.FromSeconds(1) };
 
     public HistoryCatalogue Catalogue => new(Files.Store, default);
 
-    public HistoryOutline Outline => Catalogue.List(null, error => throw error).Single().Outline;
+    public HistorySummary Outline => Catalogue.List(null, error => throw error).Single().Outline;
 
     public RestoreSource Source => new(Files.Store, Files.Key) { ReplayHosts = [HostOf(server)] };
 
@@ -63,7 +63,7 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
 
     public static Task UntilAsync(Func<bool> holds) => LocalCluster.UntilAsync(() => Task.FromResult(holds()));
 
-    public RunningArchiver Start(IPorts? ports = null)
+    public RunningArchiver Start(IPlatform? ports = null)
     {
         var store = Files.Store is DirectoryStore ? new WatchedStore(Files.Store, FailIfAway) : Files.Store;
         var output = TestContext.Current.TestOutputHelper;
@@ -72,7 +72,7 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
             Key = Files.Key,
             Limits = Limits,
             Orders = () => Orders,
-            Ports = ports ?? SystemPorts.Instance,
+            Platform = ports ?? SystemPlatform.Instance,
             Log = line => output?.WriteLine($"{DateTimeOffset.UtcNow:HH:mm:ss.f} {line}"),
         }));
         return _started[^1];
@@ -98,7 +98,7 @@ sealed class ArchiveRig(string server, LocalCluster cluster) : IAsyncDisposable
         {
             for (; reader.NextKey(); reader.SkipValue())
             {
-                if (file.Holds(reader.Key, SlotHash.Of(reader.Key)))
+                if (file.Includes(reader.Key, SlotHash.Of(reader.Key)))
                 {
                     keys.Add(Encoding.UTF8.GetString(reader.Key));
                 }

@@ -18,7 +18,7 @@ public sealed class ArchiverTests
 
         await rig.Cluster.FlushAsync();
         await archiver.AwaitSecondAsync();
-        await rig.AwaitInfoAsync(0, master => master.Readers == 0);
+        await rig.AwaitInfoAsync(0, master => master.StreamReaders == 0);
         await archiver.KillAsync();
 
         Assert.Equal("1", (await rig.Cluster.InfoAsync(0))["total_forks"]);
@@ -40,15 +40,15 @@ public sealed class ArchiverTests
         Assert.Equal("0", (await rig.Cluster.RunOnAsync(0, "WAITAOF", 0, 1, 600)).Items[1].AsText());
 
         await rig.Cluster.RunOnAsync(0, "CONFIG", "SET", "min-replicas-to-write", 1);
-        await rig.AwaitInfoAsync(0, master => master is { Readers: 0, GoodReplicas: 0 });
+        await rig.AwaitInfoAsync(0, master => master is { StreamReaders: 0, GoodReplicas: 0 });
         await rig.Cluster.RunOnAsync(0, "CONFIG", "SET", "min-replicas-to-write", 0);
-        await rig.AwaitInfoAsync(0, master => master.Readers == 1);
+        await rig.AwaitInfoAsync(0, master => master.StreamReaders == 1);
         var bases = rig.Bases;
 
         // As in a rolling update: a replica comes, and ends.
         await rig.Cluster.AddAsync("valkey 9", master: 0, [.. ArchiveRig.Directives, "--shutdown-timeout", "9999"]);
-        await rig.AwaitInfoAsync(1, replica => replica.Readers == 1);
-        await rig.AwaitInfoAsync(0, master => master.Readers == 0);
+        await rig.AwaitInfoAsync(1, replica => replica.StreamReaders == 1);
+        await rig.AwaitInfoAsync(0, master => master.StreamReaders == 0);
         await Assert.ThrowsAsync<RedisConnectionException>(() => rig.Cluster.RunOnAsync(1, "SHUTDOWN"));
         await rig.Cluster.RunAsync("SET", "b", 1);
 
@@ -56,7 +56,7 @@ public sealed class ArchiverTests
         Assert.Equal(bases, rig.Bases);
 
         // Valkey knows of a replica, so it waits for its readers to confirm this.
-        await rig.AwaitInfoAsync(0, master => master.Readers == 1);
+        await rig.AwaitInfoAsync(0, master => master.StreamReaders == 1);
         await rig.Cluster.RunOnAsync(0, "CLUSTER", "SETSLOT", 0, "STABLE");
     }
 
@@ -68,13 +68,13 @@ public sealed class ArchiverTests
         await rig.Cluster.RunOnAsync(0, "CONFIG", "SET", "repl-backlog-size", "16kb");
         var archiver = rig.Start();
         var stored = await archiver.AwaitSecondAsync();
-        await rig.AwaitInfoAsync(0, master => master.Readers == 1);
+        await rig.AwaitInfoAsync(0, master => master.StreamReaders == 1);
         var bases = rig.Bases;
 
         rig.IsStoreAway = true;
         await archiver.AwaitProblemAsync("the store is away");
         await rig.Cluster.FillAsync(10_000);
-        await rig.AwaitInfoAsync(0, master => master.Readers == 0);
+        await rig.AwaitInfoAsync(0, master => master.StreamReaders == 0);
         await rig.Cluster.FillAsync(20_000);
         Assert.Equal($"{bases}", (await rig.Cluster.InfoAsync(0))["total_forks"]);
         rig.IsStoreAway = false;
@@ -111,9 +111,9 @@ public sealed class ArchiverTests
         await second.KillAsync();
 
         rig.Limits = rig.Limits with { SegmentSeconds = 50 };
-        await rig.AwaitInfoAsync(1, replica => replica.Readers == 0);
+        await rig.AwaitInfoAsync(1, replica => replica.StreamReaders == 0);
         var third = rig.Start();
-        await rig.AwaitInfoAsync(1, replica => replica.Readers == 1);
+        await rig.AwaitInfoAsync(1, replica => replica.StreamReaders == 1);
         await rig.Cluster.RunAsync("SET", "b", 1);
         await third.StopAsync();
 

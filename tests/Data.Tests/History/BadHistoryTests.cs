@@ -35,7 +35,7 @@ public sealed class BadHistoryTests
         using var archive = new SimulatedArchive();
         var catalogue = new HistoryCatalogue(archive, default);
         archive.Pass(TimeSpan.FromMinutes(3), segmentSeconds: 20);
-        Assert.Null(catalogue.FindLack(catalogue.List(null, error => throw error)[0]));
+        Assert.Null(catalogue.FindMissingFiles(catalogue.List(null, error => throw error)[0]));
         var lostAt = archive.Now.AddMinutes(5);
         DateTimeOffset? noticedAt = null;
         string? listed = null;
@@ -44,10 +44,10 @@ public sealed class BadHistoryTests
             if (listed is null && archive.Now >= lostAt)
             {
                 archive.Delete(archive.Files.Keys.Single(name => name.Contains(".base-")), default);
-                listed = catalogue.FindLack(catalogue.List(null, error => throw error)[0]);
+                listed = catalogue.FindMissingFiles(catalogue.List(null, error => throw error)[0]);
             }
 
-            noticedAt ??= archive.Context.Troubles.FindLasting(Data.History.Archiving.ArchivePart.Files) is null
+            noticedAt ??= archive.Context.Problems.FindPersistent(Data.History.Archiving.ArchivePart.Files) is null
                 ? null
                 : archive.Now;
         };
@@ -97,10 +97,10 @@ public sealed class BadHistoryTests
             Spans = [new(keptFrom, SimulatedArchive.Start, Since: keptFrom)],
             KeptFrom = keptFrom,
         };
-        archive.Keeper.Absorb([new StoredRun([], earlier, Damage: null)], default);
+        archive.Keeper.MergeRuns([new StoredRun([], earlier, Damage: null)], default);
         archive.Imagined = (start, SimulatedArchive.Start - 1);
 
-        var latest = new RestoreFinder(archive, default).FindLatest(new() { TakesSeconds = true });
+        var latest = new RestoreFinder(archive, default).FindLatest(new() { AcceptsSeconds = true });
         Assert.Equal(archive.Now, latest.Moment!.At);
         archive.Sweep.Sweep();
         archive.Sweep.Sweep();

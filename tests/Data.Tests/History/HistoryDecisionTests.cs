@@ -66,7 +66,7 @@ public sealed class HistoryDecisionTests
         var ledger = new SecondLedger(new("shop", "run", 0, new(0, "run"), KeyCheck: null), chains, _ => null);
 
         ledger.Add(new SampleRound(1, [Master("0-16383", 0)]));
-        chains.Change(chain => chain.WithSlots(SlotSet.Of(0), dropsSilently: true, at: 1));
+        chains.Change(chain => chain.WithSlots(SlotSet.Of(0), mayDropKeys: true, at: 1));
         ledger.Add(new SampleRound(2, [Master("0-16383", 0)]));
 
         Assert.False(ledger.Settle());
@@ -87,7 +87,7 @@ public sealed class HistoryDecisionTests
             select $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
         using var stream = new MemoryStream(Encoding.ASCII.GetBytes(string.Concat(texts)));
         var slots = SlotSet.Of(SlotHash.Of("b"));
-        var joint = new JointWrites();
+        var joint = new MultiKeyWrites();
         joint.BeginAt(100);
         var scanner = new StreamScanner(new(stream.Read, 512), 100, joint, _ => { });
         Array.ForEach(commands, _ => scanner.ReadCommand());
@@ -95,7 +95,7 @@ public sealed class HistoryDecisionTests
         Assert.Equal(!isJoint, joint.HasNone(slots, 100, scanner.Offset));
         Assert.True(joint.HasNone(slots, scanner.Offset, 999));
         Assert.False(joint.HasNone(slots, 99, 100));
-        for (var count = 0; count <= JointWrites.Capacity; count++)
+        for (var count = 0; count <= MultiKeyWrites.Capacity; count++)
         {
             joint.Add(999, slot: 0);
         }
@@ -106,7 +106,7 @@ public sealed class HistoryDecisionTests
     [Fact]
     public void A_base_that_always_fails_forks_a_few_times_an_hour()
     {
-        var pace = new ForkPace();
+        var pace = new ForkBackoff();
         var forks = 0;
         for (var second = 0; second < HistoryRetention.Day; second += 5)
         {
@@ -130,14 +130,14 @@ public sealed class HistoryDecisionTests
 
         Assert.Equal(old, new MomentChoice([old, recreated], recreated.Owner, null).ChooseAt(time, time).History);
         Assert.Equal(recreated.Owner, Choose(old, recreated).Point.Owner);
-        Assert.Contains($"{old.Id} at", Choose(old, recreated).PassedOver.Fuller);
+        Assert.Contains($"{old.Id} at", Choose(old, recreated).Skipped.WithMoreKeys);
         Assert.Equal(old, new MomentChoice([old, rival], old.Owner, null).ChooseAt(time, time).History);
         Assert.Contains(rival.Id, Refuse(old, rival));
         Assert.Contains("has no keys", Refuse(old, recreated with { NewestKeys = 0 }));
         Assert.Contains("other/orders", Refuse(old, recreated with { Namespace = "other" }));
 
         static RestoreChoice Choose(params ClusterHistory[] all) =>
-            RestoreChoice.Choose(new() { TakesSeconds = true }, new("store", [], all));
+            RestoreChoice.Choose(new() { AcceptsSeconds = true }, new("store", [], all));
 
         static string Refuse(params ClusterHistory[] all) =>
             Assert.Throws<TransferException>(() => Choose(all)).Message;
@@ -150,7 +150,7 @@ public sealed class HistoryDecisionTests
         using var store = new NamesOnly(
             [.. Enumerable.Repeat("_history.orders/segment", 100_000), $"{backup}/{Manifest.FileName}"]);
 
-        Assert.Equal(backup, Assert.Single(new BackupCatalogue(store, default).Folders("")).Key);
+        Assert.Equal(backup, Assert.Single(new BackupCatalogue(store, default).ListFolders("")).Key);
         Assert.InRange(store.Listed, 1, 4000);
     }
 
@@ -158,7 +158,7 @@ public sealed class HistoryDecisionTests
     {
         var owner = TestStore.Owner with { CreatedAt = from };
         var range = new HistoryRange(HistoryTime.Of(from), HistoryTime.Of(to));
-        var outline = HistoryOutline.Empty with { Ranges = [range], ArchivedUntil = range.To };
+        var outline = HistorySummary.Empty with { Ranges = [range], ArchivedUntil = range.To };
         return new ClusterHistory(HistoryNames.IdOf(owner), "shop", owner, false, outline)
         {
             NewestKeys = keys,
@@ -170,20 +170,20 @@ public sealed class HistoryDecisionTests
     {
         public int Listed { get; private set; }
 
-        public string Place => "names";
+        public string Location => "names";
 
         public bool ListsByName => true;
 
-        public IEnumerable<StoredFile> List(string start, CancellationToken token) =>
+        public IEnumerable<StoredFile> List(string prefix, CancellationToken token) =>
             from name in names
-            where name.StartsWith(start, StringComparison.Ordinal)
+            where name.StartsWith(prefix, StringComparison.Ordinal)
             select new StoredFile(name, ++Listed);
 
         public long SizeOf(string name, CancellationToken token) => throw new NotSupportedException();
 
         public Stream Read(StoredFile file, CancellationToken token) => throw new NotSupportedException();
 
-        public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
             throw new NotSupportedException();
 
         public void Delete(string name, CancellationToken token) => throw new NotSupportedException();

@@ -18,11 +18,11 @@ public sealed class HistoryRetentionTests : IDisposable
 
     readonly long _start = DateTimeOffset.UtcNow.ToUnixTimeSeconds() / Day * Day - (6 * Day);
     readonly TestStore _files = new();
-    readonly ClusterSampler _sampler = new(_ => throw new NotSupportedException(), SystemPorts.Instance, default);
+    readonly ClusterSampler _sampler = new(_ => throw new NotSupportedException(), SystemPlatform.Instance, default);
     ArchiveOrders _orders = new() { Days = 2 };
 
     ArchiveContext Context =>
-        new(_files.Store, "shop", Owner, Key: null, () => _orders, SystemPorts.Instance, Unpaced, _sampler, new());
+        new(_files.Store, "shop", Owner, Key: null, () => _orders, SystemPlatform.Instance, Unpaced, _sampler, new());
 
     public void Dispose()
     {
@@ -46,7 +46,7 @@ public sealed class HistoryRetentionTests : IDisposable
         foreach (var span in keeper.Index.Spans)
         {
             var day = (int)((span.From - _start - 1) / Day);
-            Assert.NotEmpty(new HistoryFiles(_files.Store, Owner, default).Trace([BaseOf(day)], new(span.To, Run)));
+            Assert.NotEmpty(new HistoryFiles(_files.Store, Owner, default).ListRequiredSegments([BaseOf(day)], new(span.To, Run)));
         }
 
         _orders = _orders with { Released = [held.IdIn(Owner)] };
@@ -74,19 +74,19 @@ public sealed class HistoryRetentionTests : IDisposable
         var held = new HeldSecond(single[^1], Run, Keys: 1);
         var index = new HistoryIndex("shop", Run, end, new(end, Run), KeyCheck: null)
         {
-            Spans = [.. single.Select(second => new OfferedSpan(second, second, (second / Day * Day) - Step))],
+            Spans = [.. single.Select(second => new RestorableSpan(second, second, (second / Day * Day) - Step))],
             Held = [held],
         };
 
         // Another archiver still lists what this one has packed.
-        var keeper = new IndexKeeper(Context, HistoryRetention.Apply(index, Owner, _orders).Merge(index));
-        keeper.Absorb([], default);
+        var keeper = new IndexWriter(Context, HistoryRetention.Apply(index, Owner, _orders).Merge(index));
+        keeper.MergeRuns([], default);
 
         var kept = keeper.Index;
-        Assert.Equal(HistoryRetention.MostSpans, kept.Spans.Count);
+        Assert.Equal(HistoryRetention.MaxSpans, kept.Spans.Count);
         Assert.Equal(
             single.Take(HistoryRetention.Day + 1).Append(held.Second).Order(),
-            kept.Spans.Concat(kept.Packed.SelectMany(hour => hour.Unpack())).Select(span => span.From).Order());
+            kept.Spans.Concat(kept.Packed.SelectMany(hour => hour.ToSpans())).Select(span => span.From).Order());
         Assert.True(HistoryRetention.Needs(kept, _start + Day - Step));
         Assert.Contains(kept.Outline(Owner).Gaps, gap => gap.Cause.Contains("too many to list"));
 
@@ -102,13 +102,13 @@ public sealed class HistoryRetentionTests : IDisposable
     [Fact]
     public void An_index_outlasts_the_coming_of_the_next_and_a_failed_one_leaves_nothing()
     {
-        var keeper = new IndexKeeper(Context, Fill());
+        var keeper = new IndexWriter(Context, Fill());
         Directory.CreateDirectory(Path.Combine(_files.Root, HistoryNames.OfIndex(Owner, Run, 4)));
-        keeper.Absorb([], default);
-        keeper.Absorb([], default);
-        keeper.Absorb([], default);
+        keeper.MergeRuns([], default);
+        keeper.MergeRuns([], default);
+        keeper.MergeRuns([], default);
 
-        Assert.Throws<TransferException>(() => keeper.Absorb([], default));
+        Assert.Throws<TransferException>(() => keeper.MergeRuns([], default));
 
         var indexes = _files.Store.List(HistoryNames.Indexes, default).Select(HistoryNames.ParseIndex);
         Assert.Equal([2, 3], indexes.Select(index => index?.Number ?? 0).Order());
@@ -129,7 +129,7 @@ public sealed class HistoryRetentionTests : IDisposable
             At = Context.Second,
             Chains = [ChainOf(2)],
         };
-        _files.Store.Put(name, HistoryDocument.Pack(other, HistoryFormatJson.Default.HistoryIndex), default);
+        _files.Store.Put(name, HistoryDocument.Serialize(other, HistoryFormatJson.Default.HistoryIndex), default);
         sweep.Sweep();
         sweep.Sweep();
 
@@ -158,19 +158,19 @@ public sealed class HistoryRetentionTests : IDisposable
             Spans = [new(_start, _start + Day, _start), new(now - 10, now, now - 10)],
         };
 
-        Assert.True(HistoryRetention.Apply(index, Owner, _orders).Offers(_start));
+        Assert.True(HistoryRetention.Apply(index, Owner, _orders).IsRestorable(_start));
     }
 
     [Fact]
     public void After_the_servers_clocks_went_back_the_history_stays_and_goes_on_from_new_bases()
     {
         var future = _start + (400 * Day);
-        new IndexKeeper(Context, Fill() with { At = future, Last = new(future, Run) }).Absorb([], default);
+        new IndexWriter(Context, Fill() with { At = future, Last = new(future, Run) }).MergeRuns([], default);
 
-        var index = IndexKeeper.Open(Context, default).Index;
+        var index = IndexWriter.Open(Context, default).Index;
 
         Assert.Empty(index.Chains);
-        Assert.True(index.Last.Stamp < future && index.Offers(_start + (5 * Day)));
+        Assert.True(index.Last.Stamp < future && index.IsRestorable(_start + (5 * Day)));
         Assert.Single(_files.Store.List(HistoryNames.Indexes, default));
     }
 
@@ -182,7 +182,7 @@ public sealed class HistoryRetentionTests : IDisposable
         var seconds = counts.Select(one => new ArchivedSecond(
             one.Second, Run, [new(new("a", 0, SlotSet.Full, SlotSet.Empty, one.Keys, ""), BaseOf(0), [])]));
 
-        Assert.Equal([1, 200], HistoryRetention.HoldBeforeFalls([], null, seconds).Select(held => held.Second));
+        Assert.Equal([1, 200], HistoryRetention.HoldBeforeLosses([], null, seconds).Select(held => held.Second));
     }
 
     ShardBase BaseOf(int day)
@@ -209,14 +209,14 @@ public sealed class HistoryRetentionTests : IDisposable
         bases.ForEach(one => _files.Store.Put(one.File, new byte[1], default));
         return new HistoryIndex("shop", Run, end, new(end, Run), KeyCheck: null)
         {
-            Spans = [.. bases.Select(one => new OfferedSpan(one.Since + 1, one.Since + Day, one.Since))],
+            Spans = [.. bases.Select(one => new RestorableSpan(one.Since + 1, one.Since + Day, one.Since))],
             Chains = [ChainOf(5)],
         };
     }
 
-    (HistorySweep, IndexKeeper, ChainLedger) Begin(HistoryIndex index)
+    (HistorySweep, IndexWriter, ChainLedger) Begin(HistoryIndex index)
     {
-        var keeper = new IndexKeeper(Context, index);
+        var keeper = new IndexWriter(Context, index);
         var chains = new ChainLedger(index.Chains);
         return (new HistorySweep(Context, keeper, chains, default), keeper, chains);
     }

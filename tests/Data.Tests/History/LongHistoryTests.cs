@@ -14,14 +14,14 @@ public sealed class LongHistoryTests : IDisposable
 
     HistoryCatalogue Catalogue => new(_archive, default);
 
-    HistoryOutline Outline => Catalogue.List(null, error => throw error).Single().Outline;
+    HistorySummary Outline => Catalogue.List(null, error => throw error).Single().Outline;
 
     public void Dispose() => _archive.Dispose();
 
     [Fact(Explicit = true)]
     public void No_minute_has_over_30_requests_while_retention_deletes()
     {
-        _archive.Rest(TimeSpan.FromHours(1), default);
+        _archive.Wait(TimeSpan.FromHours(1), default);
         _archive.Pass(TimeSpan.FromHours(25), segmentSeconds: 120);
         _archive.Requests.Clear();
 
@@ -32,7 +32,7 @@ public sealed class LongHistoryTests : IDisposable
             requests.Select((at, index) => requests.Skip(index).TakeWhile(one => one < at.AddMinutes(1)).Count());
         Assert.InRange(most.Max(), 27, 30);
         Assert.DoesNotContain(_archive.Files.Keys, name => HistoryNames.FindStamp(name) < Start + Hour);
-        Assert.Null(_archive.Context.Troubles.Worst);
+        Assert.Null(_archive.Context.Problems.Worst);
         Assert.True(Assert.Single(Outline.Ranges).From <= _archive.Now.AddDays(-1));
     }
 
@@ -48,7 +48,7 @@ public sealed class LongHistoryTests : IDisposable
 
         _archive.Sweep.Sweep();
 
-        Assert.Contains("no longer listed", _archive.Context.Troubles.Worst!.Message);
+        Assert.Contains("no longer listed", _archive.Context.Problems.Worst!.Message);
         Assert.Equal(new(HistoryTime.Of(Start + Hour + 1), HistoryTime.Of(Start + (2 * Hour) + 80)), Outline.Ranges[0]);
         Assert.True(Outline.Ranges[1].From > deletedAt);
         Assert.Equal("files were missing from the store", Assert.Single(Outline.Gaps).Cause);

@@ -94,7 +94,7 @@ public sealed class MixedMomentTests
         Assert.NotNull(Archive(20, Whole[..2]));
     }
 
-    static async Task<HistoryMix> AwaitMixAsync(RunningArchiver archiver)
+    static async Task<MixedRestorePoint> AwaitMixAsync(RunningArchiver archiver)
     {
         var now = DateTimeOffset.UtcNow.AddSeconds(2);
         await ArchiveRig.UntilAsync(() => archiver.Report.History.Mixed?.At > now);

@@ -27,7 +27,7 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
         var first = Replay with { Restore = "one" };
         first.Run(default).Dispose();
         Assert.Equal(6, Parked.Count);
-        Assert.InRange(first.Room.Peak, 1, history.StreamBytes);
+        Assert.InRange(first.Scratch.Peak, 1, history.StreamBytes);
 
         using var later = (Replay with { Restore = "one", Hosts = [Broken] }).Run(default);
 
@@ -45,9 +45,9 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
         (Replay with { Restore = "one", Choice = new(null, ["key:1"]) }).Run(default).Dispose();
         var now = DateTimeOffset.UtcNow;
 
-        ParkedShards.RemoveAbandoned(_files.Store, TestStore.Owner, now.AddDays(2).ToUnixTimeSeconds(), default);
+        ReplayedShardCache.RemoveAbandoned(_files.Store, TestStore.Owner, now.AddDays(2).ToUnixTimeSeconds(), default);
         Assert.Equal(2, Parked.Count);
-        ParkedShards.RemoveAbandoned(_files.Store, TestStore.Owner, now.AddDays(3).ToUnixTimeSeconds(), default);
+        ReplayedShardCache.RemoveAbandoned(_files.Store, TestStore.Owner, now.AddDays(3).ToUnixTimeSeconds(), default);
         Assert.Empty(Parked);
     }
 
@@ -58,7 +58,7 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
         using var replayed = (Replay with { Restore = "one" }).Run(default);
         Assert.Equal(Keys, Count(replayed));
 
-        var cramped = Replay with { Restore = "one", Room = new(new()) { Measure = () => (1000, 1L << 30) } };
+        var cramped = Replay with { Restore = "one", Scratch = new(new()) { Measure = () => (1000, 1L << 30) } };
         var error = Assert.Throws<TransferException>(() => cramped.Run(default));
 
         Assert.Equal(Failure.NoScratchSpace, error.Reason);
@@ -72,12 +72,12 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
     [InlineData(10, false)]
     public void On_a_node_that_is_nearly_full_only_the_requested_space_is_used(int requestedMebibytes, bool fits)
     {
-        var room = new ScratchRoom(new() { RequestedScratch = requestedMebibytes << 20 })
+        var room = new ScratchSpace(new() { RequestedScratch = requestedMebibytes << 20 })
         {
             Measure = () => (1L << 30, 10L << 30),
         };
 
-        Assert.Equal(fits, TransferException.Catch(() => room.Take(50 << 20, 50 << 20)) is null);
+        Assert.Equal(fits, TransferException.Catch(() => room.Reserve(50 << 20, 50 << 20)) is null);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
         using var replayed = (Replay with { Choice = new(null, ["key:7", "cart:{key:7}:*"]) }).Run(default);
 
         Assert.Equal(1, Count(replayed));
-        Assert.Equal(Keys - 1, Assert.Single(replayed.Files).Provenance.LeftOut);
+        Assert.Equal(Keys - 1, Assert.Single(replayed.Files).Provenance.OmittedKeys);
     }
 
     [Theory]
@@ -112,7 +112,7 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
     public void Shards_run_side_by_side_where_the_memory_allows(long? memory, int lanes)
     {
         var host = new CountingHost(new Meeting(lanes));
-        var limits = new ReplayLimits { Memory = memory, Processors = 4, GivenScratch = 1 << 30 };
+        var limits = new ReplayLimits { Memory = memory, Processors = 4, ConfiguredScratch = 1 << 30 };
 
         var verified = (Replay with { Hosts = [host], Limits = limits }).Verify(default);
 
@@ -216,30 +216,30 @@ public sealed class ReplaySizeTests(ReplaySizeTests.History history)
 
         public override string Name => _host.Name;
 
-        public override FolderHost For(int lane) => new CountingHost(meeting);
+        public override FolderHost ForLane(int lane) => new CountingHost(meeting);
 
         public override int Run(CancellationToken token) => meeting.Attend(() => _host.Run(token));
 
         protected override DirectoryInfo CreateFolder()
         {
-            _host.Enter(default);
+            _host.CreateDirectory(default);
             return new DirectoryInfo(_host.Folder);
         }
     }
 
     sealed class RefusingStore(IStore store) : IStore
     {
-        public string Place => store.Place;
+        public string Location => store.Location;
 
         static TransferException Refusal => new(Failure.StoreRefused, "access denied");
 
-        public IEnumerable<StoredFile> List(string start, CancellationToken token) => store.List(start, token);
+        public IEnumerable<StoredFile> List(string prefix, CancellationToken token) => store.List(prefix, token);
 
         public long SizeOf(string name, CancellationToken token) => store.SizeOf(name, token);
 
         public Stream Read(StoredFile file, CancellationToken token) => store.Read(file, token);
 
-        public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+        public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
             throw Refusal;
 
         public void Delete(string name, CancellationToken token) => throw Refusal;

@@ -12,6 +12,6 @@ static class Samples
         var text = "ABC".Aggregate(line, (all, id) => all.Replace($"{id}", new(char.ToLowerInvariant(id), 40)));
         var node = ClusterNodesTable.Parse(text).Myself!;
         var info = RedisInfo.Parse("redis_version:8.8.0\nrepl_backlog_active:1\n");
-        return new(new($"node-{index}", default, null, null), node, info) { Leads = true };
+        return new(new($"node-{index}", default, null, null), node, info) { IsActiveMaster = true };
     }
 }

@@ -11,7 +11,7 @@ namespace Slotwise.Data.Tests.History;
 /// The clock and the store of an archiver without servers. While somebody rests, segments are stored, and a base every
 /// hour.
 /// </summary>
-sealed class SimulatedArchive : IPorts, IStore
+sealed class SimulatedArchive : IPlatform, IStore
 {
     public const long Start = 20_000L * HistoryRetention.Day;
 
@@ -25,7 +25,7 @@ sealed class SimulatedArchive : IPorts, IStore
     {
         _sampler = new(_ => throw new NotSupportedException(), this, default);
         Context = new(this, "shop", TestStore.Owner, Key: null, Orders, this, new(), _sampler, new());
-        Keeper = IndexKeeper.Open(Context, default);
+        Keeper = IndexWriter.Open(Context, default);
         _spool = new SegmentSpool(Context, Keeper.Index.Run, Keeper.Index.Last);
         Sweep = new HistorySweep(Context, Keeper, _chains, _end.Token);
 
@@ -34,7 +34,7 @@ sealed class SimulatedArchive : IPorts, IStore
 
     public ArchiveContext Context { get; }
 
-    public IndexKeeper Keeper { get; }
+    public IndexWriter Keeper { get; }
 
     public HistorySweep Sweep { get; }
 
@@ -53,7 +53,7 @@ sealed class SimulatedArchive : IPorts, IStore
 
     public Action? OnRest { get; set; }
 
-    public string Place => "memory";
+    public string Location => "memory";
 
     public bool ListsByName => true;
 
@@ -75,7 +75,7 @@ sealed class SimulatedArchive : IPorts, IStore
         Now = end;
     }
 
-    public void Rest(TimeSpan time, CancellationToken token)
+    public void Wait(TimeSpan time, CancellationToken token)
     {
         Pass(time, Context.Limits.SegmentSeconds);
         OnRest?.Invoke();
@@ -85,13 +85,13 @@ sealed class SimulatedArchive : IPorts, IStore
         }
     }
 
-    public IEnumerable<StoredFile> List(string start, CancellationToken token)
+    public IEnumerable<StoredFile> List(string prefix, CancellationToken token)
     {
-        var stored = Files.Where(file => file.Key.StartsWith(start, StringComparison.Ordinal))
+        var stored = Files.Where(file => file.Key.StartsWith(prefix, StringComparison.Ordinal))
             .OrderBy(file => file.Key, StringComparer.Ordinal)
             .Select(file => new StoredFile(file.Key, file.Value.Length))
             .ToList();
-        foreach (var page in ListImagined(start).Concat(stored).Chunk(1000).DefaultIfEmpty([]))
+        foreach (var page in ListImagined(prefix).Concat(stored).Chunk(1000).DefaultIfEmpty([]))
         {
             Listed += page.Length;
             foreach (var file in Count(page))
@@ -113,7 +113,7 @@ sealed class SimulatedArchive : IPorts, IStore
 
     public long SizeOf(string name, CancellationToken token) => throw new NotSupportedException();
 
-    public void Write(string name, long largestSize, Action<Stream> write, CancellationToken token) =>
+    public void Write(string name, long maxSize, Action<Stream> write, CancellationToken token) =>
         throw new NotSupportedException();
 
     public Task DelayAsync(TimeSpan time, CancellationToken token) => throw new NotSupportedException();

@@ -3,9 +3,9 @@ using Slotwise.Redis;
 namespace Slotwise.Data.Tests.History;
 
 /// <summary>The real network, with a clock that can be wrong, and a way to act between two questions.</summary>
-sealed class SteeredPorts : IPorts
+sealed class SteeredPorts : IPlatform
 {
-    static readonly SystemPorts Real = SystemPorts.Instance;
+    static readonly SystemPlatform Real = SystemPlatform.Instance;
 
     public TimeSpan Shift { get; set; }
 
@@ -14,7 +14,7 @@ sealed class SteeredPorts : IPorts
 
     public DateTimeOffset Now => Real.Now + Shift;
 
-    public void Rest(TimeSpan time, CancellationToken token) => Real.Rest(time, token);
+    public void Wait(TimeSpan time, CancellationToken token) => Real.Wait(time, token);
 
     public Task DelayAsync(TimeSpan time, CancellationToken token) => Real.DelayAsync(time, token);
 

@@ -26,7 +26,7 @@ public sealed class StoredHistoryTests : IDisposable
 
     HistoryCatalogue Catalogue => new(_files.Store, default);
 
-    HistoryOutline Outline => Catalogue.List("orders", error => throw error).Single().Outline;
+    HistorySummary Outline => Catalogue.List("orders", error => throw error).Single().Outline;
 
     public void Dispose() => _files.Dispose();
 

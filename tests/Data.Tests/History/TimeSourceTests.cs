@@ -27,16 +27,16 @@ public sealed class TimeSourceTests
         await CountAsync(rig, archiver);
         await archiver.StopAsync();
 
-        Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).Chosen.PassedOver.Newer);
+        Assert.Contains("is older than the history", (await RestoreAsync(byId, "1")).Chosen.Skipped.Newer);
         Assert.Contains("is older than the history", WarnOfImport());
-        Assert.Null((await RestoreAsync(newest, "2")).Chosen.PassedOver.Newer);
+        Assert.Null((await RestoreAsync(newest, "2")).Chosen.Skipped.Newer);
         var early = (await RestoreAsync(rig.Source with { Time = first }, "1")).Chosen.Moment!;
         await AssertRefusedAsync(rig.Source with { Time = first.AddDays(1) }, "in the future");
         await AssertRefusedAsync(rig.Source with { Time = first.AddDays(-1) }, "use the nearest time");
 
         // Half a restore keeps the second that was the newest, and is not mixed with another.
         await target.RunAsync("SET", "half", 1);
-        await target.Masters.First().ExecuteAsync(new RestoreMark(early.Id, 0, 0, 0, 0, 0).Write);
+        await target.Masters.First().ExecuteAsync(new RestoreProgressMarker(early.Id, 0, 0, 0, 0, 0).Write);
         await AssertRefusedAsync(rig.Source with { Time = rig.Outline.ArchivedUntil }, "is another source");
         await RestoreAsync(newest, "1");
 

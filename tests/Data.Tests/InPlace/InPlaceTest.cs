@@ -37,7 +37,7 @@ public abstract class InPlaceTest : IDisposable
         restore.Source = restore.Source with { Store = new WatchedStore(Store.Store, _ => FailIfBroken()) };
         await restore.CheckAsync();
         await Store.BackUpAsync(cluster);
-        await restore.SetUserAsync("app", HalfMark.Denial);
+        await restore.SetUserAsync("app", PartialRestoreMarker.DenyRules);
         isBroken = true;
         await TestStore.FailsAsync(Failure.StoreRefused, "broken", restore.ApproveAsync());
         isBroken = false;

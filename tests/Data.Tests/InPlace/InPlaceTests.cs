@@ -299,7 +299,7 @@ public sealed class InPlaceTests : InPlaceTest
     }
 
     static Task<bool[]> MarksAsync(IEnumerable<RedisConnection> servers) =>
-        Task.WhenAll(servers.Select(server => server.ExecuteAsync(HalfMark.Read)));
+        Task.WhenAll(servers.Select(server => server.ExecuteAsync(PartialRestoreMarker.Read)));
 
     static async Task<RestorePreview> PreviewAsync(PlayedOperator restore)
     {

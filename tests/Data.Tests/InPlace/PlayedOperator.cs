@@ -86,7 +86,7 @@ sealed class PlayedOperator(LocalCluster cluster, TestStore store) : IAsyncDispo
 
     async Task GrantAsync(RestoreStage stage)
     {
-        var rules = InPlaceRights.Reading + InPlaceRights.During(new(_run, stage, _source), IsExact);
+        var rules = InPlacePermissions.Reading + InPlacePermissions.ForStage(new(_run, stage, _source), IsExact);
         var grant = ServerCommands.AclSetUser(RestoreGrant.User, $"reset on >secret {rules}".Split(' '));
         var last = cluster.Nodes[^1].Connection;
         await last.ExecuteAsync(new RedisCommand("CONFIG", "RESETSTAT"));

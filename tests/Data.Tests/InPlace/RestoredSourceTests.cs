@@ -53,7 +53,7 @@ public sealed class RestoredSourceTests : InPlaceTest
             // Readers stay while the follower waits for its user.
             var asking = await standby.AwaitAsync(Failure.SourceLostKeys);
             Assert.Null(asking.CatchesUpSince);
-            standby.Orders = new() { Approval = asking.Question };
+            standby.Orders = new() { Approval = asking.ApprovalToken };
         }
 
         await standby.AwaitAsync(report => report.At - report.CatchesUpSince > TimeSpan.FromSeconds(2));
@@ -66,12 +66,12 @@ public sealed class RestoredSourceTests : InPlaceTest
         await standby.Start().CatchUpAsync();
 
         // As for a link to a replica that the Job cannot reach.
-        await cluster.Masters.First().ExecuteAsync([HalfMark.Write, new("DEL", "good")]);
+        await cluster.Masters.First().ExecuteAsync([PartialRestoreMarker.Write, new("DEL", "good")]);
         await standby.AwaitAsync(report => report is { LacksRestore: true, MayBeMixed: false, Reason: not null });
         Assert.Equal("1", await standby.GetAsync("good"));
-        var backup = new Backup(standby.Cluster.ListAsync, Store.Store, "dr", TestStore.Owner) { IsOfStandby = true };
+        var backup = new Backup(standby.Cluster.ListAsync, Store.Store, "dr", TestStore.Owner) { IsStandby = true };
         await TestStore.FailsAsync(Failure.ClusterIncomplete, "only a part", backup.RunAsync(default));
-        await cluster.Masters.First().ExecuteAsync(HalfMark.Remove);
+        await cluster.Masters.First().ExecuteAsync(PartialRestoreMarker.Remove);
         await standby.ClearRestoreAsync();
         await standby.AwaitAsync(report => !report.LacksRestore);
         Assert.Null(await standby.GetAsync("good"));

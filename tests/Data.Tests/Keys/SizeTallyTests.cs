@@ -21,7 +21,7 @@ public sealed class SizeTallyTests
         }
 
         var found = _tally.FindPrefixes().Select(one =>
-            $"{Encoding.UTF8.GetString(one.Prefix)} {one.Sum.Keys} {one.Sum.Bytes} {one.Sum.Lasting}");
+            $"{Encoding.UTF8.GetString(one.Prefix)} {one.Sum.Keys} {one.Sum.Bytes} {one.Sum.WithoutTtl}");
         Assert.Equal(prefix is null ? null : $"{prefix} 1000 10000 750", found.SingleOrDefault());
     }
 

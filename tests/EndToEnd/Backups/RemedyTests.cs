@@ -189,7 +189,7 @@ public sealed class RemedyTests(KubernetesFixture kubernetes) : RecoveryTest(kub
         // As if the shard had come back from a file of the middle of a restore. An annotation has the operator look.
         async Task<string> FallBackAsync(string word)
         {
-            await SendAsync(cluster, "FUNCTION", "LOAD", HalfMark.Write.ArgumentText(3));
+            await SendAsync(cluster, "FUNCTION", "LOAD", PartialRestoreMarker.Write.ArgumentText(3));
             var note = $"slotwise.dev/accept-half-restore={word}";
             await Kubernetes.KubectlAsync("annotate", "rdc/orders", "-n", cluster.Namespace, "--overwrite", note);
             await cluster.WaitForConditionAsync("Restoring", "HalfRestored");

@@ -63,7 +63,7 @@ public sealed class RestoreInPlaceTests(KubernetesFixture kubernetes) : BackupTe
         await RunAsync(cluster, "DEL", "key:2");
 
         // As if the shard had come back from a file of the middle of a restore. An annotation has the operator look.
-        await RunAsync(cluster, "FUNCTION", "LOAD", Redis.HalfMark.Write.ArgumentText(3));
+        await RunAsync(cluster, "FUNCTION", "LOAD", Redis.PartialRestoreMarker.Write.ArgumentText(3));
         await Kubernetes.KubectlAsync(
             "annotate", "rdc/orders", "-n", cluster.Namespace, "slotwise.dev/accept-half-restore=yes");
         await cluster.WaitForConditionAsync("ReadOnly", "Restoring");

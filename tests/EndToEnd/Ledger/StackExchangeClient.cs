@@ -36,11 +36,11 @@ sealed class StackExchangeClient : ILedgerClient
         }
         catch (Theirs.RedisConnectionException failure)
         {
-            throw new Redis.RedisConnectionException(Somewhere, failure.Message, failure) { MayHaveBeenCarriedOut = !Patience.WasNotCarriedOut(new FaultContext(failure)) };
+            throw new Redis.RedisConnectionException(Somewhere, failure.Message, failure) { MayHaveExecuted = !Patience.WasNotCarriedOut(new FaultContext(failure)) };
         }
         catch (TimeoutException late)
         {
-            throw new Redis.RedisTimeoutException(Somewhere, late.Message, late) { MayHaveBeenCarriedOut = !Patience.WasNotCarriedOut(new FaultContext(late)) };
+            throw new Redis.RedisTimeoutException(Somewhere, late.Message, late) { MayHaveExecuted = !Patience.WasNotCarriedOut(new FaultContext(late)) };
         }
     }
 

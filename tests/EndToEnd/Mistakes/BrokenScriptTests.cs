@@ -27,7 +27,7 @@ public sealed class BrokenScriptTests(KubernetesFixture kubernetes) : EndToEndTe
         // The upgrade itself.
         running.Kill();
         running = await space.StartOperatorAsync(
-            otherProgram: Build("exit 1 ", ConfigMaps.StartScript, ConfigMaps.ProbeScript, ConfigMaps.StopScript));
+            otherProgram: Build("exit 1 ", ConfigMaps.StartScript, ConfigMaps.ProbeScript, ConfigMaps.PreStopScript));
         await EventuallyAsync("the kubelets have updated the files of both pods", async () =>
             await ReadAsync(space, "orders-0-0", "scripts-1.probe.sh") is not null
             && await ReadAsync(space, "orders-0-1", "scripts-1.probe.sh") is not null ? null : "not yet");
@@ -51,7 +51,7 @@ public sealed class BrokenScriptTests(KubernetesFixture kubernetes) : EndToEndTe
 
         // The next operator starts servers, but has a hook that fails.
         running.Kill();
-        running = await space.StartOperatorAsync(otherProgram: Build("exit 1 ", ConfigMaps.StopScript));
+        running = await space.StartOperatorAsync(otherProgram: Build("exit 1 ", ConfigMaps.PreStopScript));
         await EventuallyAsync("the replica's probe names the hook", async () =>
             (await space.KubectlAsync("get", "events")).Contains("preStop hook fails", StringComparison.Ordinal)
                 ? null

@@ -72,7 +72,7 @@ public sealed class InformerTests
         await using var run = Start(api, time);
 
         await Task.Delay(TimeSpan.FromMilliseconds(1790), time);
-        Assert.Equal("reset", run.Informer.Trouble);
+        Assert.Equal("reset", run.Informer.LastError);
         await Task.Delay(TimeSpan.FromSeconds(1), time);
 
         Assert.Equal(["10", "11"], api.Watches.Select(watch => watch.ResourceVersion));
@@ -166,7 +166,7 @@ public sealed class InformerTests
         await Task.Delay(TimeSpan.FromMinutes(1), time);
 
         Assert.Equal(["+a", "-a"], run.Changes);
-        Assert.Null(run.Informer.Trouble);
+        Assert.Null(run.Informer.LastError);
     });
 
     [Fact]
@@ -239,7 +239,7 @@ public sealed class InformerTests
         Assert.InRange(waits[4], 12.8, 25.6);
         Assert.All(waits[6..], wait => Assert.InRange(wait, 30, 60));
         Assert.True(waits.Distinct().Count() > 8, "no jitter");
-        Assert.Null(run.Informer.Trouble);
+        Assert.Null(run.Informer.LastError);
     });
 
     [Fact]

@@ -377,7 +377,7 @@ public sealed class KubeconfigTests : IDisposable
         return KubernetesConfiguration.Load(File_("config"), null, Places());
     }
 
-    ConfigurationPlaces Places(params (string Name, string Value)[] variables) =>
+    ConfigurationSources Places(params (string Name, string Value)[] variables) =>
         new(name => variables.FirstOrDefault(variable => variable.Name == name).Value, File_("home"), File_("sa"), _terminal, _time);
 
     string File_(string name) => Path.Combine(_directory, name);

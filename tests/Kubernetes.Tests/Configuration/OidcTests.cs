@@ -176,5 +176,5 @@ public sealed class OidcTests : IAsyncLifetime
     }
 
     ICredentialSource Read() =>
-        KubernetesConfiguration.Load(Kubeconfig, null, new ConfigurationPlaces(_ => null, "", "", new LoginTerminal(HasInput: false, HasOutput: false, _messages), _time)).Credentials;
+        KubernetesConfiguration.Load(Kubeconfig, null, new ConfigurationSources(_ => null, "", "", new LoginTerminal(HasInput: false, HasOutput: false, _messages), _time)).Credentials;
 }

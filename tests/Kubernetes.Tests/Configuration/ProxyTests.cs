@@ -87,7 +87,7 @@ public sealed class ProxyTests
                 contexts: [{name: a, context: {cluster: c}}]
                 clusters: [{name: c, cluster: {server: "http://api.test", proxy-url: PROXY}}]
                 """.Replace("PROXY", byKubeconfig ? address : "", StringComparison.Ordinal));
-            var places = new ConfigurationPlaces(name => !byKubeconfig && name == "HTTP_PROXY" ? address : null, "", "", new LoginTerminal(false, false, TextWriter.Null), new FakeTimeProvider());
+            var places = new ConfigurationSources(name => !byKubeconfig && name == "HTTP_PROXY" ? address : null, "", "", new LoginTerminal(false, false, TextWriter.Null), new FakeTimeProvider());
             using var client = new KubernetesApi(KubernetesConfiguration.Load(file, null, places), TimeProvider.System);
 
             Assert.Equal("api.test", (await client.GetVersionAsync(CancellationToken.None)).GitVersion);

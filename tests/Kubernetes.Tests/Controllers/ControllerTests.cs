@@ -324,7 +324,7 @@ public sealed class ControllerTests
             var primary = new Informer<V1ConfigMap>(Primary, new InformerOptions<V1ConfigMap>(), _time, new Random(1), this);
             var options = new InformerOptions<V1ConfigMap> { OwnerOf = map => new NamespacedName("shop", map.Data!["owner"]) };
             var owned = new Informer<V1ConfigMap>(Owned, options, _time, new Random(1), this);
-            Controller = new Controller<V1ConfigMap>(this, new ControllerOptions { Workers = Workers, ReconcileTimeout = TimeSpan.FromSeconds(20), Gather = Gather }, _time, this);
+            Controller = new Controller<V1ConfigMap>(this, new ControllerOptions { Workers = Workers, ReconcileTimeout = TimeSpan.FromSeconds(20), Debounce = Gather }, _time, this);
             Controller.Watch(primary, map => map.Data!["hurt"] == "yes", (old, current) => old.Data!["owner"] == current.Data!["owner"]);
             Controller.WatchOwned(owned);
             await new ControllerHost(Controller.Informers, Controller.RunAsync, elector: null).RunAsync(_stop.Token);

@@ -160,7 +160,7 @@ public sealed class RestoreCommandTests
         var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
         using var api = new KubernetesApi(configuration, TimeProvider.System);
         await using var said = new StringWriter();
-        var command = new OrderedRestore(api, said, time ?? TimeProvider.System) { Answers = terminal };
+        var command = new RedisRestoreRun(api, said, time ?? TimeProvider.System) { Input = terminal };
         var wanted = new RedisRestore
         {
             Metadata = new() { Name = "r", NamespaceProperty = "shop" },

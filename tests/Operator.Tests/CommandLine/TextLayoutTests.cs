@@ -30,5 +30,5 @@ public sealed class TextLayoutTests
     [InlineData(1, "1 key", "1 slot is")]
     [InlineData(4096, "4,096 keys", "4096 slots are")]
     public void Counts_have_their_plural(int count, string keys, string slots) =>
-        Assert.Equal((keys, slots), (Plural.Grouped(count, "key"), Plural.Of(count, "slot is", "slots are")));
+        Assert.Equal((keys, slots), (Plural.WithSeparators(count, "key"), Plural.Of(count, "slot is", "slots are")));
 }

@@ -61,7 +61,7 @@ sealed class Caller(Socket socket) : IDisposable
         try
         {
             using var caller = await ConnectAsync(port);
-            await caller.SendAsync(GatewaySettings.Question);
+            await caller.SendAsync(GatewaySettings.ProbeRequest);
             return await caller.ReadToEndAsync();
         }
         catch (Exception error) when (error is SocketException or IOException)

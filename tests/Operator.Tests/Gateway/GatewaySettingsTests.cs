@@ -51,7 +51,7 @@ public sealed class GatewaySettingsTests
         var stamp = GatewaySettings.StampOf(settings.ToJson());
         foreach (var route in settings.Routes)
         {
-            Assert.Equal(settings.AnswerOf(route, stamp), await Caller.AskRouteAsync(route.ListenPort));
+            Assert.Equal(settings.ProbeReplyOf(route, stamp), await Caller.AskRouteAsync(route.ListenPort));
         }
     }
 
@@ -102,13 +102,13 @@ public sealed class GatewaySettingsTests
         squatter.Stop();
         await WaitsForAsync("no server of the cluster has answered yet");
         await cluster[0].StartAsync();
-        await Eventually.HoldsAsync(() => gateway.Health.NotReady is null, "the gateway is ready");
+        await Eventually.HoldsAsync(() => gateway.Health.NotReadyReason is null, "the gateway is ready");
 
         await cluster[0].KillAsync();
         Assert.Null(await Caller.AskAsync(gateway.AnyPort, "PING"));
-        Assert.Null(gateway.Health.NotReady);
+        Assert.Null(gateway.Health.NotReadyReason);
         Assert.True(await gateway.AnswersAsync());
 
-        Task WaitsForAsync(string what) => Eventually.HoldsAsync(() => gateway.Health.NotReady?.EndsWith(what, StringComparison.Ordinal) == true, what);
+        Task WaitsForAsync(string what) => Eventually.HoldsAsync(() => gateway.Health.NotReadyReason?.EndsWith(what, StringComparison.Ordinal) == true, what);
     }
 }

@@ -13,12 +13,12 @@ public sealed class ReceptionTests
         using var asking = await Caller.ConnectAsync(gateway.AnyPort);
         using var client = await Caller.ConnectAsync(gateway.AnyPort);
 
-        await asking.SendAsync(GatewaySettings.Question[..3]);
+        await asking.SendAsync(GatewaySettings.ProbeRequest[..3]);
         await client.SendAsync("SLO");
         await Task.Delay(50);
-        await asking.SendAsync(GatewaySettings.Question[3..]);
+        await asking.SendAsync(GatewaySettings.ProbeRequest[3..]);
 
-        Assert.Equal(cluster.Settings.AnswerOf(cluster.Settings.Routes[0], GatewaySettings.StampOf(cluster.Settings.ToJson())), await asking.ReadToEndAsync());
+        Assert.Equal(cluster.Settings.ProbeReplyOf(cluster.Settings.Routes[0], GatewaySettings.StampOf(cluster.Settings.ToJson())), await asking.ReadToEndAsync());
         Assert.StartsWith(":", await client.AskAsync("WLOG LEN"), StringComparison.Ordinal);
     }
 
@@ -78,7 +78,7 @@ public sealed class ReceptionTests
     public async Task Silence_has_an_end()
     {
         await using var cluster = await LoopbackCluster.StartAsync(1);
-        await using var gateway = await RunningGateway.StartAsync(cluster, options: RunningGateway.Quick with { SilenceTimeout = TimeSpan.FromMilliseconds(500) });
+        await using var gateway = await RunningGateway.StartAsync(cluster, options: RunningGateway.Quick with { FirstCommandTimeout = TimeSpan.FromMilliseconds(500) });
 
         using var silent = await Caller.ConnectAsync(gateway.AnyPort);
 
@@ -131,7 +131,7 @@ public sealed class ReceptionTests
         Assert.Equal("+PONG", await working.AskAsync("PING"));
         using var oldest = await Caller.ConnectAsync(gateway.AnyPort);
 
-        var silent = await Task.WhenAll(Enumerable.Range(0, 2 * ClientList.Spare).Select(_ => Caller.ConnectAsync(gateway.AnyPort)));
+        var silent = await Task.WhenAll(Enumerable.Range(0, 2 * ClientList.Headroom).Select(_ => Caller.ConnectAsync(gateway.AnyPort)));
 
         Assert.Null(await oldest.ReadAsync());
         Assert.Equal("+PONG", await Caller.AskAsync(gateway.AnyPort, "PING"));

@@ -18,7 +18,7 @@ sealed class RunningGateway : ILogger, IAsyncDisposable
     /// <summary>Has no settings yet.</summary>
     public RunningGateway(GatewayOptions options)
     {
-        _server = new GatewayServer(options with { SettingsFile = _secret.SettingsFile }, Health.WaitingFor, new GatewayLog(this));
+        _server = new GatewayServer(options with { SettingsFile = _secret.SettingsFile }, Health.SetNotReady, new GatewayLog(this));
         _running = Task.Run(() => _server.RunAsync(_ending.Token));
     }
 
@@ -40,7 +40,7 @@ sealed class RunningGateway : ILogger, IAsyncDisposable
         options ??= Quick;
         var gateway = new RunningGateway(options.Seeds.Count > 0 ? options : options with { Seeds = [cluster[0].Ip] });
         await gateway.ApplyAsync(settings ?? cluster.Settings);
-        await Eventually.HoldsAsync(() => gateway.Health.NotReady is null, "the gateway is ready");
+        await Eventually.HoldsAsync(() => gateway.Health.NotReadyReason is null, "the gateway is ready");
         gateway._log.Clear();
         return gateway;
     }
@@ -58,7 +58,7 @@ sealed class RunningGateway : ILogger, IAsyncDisposable
     }
 
     public async Task<bool> AnswersAsync() =>
-        await Caller.AskRouteAsync(Settings.Routes[^1].ListenPort) == Settings.AnswerOf(Settings.Routes[^1], GatewaySettings.StampOf(Settings.ToJson()));
+        await Caller.AskRouteAsync(Settings.Routes[^1].ListenPort) == Settings.ProbeReplyOf(Settings.Routes[^1], GatewaySettings.StampOf(Settings.ToJson()));
 
     /// <summary>As on SIGTERM.</summary>
     public async Task EndAsync()

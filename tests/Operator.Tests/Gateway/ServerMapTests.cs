@@ -29,9 +29,9 @@ public sealed class ServerMapTests
     {
         var map = tables.Split(" | ").Aggregate(ServerMap.Empty, (known, table) => known.With(Parse(table), Settings));
 
-        var places = map.Places.OrderBy(place => place.Pod).Select(place => $"{place.Pod}={place.Ip[^1]}{(map.Members.Contains(place) ? "*" : "")}");
+        var places = map.Locations.OrderBy(place => place.Pod).Select(place => $"{place.Pod}={place.Ip[^1]}{(map.Members.Contains(place) ? "*" : "")}");
         Assert.Equal(expected, string.Join(' ', places));
-        Assert.All(map.Places, place => Assert.Equal(place.Pod, map.PodAt(place.Ip)));
+        Assert.All(map.Locations, place => Assert.Equal(place.Pod, map.PodAt(place.Ip)));
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class SecondKindTests : ILoggerProvider, ILogger, IEntityControlle
         server.Answer = List;
         var configuration = KubernetesConfiguration.Load(server.Kubeconfig, null, TimeProvider.System);
         var options = new OperatorOptions { Kubernetes = configuration, LeaderElectionNamespace = "default" };
-        IReadOnlyList<Func<KindServices, HostedKind>> kinds = [RedisClusterHosting.Host, HostCertificates];
+        IReadOnlyList<Func<KindServices, HostedKind>> kinds = [RedisClusterHosting.Create, HostCertificates];
         using var host = OperatorHost.CreateBuilder(options)
             .ConfigureLogging(logging => logging.ClearProviders().AddProvider(this))
             .ConfigureServices(services => services.AddSingleton(kinds))
@@ -43,7 +43,7 @@ public sealed class SecondKindTests : ILoggerProvider, ILogger, IEntityControlle
 
         await SeeAsync("/redisclusters/orders/status");
         await SeeAsync("No Certificate is reconciled", words, "helm upgrade");
-        Assert.Null(health.NotReady ?? health.Fault);
+        Assert.Null(health.NotReadyReason ?? health.Fault);
         server.Refuse = _ => null;
         await SeeAsync("a pass over shop/later");
         await host.StopAsync();

@@ -68,7 +68,7 @@ public sealed class MeasuresTests
     public async Task Time_that_the_servers_took_is_not_made_up_for_at_a_run()
     {
         var time = new FakeTimeProvider();
-        var pace = new Pace(TimeSpan.FromMilliseconds(100), 0.5, time);
+        var pace = new RatePacer(TimeSpan.FromMilliseconds(100), 0.5, time);
         var first = pace.WaitAsync(TestContext.Current.CancellationToken);
         time.Advance(TimeSpan.FromMilliseconds(49));
         Assert.False(first.IsCompleted);

@@ -52,7 +52,7 @@ sealed class MemoryClient(FakeTimeProvider time) : ILedgerClient
         {
             Fate.Refused => throw new RedisServerException("OOM command not allowed when used memory > 'maxmemory'."),
             Fate.NotSent => throw new RedisConnectionException(Server, "cannot connect"),
-            Fate.Unanswered or Fate.CarriedOutUnanswered => throw new RedisTimeoutException(Server, "no answer") { MayHaveBeenCarriedOut = true },
+            Fate.Unanswered or Fate.CarriedOutUnanswered => throw new RedisTimeoutException(Server, "no answer") { MayHaveExecuted = true },
             _ => Task.FromResult(new LedgerReply(RespValue.Ok, Server)),
         };
     }

@@ -57,8 +57,8 @@ public sealed class RealServerTests
     {
         await using var cluster = await FormedCluster.StartAsync(1, replicas: 1);
         var user = await cluster.AddUserAsync(rules);
-        var pod = new PodPicture("sample-0-0", 0, IsReady: true, null, null) { Endpoint = cluster[0].Endpoint };
-        var picture = Task.FromResult(new ClusterPicture(Pictures.Resource(null), [pod]));
+        var pod = new PodSnapshot("sample-0-0", 0, IsReady: true, null, null) { Endpoint = cluster[0].Endpoint };
+        var picture = Task.FromResult(new ClusterSnapshot(Pictures.Resource(null), [pod]));
         var run = new LoadRun(_ => picture, user, EndpointMap.Parse([]), Options, null, TimeProvider.System);
         using var stop = new CancellationTokenSource();
         LedgerReport? shown = null;

@@ -35,7 +35,7 @@ public sealed class SaturatedFenceTests
             }
         });
 
-        var times = new AnswerTimes();
+        var times = new ResponseTimes();
         for (var probe = 0; probe < 15; probe++)
         {
             await Task.Delay(200);
@@ -52,7 +52,7 @@ public sealed class SaturatedFenceTests
         await stop.CancelAsync();
         await load;
 
-        Assert.InRange(writtenFor, Fence.ClosesWithin, times.FenceClosesWithin);
+        Assert.InRange(writtenFor, Fence.StopsWritesWithin, times.FenceClosesWithin);
 
         Task<RedisServer> StartAsync(params string[] more) => RedisServer.StartAsync(
             [.. ServerPrograms.Find(product, version).Server, RedisServer.ConfigFile],

@@ -31,7 +31,7 @@ public sealed class LiveViewTests
     [Fact]
     public void Markup_in_a_message_is_text()
     {
-        var picture = Pictures.ImageMissing with { Pods = [Pictures.ImageMissing.Pods[0] with { Trouble = "[red]not a colour[/]" }] };
+        var picture = Pictures.ImageMissing with { Pods = [Pictures.ImageMissing.Pods[0] with { StartProblem = "[red]not a colour[/]" }] };
 
         Assert.Contains("sample-0-0: [red]not a colour[/]", Render(picture));
     }
@@ -47,7 +47,7 @@ public sealed class LiveViewTests
 
     static string Head(string text, string upTo) => text[..(text.IndexOf("\n" + upTo, StringComparison.Ordinal) + upTo.Length)];
 
-    static string Render(ClusterPicture picture)
+    static string Render(ClusterSnapshot picture)
     {
         using var writer = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings

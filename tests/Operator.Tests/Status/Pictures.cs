@@ -10,22 +10,22 @@ static class Pictures
 {
     static readonly SlotSet[] Thirds = [SlotSet.Parse("0-5460"), SlotSet.Parse("5461-10922"), SlotSet.Parse("10923-16383")];
 
-    public static ClusterPicture JustApplied { get; } = new(Resource(status: null), []);
+    public static ClusterSnapshot JustApplied { get; } = new(Resource(status: null), []);
 
-    public static ClusterPicture ImageMissing { get; } = new(
+    public static ClusterSnapshot ImageMissing { get; } = new(
         Resource(Status(ready: false, "waiting for 6 pods: sample-0-0 waits for its image")),
-        [new PodPicture("sample-0-0", 0, false, "ErrImagePull: redis:99 is not here; there are redis:7.0", null)]);
+        [new PodSnapshot("sample-0-0", 0, false, "ErrImagePull: redis:99 is not here; there are redis:7.0", null)]);
 
-    public static ClusterPicture Forming { get; } = new(
+    public static ClusterSnapshot Forming { get; } = new(
         Resource(Status(ready: false, "waiting for 5 nodes to meet")),
         [
             Pod(0, 0, Master(0, SlotSet.Empty)),
             Pod(0, 1, Master(3, SlotSet.Empty) with { KnownNodes = 2 }),
             Pod(1, 0, Master(1, SlotSet.Empty)),
-            new PodPicture("sample-1-1", 1, false, null, null),
+            new PodSnapshot("sample-1-1", 1, false, null, null),
         ]);
 
-    public static ClusterPicture Ready { get; } = new(
+    public static ClusterSnapshot Ready { get; } = new(
         Resource(Status(ready: true, "6 of 6 servers are ready and all 16384 slots are served")),
         [
             Pod(0, 0, Master(0, Thirds[0])), Pod(0, 1, Replica(3, 0, "up")),
@@ -33,13 +33,13 @@ static class Pictures
             Pod(2, 0, Master(2, Thirds[2])), Pod(2, 1, Replica(5, 2, "down")),
         ]);
 
-    public static ClusterPicture FromAfar { get; } = Ready with
+    public static ClusterSnapshot FromAfar { get; } = Ready with
     {
         Pods = [.. Ready.Pods.Select(pod => pod with { Server = null })],
     };
 
     /// <summary>Slots move, and so many of them are left.</summary>
-    public static ClusterPicture Moving(int left)
+    public static ClusterSnapshot Moving(int left)
     {
         var started = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
         var status = Status(ready: false, "scaling out to 3 shards") with { Operation = new RedisClusterOperation { Kind = "ScalingOut", SlotsRemaining = left, StartTime = started } };
@@ -68,7 +68,7 @@ static class Pictures
         ],
     };
 
-    static PodPicture Pod(int shard, int ordinal, ServerSnapshot node) => new($"sample-{shard}-{ordinal}", shard, true, null, node);
+    static PodSnapshot Pod(int shard, int ordinal, ServerSnapshot node) => new($"sample-{shard}-{ordinal}", shard, true, null, node);
 
     static ServerSnapshot Master(int index, SlotSet slots) => new(
         new ClusterNode { Id = Id(index), Flags = ClusterNodeFlags.Master, Slots = slots },

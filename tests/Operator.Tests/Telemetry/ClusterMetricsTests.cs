@@ -16,7 +16,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
 {
     const string Orders = "namespace=\"shop\",rediscluster=\"orders\"";
 
-    static readonly ClusterFigures Figures = new()
+    static readonly ClusterMetricValues Figures = new()
     {
         Uid = "1",
         Conditions = [("Ready", true), ("Stalled", false)],
@@ -29,7 +29,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         MovingSlots = 5461,
         MemorySkew = 41,
         LoadSkew = 22,
-        NotWholeSince = null,
+        DegradedSince = null,
         Shards = [new(0) { Lag = 7, UsedMemory = 8, MemoryLimit = 9, Fragmentation = 26 }, new(1)],
         Moved = new MoveCounts(10, 11, 12),
         MasterChanges = [13, 14, 15, 16],
@@ -37,7 +37,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         Interventions = [27, 28, 29, 30, 31],
     };
 
-    static readonly ClusterFigures Following = Figures with
+    static readonly ClusterMetricValues Following = Figures with
     {
         FollowLag = TimeSpan.FromSeconds(17),
         ArchiveLag = new(TimeSpan.FromSeconds(23), default),
@@ -62,7 +62,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
     [Fact]
     public async Task Every_figure_has_its_series()
     {
-        _telemetry.Clusters.Keep(new NamespacedName("shop", "orders"), Following);
+        _telemetry.Clusters.Set(new NamespacedName("shop", "orders"), Following);
 
         string[] expected =
         [
@@ -93,7 +93,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         foreach (var (round, count) in ((int[])[1, 1000, 5, 5, .. Enumerable.Repeat(20, 70), 1000]).Index())
         {
             var names = Enumerable.Range(0, count).Select(number => new NamespacedName($"round-{round}", $"c{number}")).ToList();
-            names.ForEach(name => _telemetry.Clusters.Keep(name, Figures));
+            names.ForEach(name => _telemetry.Clusters.Set(name, Figures));
 
             var lines = await ClusterLinesAsync();
 
@@ -113,7 +113,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
         foreach (var (name, slots) in new[] { ("orders", "0-99"), ("carts", scattered) })
         {
             var figures = Following with { KeysLostAt = DateTime.UtcNow, LostSlots = Redis.SlotSet.Parse(slots) };
-            _telemetry.Clusters.Keep(new("shop", name), figures);
+            _telemetry.Clusters.Set(new("shop", name), figures);
         }
 
         var line = Assert.Single(await ClusterLinesAsync(), one => one.Contains("slots=\""));
@@ -131,7 +131,7 @@ public sealed class ClusterMetricsTests : IAsyncLifetime
             OldestBaseAt = now,
             LostSlots = Redis.SlotSet.Full,
         };
-        _telemetry.Clusters.Keep(new("shop", "orders"), figures);
+        _telemetry.Clusters.Set(new("shop", "orders"), figures);
 
         var listed = Regex.Matches(Repository.Read("docs/metrics.md"), @"^\| `(slotwise_cluster_\w+)` \|", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
 

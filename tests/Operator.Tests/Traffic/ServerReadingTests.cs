@@ -13,7 +13,7 @@ namespace Slotwise.Operator.Tests.Traffic;
 public sealed class ServerReadingTests : IAsyncDisposable
 {
     readonly ServerSessions _sessions = new(login: null, TimeSpan.FromSeconds(30));
-    readonly Gaps _gaps = new();
+    readonly DataGaps _gaps = new();
 
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 
@@ -42,9 +42,9 @@ public sealed class ServerReadingTests : IAsyncDisposable
     {
         await using var servers = await ServerGroup.StartAsync(3, "--cluster-enabled", "no");
         await servers[0].KillAsync();
-        await Ask(servers[1], 1).AskAsync(new RedisCommand("ACL", "SETUSER", "default", "-slowlog", "-scan"), default);
-        await Ask(servers[2], 2).AskAsync(new RedisCommand("SET", "a", "b"), default);
-        AskedServer[] all = [.. servers.Select(Ask)];
+        await Ask(servers[1], 1).QueryAsync(new RedisCommand("ACL", "SETUSER", "default", "-slowlog", "-scan"), default);
+        await Ask(servers[2], 2).QueryAsync(new RedisCommand("SET", "a", "b"), default);
+        ServerClient[] all = [.. servers.Select(Ask)];
 
         var report = await LookAsync(all);
         var survey = new KeySurvey(_gaps);
@@ -62,9 +62,9 @@ public sealed class ServerReadingTests : IAsyncDisposable
     {
         await using var server = await StartAsync("--maxmemory-policy", "allkeys-lfu");
         var asked = Ask(server, 0);
-        await asked.AskAsync(
+        await asked.QueryAsync(
             [new("INCR", "cold"), .. Enumerable.Repeat(new RedisCommand("INCR", "hot"), 50_000)], default);
-        var info = await asked.AskAsync(ServerCommands.Info(), default);
+        var info = await asked.QueryAsync(ServerCommands.Info(), default);
 
         var found = await new HotKeySearch(asked).FindAsync(info, TimeSpan.Zero, _gaps, default);
 
@@ -76,7 +76,7 @@ public sealed class ServerReadingTests : IAsyncDisposable
     {
         await using var server = await StartAsync("--enable-debug-command", "yes");
         var asked = Ask(server, 0);
-        await asked.AskAsync(
+        await asked.QueryAsync(
             [new("DEBUG", "POPULATE", 30_000, "cart", 300), new("DEBUG", "POPULATE", 30_000, "seen", 10)], default);
         var (whole, sample) = (new KeySurvey(_gaps), new KeySurvey(_gaps) { Budget = TimeSpan.FromMilliseconds(1) });
 
@@ -92,14 +92,14 @@ public sealed class ServerReadingTests : IAsyncDisposable
     static Task<RedisServer> StartAsync(string directive, string value) =>
         RedisServer.StartAsync("--cluster-enabled", "no", directive, value);
 
-    AskedServer Ask(RedisServer server, int shard) =>
+    ServerClient Ask(RedisServer server, int shard) =>
         new($"pod-{shard}", shard, IsMaster: true, server.Endpoint, _sessions);
 
-    async Task<TopReport> LookAsync(params AskedServer[] servers)
+    async Task<TopReport> LookAsync(params ServerClient[] servers)
     {
         await using var kubernetes = await ApiServer.StartAsync();
         using var api = new LiveApi(KubernetesConfiguration.Load(kubernetes.Kubeconfig, null, TimeProvider.System));
-        var traffic = await new TrafficWatch(api, "shop").LookAsync(servers, monitor: null, _gaps, default);
+        var traffic = await new TrafficWatch(api, "shop").PollAsync(servers, monitor: null, _gaps, default);
         return TopReport.Of("shop/orders", traffic, _gaps.Lines);
     }
 }

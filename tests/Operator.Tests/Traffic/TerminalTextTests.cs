@@ -24,9 +24,9 @@ public sealed class TerminalTextTests
     [Fact]
     public void A_status_gets_no_name_of_a_key()
     {
-        var names = KeyText.Aside([KeyText.Quote("a\") (b"u8, 10), KeyText.Quote("\n"u8, 10)], isAll: false);
+        var names = KeyText.FormatNames([KeyText.Quote("a\") (b"u8, 10), KeyText.Quote("\n"u8, 10)], isAll: false);
 
-        Assert.Equal("9 keys (named in a log) differ (ERR)", KeyText.Hide($"9 keys {names} differ (ERR)", "a log"));
+        Assert.Equal("9 keys (named in a log) differ (ERR)", KeyText.Redact($"9 keys {names} differ (ERR)", "a log"));
     }
 
     [Theory]
@@ -35,8 +35,8 @@ public sealed class TerminalTextTests
     [InlineData("RDB has duplicated key 'it's private' in DB 0: see that server's log")]
     public void Nor_does_a_status_get_what_a_server_quotes(string message)
     {
-        Assert.DoesNotContain("private", KeyText.Hide(message));
-        Assert.EndsWith("see that server's log", KeyText.Hide(message));
+        Assert.DoesNotContain("private", KeyText.Redact(message));
+        Assert.EndsWith("see that server's log", KeyText.Redact(message));
     }
     [Theory]
     [InlineData(true, "pod: é\\x1b\npod: b\npod: (nil)\npod:   7\n")]

@@ -86,8 +86,8 @@ public sealed class ExposeServersTests
         { "a pod has earlier settings", One().Exposed(NodePorts).Behind(), Refresh, "waits: Publishing" },
         { "it has just been told", One().Exposed(NodePorts).Behind(toldSecondsAgo: 1), "waits: Publishing" },
         { "it was told in vain", One().Exposed(NodePorts).Behind(toldSecondsAgo: 4), Refresh, "waits: Publishing" },
-        { "a pod does not answer the operator", One().Exposed(NodePorts).Behind(result: RouteResult.NoAnswer), Refresh },
-        { "such a pod was told", One().Exposed(NodePorts).Behind(toldSecondsAgo: 600, RouteResult.NoAnswer) },
+        { "a pod does not answer the operator", One().Exposed(NodePorts).Behind(result: RouteResult.NoReply), Refresh },
+        { "such a pod was told", One().Exposed(NodePorts).Behind(toldSecondsAgo: 600, RouteResult.NoReply) },
         {
             "access is switched off", One().Exposed(NodePorts).Then(access: null),
             "delete Service orders-external", "delete Service orders-0-0-external", "delete Deployment orders-gateway with its Secret and its budget"
@@ -137,7 +137,7 @@ public sealed class ExposeServersTests
         var forecast = Foresee(Given.Cluster(3, 0).Asking(new() { Type = type }).Then(spec => spec with { Shards = 4 }));
         var actions = forecast.Actions.Select(action => action.Text).ToList();
 
-        Assert.Equal((true, 0, 0), (forecast.IsComplete, forecast.Refusals.Count, forecast.WaitsLast.Count));
+        Assert.Equal((true, 0, 0), (forecast.IsComplete, forecast.Refusals.Count, forecast.RemainingWaits.Count));
         Assert.Contains("create Service orders-3-0-external", actions);
         Assert.Contains("create Deployment orders-gateway", actions);
         Assert.Equal(4096, forecast.Actions.Sum(action => action.Move?.Slots.Count ?? 0));
@@ -150,7 +150,7 @@ public sealed class ExposeServersTests
     static Forecast Foresee(Given given)
     {
         var (observation, passes) = (given.Build().Observation, 500);
-        return Rehearsal.Run(observation, observation.Cluster, refuse: _ => null, mayGoOn: () => --passes > 0);
+        return PlanSimulation.Run(observation, observation.Cluster, refuse: _ => null, mayContinue: () => --passes > 0);
     }
 
     static RedisClusterSpec WithPassword(RedisClusterSpec spec) => spec with { Auth = new() { Enabled = true } };

@@ -18,16 +18,16 @@ public sealed class ExposedConditionTests
     {
         ["all is confirmed"] = (Three(), "True Exposed", "spec.auth is not enabled"),
         ["nothing exists yet"] = (Given.Cluster(3, 0).Asking(Named), "False GatewayStarting", "Deployment orders-gateway"),
-        ["an address is not checked yet"] = (Three().Answers(Pod, RouteResult.NotAskedYet, isLasting: false), "False Publishing", "checked"),
-        ["a new operator has not checked it yet"] = (AfterAPass(Three()).Answers(Pod, RouteResult.NotAskedYet, isLasting: false), "True Exposed", "leads to it"),
+        ["an address is not checked yet"] = (Three().Answers(Pod, RouteResult.NotProbedYet, isLasting: false), "False Publishing", "checked"),
+        ["a new operator has not checked it yet"] = (AfterAPass(Three()).Answers(Pod, RouteResult.NotProbedYet, isLasting: false), "True Exposed", "leads to it"),
         ["a name is new"] = (Three().Answers(Pod, RouteResult.UnknownName, isLasting: false), "False Publishing", "checked"),
         ["a name stays unknown"] = (
             Three().Answers(Pod, RouteResult.UnknownName), "False HostnameNotResolved",
             "orders-1-0.example:6379, the address for pod orders-1-0, does not resolve: make the name lead to 203.0.113.2 (Service orders-1-0-external)"),
-        ["a name leads to another pod"] = (AfterAPass(Three()).Answers(Pod, RouteResult.OtherAnswer, asPod: "orders-2-0"), "False WrongPod", "for pod orders-1-0, leads to pod orders-2-0"),
-        ["it leads to another cluster"] = (Three().Answers(Pod, RouteResult.OtherAnswer, asPod: "other-0-0"), "False WrongPod", "another RedisCluster"),
-        ["it leads to another program"] = (Three().Answers(Pod, RouteResult.OtherAnswer), "False WrongPod", "another program"),
-        ["pods are kept out"] = (Three().Answers(Pod, RouteResult.NoAnswer), "True Unconfirmed", "no answer at 1 of 4, such as orders-1-0.example:6379 for pod orders-1-0"),
+        ["a name leads to another pod"] = (AfterAPass(Three()).Answers(Pod, RouteResult.UnexpectedReply, asPod: "orders-2-0"), "False WrongPod", "for pod orders-1-0, leads to pod orders-2-0"),
+        ["it leads to another cluster"] = (Three().Answers(Pod, RouteResult.UnexpectedReply, asPod: "other-0-0"), "False WrongPod", "another RedisCluster"),
+        ["it leads to another program"] = (Three().Answers(Pod, RouteResult.UnexpectedReply), "False WrongPod", "another program"),
+        ["pods are kept out"] = (Three().Answers(Pod, RouteResult.NoReply), "True Unconfirmed", "no answer at 1 of 4, such as orders-1-0.example:6379 for pod orders-1-0"),
         ["a load balancer is gone"] = (AfterAPass(Three()).Pending("orders-1-0-external", minutes: 60), "False LoadBalancerPending", "for pod orders-1-0 has no address"),
         ["a Service is gone"] = (AfterAPass(Three()).Service("orders-1-0-external", _ => null), "False AddressPending", "for pod orders-1-0 does not exist"),
         ["an address changes during a pause"] = (

@@ -27,5 +27,5 @@ public sealed class ExternalServicesTests
         Assert.Equal(port, Build(new() { Type = type, FirstLoadBalancerPort = 7000 }).Ports![0].Port);
 
     static V1ServiceSpec Build(RedisClusterAccess access) =>
-        ExternalServices.Build(Given.Cluster(1, 0).Asking(access).Build().Observation.Cluster, ExternalServices.FirstRoute).Spec!;
+        ExternalServices.Build(Given.Cluster(1, 0).Asking(access).Build().Observation.Cluster, ExternalServices.BootstrapRoute).Spec!;
 }

@@ -32,7 +32,7 @@ static class GivenGateway
     /// <summary>All objects exist, all Services have addresses, and every check confirms them.</summary>
     public static Given Exposed(this Given given, RedisClusterAccess access) => given.Asking(access).Observed(seen =>
     {
-        var services = Routes.Of(new ClusterView(seen)).Select((route, index) => WithAddress(GivenObjects.Live(ExternalServices.Build(seen.Cluster, route.Way)), index));
+        var services = Routes.Of(new ClusterView(seen)).Select((route, index) => WithAddress(GivenObjects.Live(ExternalServices.Build(seen.Cluster, route.Entry)), index));
         return seen with
         {
             Objects = seen.Objects with
@@ -55,7 +55,7 @@ static class GivenGateway
         var written = ExposeServers.Plan(new ClusterView(seen)).Steps.OfType<ApplyObject<V1Secret>>().Select(step => GivenObjects.Live(step.Desired)).ToList();
         var objects = written.Count == 0 ? seen.Objects : seen.Objects with { Secrets = [seen.Objects.Secrets[0], .. written] };
         var published = PublishedRoutes.Of(seen.Cluster, objects)!;
-        RouteQuestion[] questions = [.. seen.Gateway.ReadyPods.Select(published.Ask), .. published.Reachable.Select(published.Ask)];
+        RouteProbe[] questions = [.. seen.Gateway.ReadyPods.Select(published.ProbeFor), .. published.Reachable.Select(published.ProbeFor)];
         var checks = questions.Select(question => new RouteCheck(question, RouteResult.Confirmed));
         return seen with { Objects = objects, Published = published, Gateway = seen.Gateway with { Checks = [.. checks] } };
     });
@@ -80,20 +80,20 @@ static class GivenGateway
     public static Given Answers(this Given given, string pod, RouteResult result, bool isLasting = true, string? asPod = null) => given.Observed(seen =>
     {
         var published = seen.Published!;
-        var answer = asPod is null ? "" : published.Settings.AnswerOf(new GatewayRoute(0, asPod), published.Stamp);
-        return With(seen, new RouteCheck(published.Ask(published.Find(pod)!), result, answer, isLasting));
+        var answer = asPod is null ? "" : published.Settings.ProbeReplyOf(new GatewayRoute(0, asPod), published.Stamp);
+        return With(seen, new RouteCheck(published.ProbeFor(published.Find(pod)!), result, answer, isLasting));
     });
 
     /// <summary>The gateway's first pod has earlier settings, and was told of these so long ago, if at all.</summary>
-    public static Given Behind(this Given given, double? toldSecondsAgo = null, RouteResult result = RouteResult.OtherAnswer) => given.Observed(seen =>
+    public static Given Behind(this Given given, double? toldSecondsAgo = null, RouteResult result = RouteResult.UnexpectedReply) => given.Observed(seen =>
     {
         var pod = seen.Gateway.Pods[0];
         var notes = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [FileRequest.Files.Name] = toldSecondsAgo is { } ago ? $"{seen.Published!.Stamp} {Given.Now.AddSeconds(-ago):O}" : $"earlier {Given.Now:O}",
+            [FileSyncRequest.Files.Name] = toldSecondsAgo is { } ago ? $"{seen.Published!.Stamp} {Given.Now.AddSeconds(-ago):O}" : $"earlier {Given.Now:O}",
         };
         var noted = seen.Gateway with { Pods = [pod with { Metadata = pod.Metadata with { Annotations = notes } }, seen.Gateway.Pods[1]] };
-        return With(seen with { Gateway = noted }, new RouteCheck(seen.Published!.Ask(pod), result));
+        return With(seen with { Gateway = noted }, new RouteCheck(seen.Published!.ProbeFor(pod), result));
     });
 
     public static V1Pod NewPod(int index) => new()
@@ -110,7 +110,7 @@ static class GivenGateway
     };
 
     static ClusterObservation With(ClusterObservation seen, RouteCheck check) =>
-        seen with { Gateway = seen.Gateway with { Checks = [.. seen.Gateway.Checks.Select(other => other.Question == check.Question ? check : other)] } };
+        seen with { Gateway = seen.Gateway with { Checks = [.. seen.Gateway.Checks.Select(other => other.Probe == check.Probe ? check : other)] } };
 
     static V1Service WithAddress(V1Service service, int index) => service with
     {

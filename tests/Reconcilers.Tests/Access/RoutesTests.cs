@@ -10,7 +10,7 @@ public sealed class RoutesTests
 {
     static readonly RedisClusterAccess Local = NodePorts with { ExternalTrafficPolicy = TrafficPolicy.Local };
 
-    static readonly RuleTable Table = new(view => [string.Join(' ', Routes.Of(view).Select(route => route.Way.Host is { } host ? $"{host}:{route.Way.Port}" : "none"))])
+    static readonly RuleTable Table = new(view => [string.Join(' ', Routes.Of(view).Select(route => route.Entry.Host is { } host ? $"{host}:{route.Entry.Port}" : "none"))])
     {
         { "each pod is at its own host", Three(NodePorts), "192.0.2.1:32000 192.0.2.0:32001 192.0.2.1:32002 192.0.2.2:32003" },
         { "the ports are fixed", Three(NodePorts with { FirstNodePort = 31000 }), "192.0.2.1:31000 192.0.2.0:31001 192.0.2.1:31007 192.0.2.2:31013" },

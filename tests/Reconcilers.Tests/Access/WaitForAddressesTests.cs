@@ -18,11 +18,11 @@ public sealed class WaitForAddressesTests
         { "a new address works", Growing(minutes: 1) },
         { "a pod has no address", Growing(minutes: 60).Pending(Service, minutes: 60).Published(), Holds },
         { "no pod has one, so nobody is served", Growing(minutes: 1).Objects(objects => objects with { Services = [.. objects.Services.Select(one => one with { Status = null })] }).Published() },
-        { "a new address does not answer", Growing(minutes: 9).Answers(Pod, RouteResult.NoAnswer), Holds },
-        { "an old address does not answer", Growing(minutes: 11).Answers(Pod, RouteResult.NoAnswer) },
+        { "a new address does not answer", Growing(minutes: 9).Answers(Pod, RouteResult.NoReply), Holds },
+        { "an old address does not answer", Growing(minutes: 11).Answers(Pod, RouteResult.NoReply) },
         {
             "no address answers the operator",
-            Growing(minutes: 1).GatewayIs(gateway => gateway with { Checks = [.. gateway.Checks.Select(check => check with { Result = RouteResult.NoAnswer })] })
+            Growing(minutes: 1).GatewayIs(gateway => gateway with { Checks = [.. gateway.Checks.Select(check => check with { Result = RouteResult.NoReply })] })
         },
         { "a gateway does not know the new address yet", Growing(minutes: 1).Behind(), Holds },
     };
@@ -43,13 +43,13 @@ public sealed class WaitForAddressesTests
     [Fact]
     public void A_cluster_that_wants_no_change_reports_no_wait()
     {
-        var given = Given.Cluster(3).Exposed(Balancers).Answers(Pod, RouteResult.NotAskedYet, isLasting: false)
+        var given = Given.Cluster(3).Exposed(Balancers).Answers(Pod, RouteResult.NotProbedYet, isLasting: false)
             .Service(Service, service => service with { Metadata = service.Metadata with { CreationTimestamp = Given.Now } });
 
         Assert.NotEmpty(WaitForAddresses.Plan(given.Build()).Waits);
         Assert.Empty(Rules.Plan(given.Build()).Waits);
     }
 
-    static Given Growing(double minutes) => GivenScaling.ScalingOut().Recorded(OperationKind.ScalingOut).Exposed(Balancers)
+    static Given Growing(double minutes) => GivenScaling.ScalingOut().Recorded(SlotOperationKind.ScalingOut).Exposed(Balancers)
         .Service(Service, service => service with { Metadata = service.Metadata with { CreationTimestamp = Given.Now.AddMinutes(-minutes) } });
 }

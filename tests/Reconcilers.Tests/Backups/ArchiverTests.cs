@@ -23,7 +23,7 @@ public sealed class ArchiverTests
         Continuous = new() { Enabled = true },
     };
 
-    static readonly ArchiverObservation Silent = With(new(Running: new())) with { Answer = new(Report: null) };
+    static readonly ArchiverObservation Silent = With(new(Running: new())) with { Reply = new(Report: null) };
 
     [Theory]
     [InlineData("2027-01-12T09:41:07Z", "2027-01-12T09:41:07Z")]
@@ -34,7 +34,7 @@ public sealed class ArchiverTests
     [InlineData("2027-02-30T09:41:07Z", "is no time")]
     [InlineData("0001-01-01T00:00:00+01:00", "is no time")]
     public void A_time_needs_a_zone(string text, string expected) => Assert.StartsWith(
-        expected, RestoreTime.FindMistake(text) ?? HistoryTime.Format(RestoreTime.Parse(text)!.Value));
+        expected, RestoreTime.FindError(text) ?? HistoryTime.Format(RestoreTime.Parse(text)!.Value));
 
     [Fact]
     public void The_status_stands_still_while_the_archive_keeps_up_and_has_its_end_once_it_does_not()
@@ -55,12 +55,12 @@ public sealed class ArchiverTests
     [Fact]
     public void The_lag_of_a_silent_archiver_grows_also_under_a_new_operator()
     {
-        var before = ArchiveLag.After(null, ViewOf(Behind(4)), StatusOf(ViewOf(Behind(4))));
+        var before = ArchiveLag.Next(null, ViewOf(Behind(4)), StatusOf(ViewOf(Behind(4))));
         var status = StatusOf(ViewOf(Silent));
         var later = new ClusterView(ViewOf(Silent).Observation with { At = Given.Now.AddSeconds(100) });
 
-        Assert.Equal(104, ArchiveLag.After(before, later, status)!.Length.TotalSeconds);
-        Assert.Equal(100, ArchiveLag.After(null, later, status)!.Length.TotalSeconds);
+        Assert.Equal(104, ArchiveLag.Next(before, later, status)!.Length.TotalSeconds);
+        Assert.Equal(100, ArchiveLag.Next(null, later, status)!.Length.TotalSeconds);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class ArchiverTests
         var job = JobObjects.Build(cluster, cluster, task, new(), isOpenShift: false);
 
         var placed = StoreAffinity.Prefer(
-            job, task.Store, StoreAffinity.HeldBy([new V1Pod { Metadata = PodOf(mode).Metadata! }]));
+            job, task.Store, StoreAffinity.MountedBy([new V1Pod { Metadata = PodOf(mode).Metadata! }]));
 
         Assert.Null(job.Spec!.Template!.Spec!.Affinity);
         Assert.Equal(isDrawn, placed.Spec!.Template!.Spec!.Affinity is not null);
@@ -119,9 +119,9 @@ public sealed class ArchiverTests
     [Fact]
     public void Doctor_tells_of_a_store_that_takes_writes_but_refuses_retention()
     {
-        var report = Behind(2).Answer!.Report! with { Reason = "StoreRefused", Problem = "cannot delete" };
+        var report = Behind(2).Reply!.Report! with { Reason = "StoreRefused", Problem = "cannot delete" };
 
-        var findings = Checks.Run(new Examination(ViewOf(Silent with { Answer = new(report) })));
+        var findings = Checks.Run(new Examination(ViewOf(Silent with { Reply = new(report) })));
 
         Assert.Contains(findings, one => one.Problem == "the archive keeps up, but reports: cannot delete");
     }
@@ -129,7 +129,7 @@ public sealed class ArchiverTests
     [Fact]
     public void Bad_bases_and_commands_that_cannot_be_replayed_reach_the_condition_and_the_doctor()
     {
-        var good = Behind(2).Answer!.Report!;
+        var good = Behind(2).Reply!.Report!;
         (ArchiveReport Report, string Verdict, string Words)[] cases =
         [
             (good with { FailingBases = "no room to fork" }, "False BasesFailing", "no room to fork"),
@@ -140,7 +140,7 @@ public sealed class ArchiverTests
         Assert.All(cases, one =>
         {
             var sent = System.Text.Encoding.UTF8.GetBytes(one.Report.ToJson());
-            var view = ViewOf(Silent with { Answer = new(ArchiveReport.Parse(sent)) });
+            var view = ViewOf(Silent with { Reply = new(ArchiveReport.Parse(sent)) });
             var archiving = StatusOf(view).Conditions.Single(condition => condition.Type == "Archiving");
             Assert.Equal(one.Verdict, $"{archiving.Status} {archiving.Reason}");
             Assert.Contains(one.Words, archiving.Message);
@@ -181,13 +181,13 @@ public sealed class ArchiverTests
     {
         var token = TestContext.Current.CancellationToken;
         var patience = TimeSpan.FromMinutes(1);
-        var report = Behind(3).Answer!.Report!;
-        await using var port = new ReportPort(new(IPAddress.Loopback, 0), uid => uid == "own" ? report : null);
+        var report = Behind(3).Reply!.Report!;
+        await using var port = new ArchiveReportListener(new(IPAddress.Loopback, 0), uid => uid == "own" ? report : null);
         await using var pool = new RedisConnectionPool(new() { ConnectTimeout = patience, CommandTimeout = patience });
         var idle = Enumerable.Range(0, 40).Select(_ => new TcpClient("127.0.0.1", port.Port)).ToList();
 
         var replies = await pool.Get(new("127.0.0.1", port.Port), "pod", null).ExecuteAsync(
-            [new(ArchiverObserver.Question, "own"), new(ArchiverObserver.Question, "other"), new("PING")],
+            [new(ArchiverObserver.ReportCommand, "own"), new(ArchiverObserver.ReportCommand, "other"), new("PING")],
             patience,
             token);
 
@@ -219,8 +219,8 @@ public sealed class ArchiverTests
     {
         var until = Given.Now.AddSeconds(-seconds);
         var flush = new HistoryFlush(Given.Now.AddSeconds(-100), Given.Now.AddSeconds(-101));
-        var history = new HistoryOutline([new(Given.Now.AddHours(-1), until)], [], [flush], []);
-        return Silent with { Answer = new(new ArchiveReport(Given.Now, history with { ArchivedUntil = until })) };
+        var history = new HistorySummary([new(Given.Now.AddHours(-1), until)], [], [flush], []);
+        return Silent with { Reply = new(new ArchiveReport(Given.Now, history with { ArchivedUntil = until })) };
     }
 
     static ClusterView ViewOf(ArchiverObservation archiver) => Given.Cluster(3)

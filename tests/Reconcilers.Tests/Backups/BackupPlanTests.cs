@@ -121,13 +121,13 @@ public sealed class BackupPlanTests
         var seen = new ClusterObservation
         {
             At = Start.AddHours(hours),
-            WatchedSince = Start,
+            ObservedSince = Start,
             Cluster = With(Nightly with { TimeZone = zone }) with { Status = new() { LastBackupTime = Start } },
             Objects = new(),
             Pods = [],
         };
 
-        Assert.Equal(reason, Assert.Single(BackupConditions.Judge(new ClusterView(seen))).Reason);
+        Assert.Equal(reason, Assert.Single(BackupConditions.Build(new ClusterView(seen))).Reason);
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class BackupPlanTests
     [Fact]
     public void A_failed_backup_tells_what_retention_has_deleted()
     {
-        var kept = new KeptBackups(KeptBackups.SeriesOf("ours", Nightly.Store), Start, ["spared"]);
+        var kept = new KeptBackups(KeptBackups.SeriesIdOf("ours", Nightly.Store), Start, ["spared"]);
         RedisBackup[] all =
         [
             Stored("old", -1), Stored("spared", -1), Stored("elsewhere", -1, "other"), Stored("new", 0),
@@ -203,9 +203,9 @@ public sealed class BackupPlanTests
     {
         var ids = Enumerable.Range(0, pins).Select(number => $"{number}".PadLeft(80, 'a')).ToList();
 
-        var kept = KeptBackups.Of(KeptBackups.SeriesOf("ours", Nightly.Store), Start, ids);
+        var kept = KeptBackups.Of(KeptBackups.SeriesIdOf("ours", Nightly.Store), Start, ids);
 
-        Assert.DoesNotContain(ids, id => kept.Lack(new(id, Nightly.Store, "ours", Start.AddDays(-1), 1, 1, 1)));
+        Assert.DoesNotContain(ids, id => kept.Excludes(new(id, Nightly.Store, "ours", Start.AddDays(-1), 1, 1, 1)));
         Assert.InRange((new JobReport("", "") with { Kept = kept }).ToJson().Length, 0, 2000);
     }
 

@@ -60,7 +60,7 @@ public sealed class ClusterJobTests
         Assert.Equal("KeysFound", ResultOf(Closed(isHalf: false)));
         Assert.Null(ResultOf(Closed(isHalf: true)));
         Assert.Null(ResultOf(WithJob(Closed(isHalf: false), Restore)));
-        Assert.Null(ResultOf(Closed(isHalf: false).Observed(seen => seen with { RestoreMarks = null })));
+        Assert.Null(ResultOf(Closed(isHalf: false).Observed(seen => seen with { RestoreMarkers = null })));
         Assert.Null(ResultOf(Closed(isHalf: false).Observed(seen => seen with { Jobs = null })));
 
         static string? ResultOf(Given given) => RestoreState.Of(given.Build()).Result?.Reason;
@@ -96,14 +96,14 @@ public sealed class ClusterJobTests
 
     [Fact]
     public void A_new_cluster_is_closed_also_where_its_StatefulSets_came_before_its_Secret() => Assert.True(
-        RestoreState.Of(WantsRestore(Given.NewServers(2)).Objects(all => all with { Secrets = [] }).Build()).IsClosed);
+        RestoreState.Of(WantsRestore(Given.NewServers(2)).Objects(all => all with { Secrets = [] }).Build()).IsLocked);
 
     [Theory]
     [InlineData(1, false)]
     [InlineData(61, true)]
     public void Slots_wait_an_hour_for_a_backup(int minutesAgo, bool moves)
     {
-        var uneven = Given.Cluster(2).Recorded(OperationKind.Rebalancing).Owning(4000, 12384);
+        var uneven = Given.Cluster(2).Recorded(SlotOperationKind.Rebalancing).Owning(4000, 12384);
 
         var plan = Rules.Plan(WithJob(uneven, "orders-slotwise-backup", minutesAgo: minutesAgo).Build());
 
@@ -136,12 +136,12 @@ public sealed class ClusterJobTests
     static Given Closed(bool isHalf) => WantsRestore(Given.Cluster(2)).Observed(seen => seen with
     {
         Jobs = new([], "image"),
-        RestoreMarks = isHalf ? [new("source", 1, 2, 1, 2, 1)] : [],
+        RestoreMarkers = isHalf ? [new("source", 1, 2, 1, 2, 1)] : [],
         Objects = seen.Objects with
         {
             Secrets =
             [
-                Credentials.BuildSecret(seen.Cluster, "a", "b", new([new("default", "", AclUser.SwitchedOff)], [])),
+                Credentials.BuildSecret(seen.Cluster, "a", "b", new([new("default", "", AclUser.DisabledRules)], [])),
                 JobSecret.Build(seen.Cluster, null, new(6379, null, []), [new(Credentials.RestoreUser, "c")]),
             ],
         },
@@ -156,7 +156,7 @@ public sealed class ClusterJobTests
             CreationTimestamp = Given.Now.AddMinutes(-minutesAgo),
             Annotations = new Dictionary<string, string>
             {
-                [JobAnnotations.MadeFrom.Name] = $"{seen.Cluster.Metadata.Generation} False latest image",
+                [JobAnnotations.InputHash.Name] = $"{seen.Cluster.Metadata.Generation} False latest image",
             },
         };
         V1ContainerState state =

@@ -30,7 +30,7 @@ public sealed class CompanyJobTests
             + "scheduling: {nodeSelector: {pool: redis}, tolerations: [{key: redis}]}");
         var job = cluster.Spec.Backup!.Job!;
         var restore = TaskOf(cluster) with { Source = new(Id, null, []), HasLoader = true };
-        var relay = JobObjects.BuildRelay(cluster.Spec, TaskOf(cluster), job, [], isOpenShift: false);
+        var relay = JobObjects.BuildRelayPod(cluster.Spec, TaskOf(cluster), job, [], isOpenShift: false);
         V1PodTemplateSpec[] pods =
         [
             PodOf(cluster),
@@ -81,7 +81,7 @@ public sealed class CompanyJobTests
         var ofOldImage = new System.CommandLine.Command("job").Parse([.. container.Args!.Skip(1)]).Errors;
         var failed = Ended(1, string.Concat(ofOldImage.Select(error => error.Message)));
         var run = new JobRun(new() { Metadata = new() }, [failed]);
-        Assert.Equal(newField is not null, run.Trouble.Contains($"too old for {newField}"));
+        Assert.Equal(newField is not null, run.Problem.Contains($"too old for {newField}"));
     }
 
     [Theory]
@@ -128,7 +128,7 @@ public sealed class CompanyJobTests
         + "CredentialsSecret = SecretReference { Name = s } }")]
     public void A_store_keeps_the_hash_that_released_reports_have(string store, string printed) => Assert.Equal(
         ContentHash.Of($"ours BackupStore {{ {printed}, Prefix = p, EncryptionSecret =  }}"),
-        KeptBackups.SeriesOf("ours", TaskOf(ClusterWith($"backup: {{store: {{{store}, prefix: p}}}}")).Store));
+        KeptBackups.SeriesIdOf("ours", TaskOf(ClusterWith($"backup: {{store: {{{store}, prefix: p}}}}")).Store));
 
     [Theory]
     [InlineData(1, "end the sidecars of pod attempt")]

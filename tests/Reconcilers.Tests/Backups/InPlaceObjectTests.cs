@@ -38,8 +38,8 @@ public sealed class InPlaceObjectTests
         var from = new RedisRestoreSource { Store = Own, Time = "2027-01-12T09:41:07Z" };
         var full = Restore with { Spec = Restore.Spec with { From = from } };
 
-        Assert.Equal("3224967288dc159b", RestoreRun.OrderOf(Restore));
-        Assert.Equal("a12767b47b57128a", RestoreRun.OrderOf(full));
+        Assert.Equal("3224967288dc159b", RestoreRun.SpecHashOf(Restore));
+        Assert.Equal("a12767b47b57128a", RestoreRun.SpecHashOf(full));
     }
 
     [Fact]
@@ -48,10 +48,10 @@ public sealed class InPlaceObjectTests
         var sparing = Restore with { Spec = Restore.Spec with { Except = ["session:*"] } };
         var run = RestoreRun.Begin(sparing, Cluster, Now);
 
-        var done = DoneRestores.None.Add(run);
+        var done = CompletedRestores.None.Add(run);
 
         Assert.False(run.IsOf(Restore));
-        Assert.Contains(DoneRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes, done.Hashes.Split(' '));
+        Assert.Contains(CompletedRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes, done.Hashes.Split(' '));
         Assert.Equal((true, false), (done.Contains(sparing), done.Contains(Restore)));
     }
 
@@ -88,9 +88,9 @@ public sealed class InPlaceObjectTests
         var back = Restore with { Metadata = Restore.Metadata.With(RestoreRun.Annotation.To(run)) with { Uid = "3" } };
         var other = Cluster with { Metadata = Cluster.Metadata with { Uid = "4" } };
 
-        Assert.False(RestoreRun.IsOpen(back));
-        Assert.True(RestoreRun.IsOpen(back with { Spec = back.Spec with { Mode = RestoreMode.Exact } }));
-        Assert.NotEqual(run.Approval, RestoreRun.Begin(Restore, other, Now).Approval);
+        Assert.False(RestoreRun.IsUnfinished(back));
+        Assert.True(RestoreRun.IsUnfinished(back with { Spec = back.Spec with { Mode = RestoreMode.Exact } }));
+        Assert.NotEqual(run.ApprovalToken, RestoreRun.Begin(Restore, other, Now).ApprovalToken);
     }
 
     [Fact]
@@ -104,8 +104,8 @@ public sealed class InPlaceObjectTests
         Assert.True(IsNeededWith(new() { Source = Id }));
         Assert.True(IsNeededWith(new() { Source = "other", UndoBackup = Id }));
         Assert.False(IsNeededWith(new() { Source = "other" }));
-        Assert.Null(uses.Unfinished);
-        Assert.NotNull((uses with { Clusters = [half] }).Unfinished);
+        Assert.Null(uses.RestoringCluster);
+        Assert.NotNull((uses with { Clusters = [half] }).RestoringCluster);
 
         bool IsNeededWith(RedisRestoreStatus? status) =>
             (uses with { Restores = [Restore with { Status = status }] }).OpenRestore is not null;
@@ -115,15 +115,15 @@ public sealed class InPlaceObjectTests
     public void A_cluster_knows_its_own_backups_and_its_last_restores()
     {
         var id = $"{new BackupId(BackupOwner.Of("orders", "shop/1", Now), Now, IsPinned: true)}";
-        Assert.True(SourceOwner.HasMade(id, "shop/1", Now));
-        Assert.False(SourceOwner.HasMade(id, "shop/2", Now));
-        Assert.False(SourceOwner.HasMade(id, "shop/1", Now.AddSeconds(1)));
+        Assert.True(RestoreSourceId.IsCreatedBy(id, "shop/1", Now));
+        Assert.False(RestoreSourceId.IsCreatedBy(id, "shop/2", Now));
+        Assert.False(RestoreSourceId.IsCreatedBy(id, "shop/1", Now.AddSeconds(1)));
 
         var run = RestoreRun.Begin(Restore, Cluster, Now);
-        var done = DoneRestores.None.Add(run);
+        var done = CompletedRestores.None.Add(run);
         Assert.Equal((true, false), (done.Contains(Restore), done.IsFull));
         Assert.False(done.Contains(Restore with { Spec = Restore.Spec with { Slots = "1" } }));
-        done = Enumerable.Range(0, DoneRestores.Most).Aggregate(done, (all, n) => all.Add(run with { Name = $"{n}" }));
+        done = Enumerable.Range(0, CompletedRestores.Capacity).Aggregate(done, (all, n) => all.Add(run with { Name = $"{n}" }));
         Assert.Equal((false, true), (done.Contains(Restore), done.IsFull));
     }
 
@@ -137,7 +137,7 @@ public sealed class InPlaceObjectTests
         var run = new JobRun(new() { Metadata = new() }, [new() { Metadata = new(), Status = status }]);
 
         Assert.Empty(JobCommand.Build().Parse(options).Errors);
-        Assert.Contains("too old for a RedisRestore", run.Trouble);
+        Assert.Contains("too old for a RedisRestore", run.Problem);
     }
 
     [Theory]
@@ -147,7 +147,7 @@ public sealed class InPlaceObjectTests
     {
         var order = TaskOf(Own, Own).InPlace! with { UsesBackupJob = usesBackupJob };
 
-        var remedy = InPlaceWork.Reword(
+        var remedy = InPlaceRestoreJob.Reword(
             new(Data.Failure.ReplayFailed, "raise spec.restoreFrom.job.resources.limits.memory"), order);
 
         Assert.Matches($"^raise {field}.resources.limits.memory.*repeat slotwise restore", remedy);

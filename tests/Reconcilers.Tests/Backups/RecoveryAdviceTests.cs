@@ -17,7 +17,7 @@ public sealed class RecoveryAdviceTests
     public void A_named_source_warns_only_of_a_successor_and_until_the_manifest_says_latest(string? id, string? time)
     {
         var named = Latest with { Id = id, Time = time };
-        var first = Restored with { WasNamed = true, Fuller = "fuller" };
+        var first = Restored with { WasExplicit = true, LargerBackup = "fuller" };
         var second = first with { SuccessorWrites = "later" };
 
         Assert.Null(Advise(named, first));
@@ -27,11 +27,11 @@ public sealed class RecoveryAdviceTests
 
     [Fact]
     public void Fuller_keys_do_not_hide_newer_ones() => Assert.StartsWith(
-        "FullerBackup: fuller; newer", Advise(Latest, Restored with { Fuller = "fuller", NewerHistory = "newer" }));
+        "FullerBackup: fuller; newer", Advise(Latest, Restored with { LargerBackup = "fuller", NewerHistory = "newer" }));
 
     [Fact]
     public void No_command_is_offered_that_would_read_another_store() => Assert.DoesNotContain(
-        "slotwise ", Advise(Latest with { Store = Store with { Prefix = "old" } }, Restored with { Fuller = "f" }));
+        "slotwise ", Advise(Latest with { Store = Store with { Prefix = "old" } }, Restored with { LargerBackup = "f" }));
 
     static string? Advise(RedisClusterRestore source, JobReport result)
     {

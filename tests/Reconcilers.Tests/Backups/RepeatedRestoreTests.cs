@@ -70,7 +70,7 @@ public sealed class RepeatedRestoreTests
             },
         };
 
-        var id = source.Replace("OWNER", $"{SourceOwner.LineageOf(_identity)}00000000");
+        var id = source.Replace("OWNER", $"{RestoreSourceId.LineageOf(_identity)}00000000");
         var preview = new RestorePreview(id, 1, 0, 0, 0) { HasPredecessor = _hasPredecessor };
         return RepeatedRestore.FindApprovalReason(restore, preview, cluster, _identity, done: null) ?? "";
 

@@ -52,7 +52,7 @@ public sealed class WeightBalancerProperties
             var mean = problem.Bytes.Total / after;
             var fluid = problem.Shards.Sum(shard => !shard.Stays ? problem.Bytes.Of(shard.Slots) : 0);
             fluid = Math.Max(fluid, problem.Shards.Take(after)
-                .Sum(shard => Math.Max(0, (mean * (1 - WeightBalancer.Aim)) - problem.Bytes.Of(shard.Slots))));
+                .Sum(shard => Math.Max(0, (mean * (1 - WeightBalancer.TargetDeviation)) - problem.Bytes.Of(shard.Slots))));
 
             var moves = WeightBalancer.PlanScaling(problem, rebalance: true);
 
@@ -71,7 +71,7 @@ public sealed class WeightBalancerProperties
         {
             var problem = Tenants(seed, before, after, tenants: 60);
             var (moves, blind) =
-                (WeightBalancer.PlanEvenNumbers(problem, true)!, SlotBalancer.Plan(problem.Shards, true));
+                (WeightBalancer.PlanEqualCounts(problem, true)!, SlotBalancer.Plan(problem.Shards, true));
 
             var shards = SlotBalancer.After(problem.Shards, moves);
             Assert.Equal(SlotBalancer.Targets(problem.Shards, true), shards.Select(shard => shard.Slots.Count));
@@ -110,7 +110,7 @@ public sealed class WeightBalancerProperties
         {
             var part = problem.Weights.Of(slots) / mean;
             Assert.True(stays ? part is >= 0.9 and <= 1.1 : slots.IsEmpty, $"seed {seed}: shard {shard} has {part}");
-            Assert.InRange(BytesOf(moves.Where(move => move.To == shard)), 0, problem.Rooms[shard]);
+            Assert.InRange(BytesOf(moves.Where(move => move.To == shard)), 0, problem.Headroom[shard]);
         }
 
         Assert.True(BytesOf(moves) <= 1.3 * fewestBytes, $"seed {seed}: {BytesOf(moves) / fewestBytes} times");
@@ -131,8 +131,8 @@ public sealed class WeightBalancerProperties
                 incoming[layout % shards] += layout % shards == owners[slot] ? 0 : problem.Bytes[slot];
             }
 
-            return weights.All(weight => Math.Abs(weight - mean) <= mean * WeightBalancer.Aim)
-                && incoming.Zip(problem.Rooms).All(shard => shard.First <= shard.Second)
+            return weights.All(weight => Math.Abs(weight - mean) <= mean * WeightBalancer.TargetDeviation)
+                && incoming.Zip(problem.Headroom).All(shard => shard.First <= shard.Second)
                     ? incoming.Sum()
                     : (double?)null;
         });

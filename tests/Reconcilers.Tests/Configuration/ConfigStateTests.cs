@@ -41,13 +41,13 @@ public sealed class ConfigStateTests
         {
             "it was noted in which words servers report the value",
             Given.Cluster(1).Wants(Config("oom-score-adj", "yes")).Servers(Has("oom-score-adj", "relative"))
-                .Learnt(notes => notes.WithReading("oom-score-adj", "yes", "relative")),
+                .Learnt(notes => notes.WithReported("oom-score-adj", "yes", "relative")),
             "oom-score-adj yes"
         },
         {
             "servers take it only when they start",
             Given.Cluster(1).Wants(Config("databases", 32)).Servers(Has("databases", "32"))
-                .Learnt(notes => notes.WithFixed("databases"))
+                .Learnt(notes => notes.WithStartupOnly("databases"))
         },
         {
             "a directive is removed, and servers still have its value",
@@ -90,7 +90,7 @@ public sealed class ConfigStateTests
         {
             "no server starts because of a directive that stands in the pod template",
             Given.Cluster(1).MadeFrom(Config("databases", 0)).Servers(Ended(">>> 'databases 0'"))
-                .Learnt(notes => notes.WithFixed("databases"))
+                .Learnt(notes => notes.WithStartupOnly("databases"))
         },
         {
             "no server answers, and somebody deleted the ConfigMap",
@@ -115,17 +115,17 @@ public sealed class ConfigStateTests
     };
 
     /// <summary>The lines of configuration in the pod templates.</summary>
-    static readonly RuleTable TemplateTable = new(view => ConfigState.Of(view).FixedLines.Split('\n'))
+    static readonly RuleTable TemplateTable = new(view => ConfigState.Of(view).StartupOnlyLines.Split('\n'))
     {
         { "servers take every directive while they run", Given.Cluster(1).Wants(Config("hz", 20)), "" },
         {
             "servers take one only when they start",
-            Given.Cluster(1).Wants(Config("databases", 32)).Learnt(notes => notes.WithFixed("databases")),
+            Given.Cluster(1).Wants(Config("databases", 32)).Learnt(notes => notes.WithStartupOnly("databases")),
             "databases 32"
         },
         {
             "pods started with it, as the file has it",
-            Given.Cluster(1).MadeFrom(Config("databases", 32)).Learnt(notes => notes.WithFixed("databases")),
+            Given.Cluster(1).MadeFrom(Config("databases", 32)).Learnt(notes => notes.WithStartupOnly("databases")),
             ""
         },
         {

@@ -74,7 +74,7 @@ public sealed class ConfigureRunningServersTests
         },
         {
             "servers take it only when they start",
-            Given.Cluster(3).Wants(Config("databases", 32)).Learnt(notes => notes.WithFixed("databases"))
+            Given.Cluster(3).Wants(Config("databases", 32)).Learnt(notes => notes.WithStartupOnly("databases"))
         },
         {
             "a directive is removed, and its default is unknown",

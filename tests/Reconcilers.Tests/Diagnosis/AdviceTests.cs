@@ -29,7 +29,7 @@ public sealed class AdviceTests
         Assert.Equal(
             "the last good backup is of 2025-12-30 12:00 UTC, and one was due at 2025-12-31 03:00 UTC", problem);
         Assert.Equal("see kubectl describe redisbackups.redis.slotwise.dev", remedy);
-        Assert.Equal($"{problem}: {remedy}", Assert.Single(BackupConditions.Judge(exam.View)).Message);
+        Assert.Equal($"{problem}: {remedy}", Assert.Single(BackupConditions.Build(exam.View)).Message);
     }
 
     [Fact]

@@ -285,7 +285,7 @@ public sealed class ChecksTests
         var checks = Table.Values.SelectMany(row => row.Findings).Select(finding => finding.Split(": ")[0].Split(' ', 2)[1]).Append("credentials").Distinct();
 
         Assert.All(checks, check => Assert.Contains($"\n| `{check}` |", page));
-        Assert.All(KnownFaults.All, fault => Assert.Contains(page.Split('\n'), line => line.Contains(fault.Source) && line.Contains(string.Join(", ", fault.Fixes))));
+        Assert.All(KnownBugs.All, fault => Assert.Contains(page.Split('\n'), line => line.Contains(fault.Source) && line.Contains(string.Join(", ", fault.Fixes))));
     }
 
     static Patient Healthy(int shards = 3, int replicas = 1) =>

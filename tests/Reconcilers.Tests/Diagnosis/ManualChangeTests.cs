@@ -47,8 +47,8 @@ public sealed class ManualChangeTests
     public void A_user_that_the_operator_has_created_is_not_named_after_it_left_the_spec(string? note)
     {
         var stored = note is null
-            ? ClientUsers.Open with { Users = [.. ClientUsers.Open.Users, AclUser.Parse(ByHand)!] }
-            : ClientUsers.Open with { OldLogins = [new("app", note, Given.Now)] };
+            ? ClientUsers.Unrestricted with { Users = [.. ClientUsers.Unrestricted.Users, AclUser.Parse(ByHand)!] }
+            : ClientUsers.Unrestricted with { OldLogins = [new("app", note, Given.Now)] };
         var view = Storing(stored);
 
         Assert.Empty(ManualUsers.Find(view, Facts(view, ByHand)));
@@ -73,7 +73,7 @@ public sealed class ManualChangeTests
     {
         var view = Given.Cluster(3).Build();
 
-        AssertNames(words, RestartLosses.Warn(Doing(kind, pod), view, view.Observation.Cluster, Facts(view, ByHand)));
+        AssertNames(words, ManualChangeWarnings.Warn(Doing(kind, pod), view, view.Observation.Cluster, Facts(view, ByHand)));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class ManualChangeTests
         var facts = Facts(view, ByHand);
         facts["orders-0-0"] = facts["orders-0-0"] with { Users = null };
 
-        var warnings = RestartLosses.Warn(
+        var warnings = ManualChangeWarnings.Warn(
             Doing(ActionKind.ReplacePod, "orders-0-0"), view, view.Observation.Cluster, facts);
 
         AssertNames("The users of orders-0-0 could not be read", warnings);
@@ -104,7 +104,7 @@ public sealed class ManualChangeTests
         var facts = view.Members.ToDictionary(
             member => member.Pod.Name, member => new ServerFacts(member.Server.Info) { Users = [], Config = running });
 
-        AssertNames(words, RestartLosses.Warn(Doing(ActionKind.ReplacePod, "orders-1-1"), view, present, facts));
+        AssertNames(words, ManualChangeWarnings.Warn(Doing(ActionKind.ReplacePod, "orders-1-1"), view, present, facts));
     }
 
     static ClusterView Storing(ClientUsers users) => Given.Cluster(3).Observed(seen => seen with

@@ -123,7 +123,7 @@ public sealed class CertificateKindsTests
                 && await PingAsync(program, port.Value, [.. Files.Select(files.PathOf)]));
             if (read is not null)
             {
-                await AssertWorksAsync(program, server, files, new TlsFiles([]).With(read).Keep([], SettingsOf(read)));
+                await AssertWorksAsync(program, server, files, new TlsFiles([]).With(read).Prune([], SettingsOf(read)));
             }
         }
     }
@@ -132,12 +132,12 @@ public sealed class CertificateKindsTests
     public async Task The_root_of_an_issuer_that_gives_only_its_intermediate_comes_from_another_Secret()
     {
         using var files = new OpenSslFiles([Host], "authority root; authority ca root; leaf tls ca");
-        var read = ServerCertificate.Read(SecretOf(files), [Host], out var problem, moreRoots: files["root.crt"]);
+        var read = ServerCertificate.Read(SecretOf(files), [Host], out var problem, extraRoots: files["root.crt"]);
         Assert.Null(problem);
 
         await using var server = await RedisServer.StartAsync(Programs.Value[0].Server);
         await AssertWorksAsync(Programs.Value[0], server, files,
-            new TlsFiles([]).With(read!).Keep([], SettingsOf(read!)));
+            new TlsFiles([]).With(read!).Prune([], SettingsOf(read!)));
         Assert.Contains(files["ca.crt"].Trim(), read!.Certificate, StringComparison.Ordinal);
     }
 
@@ -152,12 +152,12 @@ public sealed class CertificateKindsTests
         var both = new TlsFiles([]).With(old).With(renewed);
         var goal = new TlsSettings(renewed.Id, $"{renewed.Id}-{old.Id}", ClientCertificates.Required);
         var interim = new TlsSettings(old.Id, $"{old.Id}-{renewed.Id}", ClientCertificates.Required);
-        Assert.True(both.HaveNamesakes(old.Id, renewed.Id));
+        Assert.True(both.HaveAmbiguousRoots(old.Id, renewed.Id));
 
         await using var server = await RedisServer.StartAsync(Programs.Value[0].Server);
         foreach (var settings in new[] { interim, goal })
         {
-            var stored = both.Keep([], goal, settings.Certificate, interim.Authorities);
+            var stored = both.Prune([], goal, settings.Certificate, interim.Authorities);
             await AssertWorksAsync(Programs.Value[0], server, files, stored, settings);
         }
 

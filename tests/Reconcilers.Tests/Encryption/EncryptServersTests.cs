@@ -42,13 +42,13 @@ public sealed class EncryptServersTests
         },
         {
             "every bus is encrypted",
-            Offering().Directives(ServerLinks.HalfWay.Directives),
+            Offering().Directives(LinkEncryption.BusOnly.Directives),
             "have the links of 2 servers be encrypted",
             Encrypting
         },
         {
             "the Secret is deleted half-way",
-            Offering().Directives(ServerLinks.HalfWay.Directives).CertificateIs(null),
+            Offering().Directives(LinkEncryption.BusOnly.Directives).CertificateIs(null),
             "have the links of 2 servers be encrypted",
             Encrypting,
             "refuses: BadCertificate"
@@ -66,7 +66,7 @@ public sealed class EncryptServersTests
         { "TLS is taken out of the spec", Given.Cluster(1).OffersTls(First).EncryptsLinks(), "have the links of 2 servers be half encrypted", Encrypting },
         {
             "TLS is taken out, and clients hear of ports in the clear alone",
-            Given.Cluster(1).OffersTls(First).Directives(ServerLinks.HalfWay.Directives),
+            Given.Cluster(1).OffersTls(First).Directives(LinkEncryption.BusOnly.Directives),
             "have the links of 2 servers be in the clear",
             Encrypting
         },
@@ -167,7 +167,7 @@ public sealed class EncryptServersTests
             .Wants(spec => spec with { Tls = spec.Tls! with { CaSecret = new() { Name = "root", Key = "tls.crt" } } });
         TlsState With(V1Secret? roots) => TlsState.Of(given.Observed(seen => seen with
         {
-            NamedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal)
+            ReferencedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal)
             {
                 [SecretName] = Secret(First.Certificate, First.Key, roots: ""),
                 ["root"] = roots,
@@ -186,10 +186,10 @@ public sealed class EncryptServersTests
     {
         var given = Given.NewServers(1).WantsTls(TlsMode.Required)
             .Observed(observation => observation with { Pods = [], Objects = new() });
-        Assert.False(TlsState.Of(given.Build()).MayStart);
+        Assert.False(TlsState.Of(given.Build()).MayCreateCluster);
         var state = TlsState.Of(given.CertificateIs(Secret(First)).Build());
-        Assert.True(state.MayStart);
-        Assert.True(state.IsOnly);
+        Assert.True(state.MayCreateCluster);
+        Assert.True(state.IsTlsOnly);
         Assert.Equal(First.Id, state.NextConfig()!.Settings!.Certificate);
         Assert.Equal([First.Id], state.Files.Ids);
     }
@@ -210,7 +210,7 @@ public sealed class EncryptServersTests
     static TlsSettings Wanted(Given given)
     {
         var view = given.Build();
-        return TlsState.Of(view).Wanted(view.Members[0]);
+        return TlsState.Of(view).NextSettings(view.Members[0]);
     }
 
     static TlsConfig Config(ServerCertificate certificate, int minutesAgo) =>

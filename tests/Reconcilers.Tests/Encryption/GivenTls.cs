@@ -59,7 +59,7 @@ static class GivenTls
     /// <summary>The user's Secret; null where it does not exist.</summary>
     public static Given CertificateIs(this Given given, V1Secret? secret) => given.Observed(observation => observation with
     {
-        NamedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal) { [SecretName] = secret },
+        ReferencedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal) { [SecretName] = secret },
     });
 
     /// <summary>Every server offers TLS with this certificate, and the Secret with the credentials has its files.</summary>
@@ -97,7 +97,7 @@ static class GivenTls
     });
 
     /// <summary>Every server talks to the others by TLS.</summary>
-    public static Given EncryptsLinks(this Given given) => given.Directives(ServerLinks.Encrypted.Directives);
+    public static Given EncryptsLinks(this Given given) => given.Directives(LinkEncryption.Encrypted.Directives);
 
     /// <summary>Servers start with this.</summary>
     public static Given StartsWith(this Given given, TlsConfig config) => given.Observed(observation =>

@@ -25,7 +25,7 @@ public sealed class ServerEndpointsTests
         var seen = Given.Cluster(1).OffersTls(First).StartsWith(justRenewed).Build().Observation;
         var doors = ServerEndpoints.Of(seen.Key, seen.Objects.ConfigMaps[0], seen.CredentialsSecret, Given.Now);
 
-        var last = await Assert.ThrowsAsync<RedisConnectionException>(() => doors.AskAsync<bool>(
+        var last = await Assert.ThrowsAsync<RedisConnectionException>(() => doors.QueryAsync<bool>(
             "10.0.0.1", "orders-0-0", door => throw new RedisConnectionException(door, "") { IsRefused = isClosed }));
 
         Assert.Equal(isPlainTried, last.Endpoint.Tls is null);

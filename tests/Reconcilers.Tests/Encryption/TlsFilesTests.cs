@@ -35,10 +35,10 @@ public sealed class TlsFilesTests
 
             Assert.Contains(bundle, roots, StringComparison.Ordinal);
             Assert.All(shown, id =>
-                Assert.True(ServerCertificate.EndOf(stored.Find(id)!.Certificate, roots) > Given.Now));
+                Assert.True(ServerCertificate.ExpiryOf(stored.Find(id)!.Certificate, roots) > Given.Now));
             Assert.All(shown, id => Assert.True(stored.IsValid(id, Given.Now)));
             Assert.InRange(stored.ByName[CredentialKeys.AllRoots.Name].Length, 1, 4000);
-            Assert.Contains(bundle, stored.RootsOfClients, StringComparison.Ordinal);
+            Assert.Contains(bundle, stored.ClientRoots, StringComparison.Ordinal);
         }
 
         // The former certificates are forgotten while the user's Secret is away.
@@ -56,7 +56,7 @@ public sealed class TlsFilesTests
         Settle(ref stored, second, [first.Id]);
 
         Assert.Equal(bundle, Settle(ref stored, first, [first.Id]));
-        Assert.True(stored.IsCut(first.Id));
+        Assert.True(stored.IsTrimmed(first.Id));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class TlsFilesTests
         var secret = Secret(certificate, key, $"{Bundle(700)}\n{Authority.Root}");
 
         Assert.Equal(Authority.Root, ServerCertificate.Read(secret, [], out _)!.Authorities);
-        Assert.Null(ServerCertificate.Read(secret, [], out var problem, asksClients: true));
+        Assert.Null(ServerCertificate.Read(secret, [], out var problem, verifiesClients: true));
         Assert.Contains("over the limit of 640 with spec.tls.clientCertificates", problem, StringComparison.Ordinal);
     }
 
@@ -87,8 +87,8 @@ public sealed class TlsFilesTests
         {
             var files = given is null ? stored : stored.With(given);
             var id = files.Newest!;
-            var name = files.NameOfRoots([id, .. shown.Where(other => files.HaveOtherRoots(id, other))]);
-            var next = files.Keep(shown, new TlsSettings(id, name, ClientCertificates.Required), shown[0]);
+            var name = files.NameOfRoots([id, .. shown.Where(other => files.HaveDifferentRoots(id, other))]);
+            var next = files.Prune(shown, new TlsSettings(id, name, ClientCertificates.Required), shown[0]);
             Assert.InRange(next.ByName.Values.Sum(text => text.Length), 1, Room);
             if (next.ByName.SequenceEqual(stored.ByName))
             {
@@ -104,7 +104,7 @@ public sealed class TlsFilesTests
     static ServerCertificate Read(TestAuthority authority, string roots)
     {
         var (certificate, key) = authority.Issue(["orders"]);
-        return ServerCertificate.Read(Secret(certificate, key, roots), [], out _, asksClients: true)!;
+        return ServerCertificate.Read(Secret(certificate, key, roots), [], out _, verifiesClients: true)!;
     }
 
     static string Bundle(int kibibytes)

@@ -370,7 +370,7 @@ public sealed class PromoteReplicasTests
         {
             MasterName = step.MasterName
                 + (step.Mode == FailoverMode.Force ? " by votes" : " without votes")
-                + (step.Despite is null ? "" : ", although it may lack writes"),
+                + (step.DataLossRisk is null ? "" : ", although it may lack writes"),
         };
     }
 
@@ -390,7 +390,7 @@ public sealed class PromoteReplicasTests
 
     /// <summary>Nothing listens on the port of orders-0-0: a sign that it ended, and no proof.</summary>
     static Given Refusing(int shards = 3) =>
-        Given.Cluster(shards).Silent("orders-0-0").Pod("orders-0-0", pod => pod with { IsRefused = true });
+        Given.Cluster(shards).Silent("orders-0-0").Pod("orders-0-0", pod => pod with { RefusesConnections = true });
 
     /// <summary>orders-0-0 restarted without its keys, and its replica has not copied that yet.</summary>
     static Given Emptied() => Given.Cluster(3)

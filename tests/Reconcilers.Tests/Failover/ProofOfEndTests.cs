@@ -64,12 +64,12 @@ public sealed class ProofOfEndTests
         { "its pod is gone, and the host is out of service", Gone().Host("host-0", OutOfService), Proven },
         {
             "its pod is gone, and the host had reported the end of the process",
-            Gone().Observed(observation => observation with { EndedPods = ["orders-0-0-uid"] }),
+            Gone().Observed(observation => observation with { TerminatedPods = ["orders-0-0-uid"] }),
             Proven
         },
         {
             "its pod is gone, and the end of the process was noted",
-            Gone().Server(Master, master => master.Noted = note => note with { HasEnded = true }),
+            Gone().Server(Master, master => master.Noted = note => note with { HasExited = true }),
             Proven
         },
         {
@@ -88,14 +88,14 @@ public sealed class ProofOfEndTests
         },
         {
             "its successor on the same host has the lock on the volume",
-            Replaced(secondsAgo: 1).Pod(Master, pod => pod with { EndedPredecessor = "orders-0-0-uid" }),
+            Replaced(secondsAgo: 1).Pod(Master, pod => pod with { ExitedPredecessor = "orders-0-0-uid" }),
             Proven
         },
         {
             "its successor on another host has the lock on the volume",
             Replaced(secondsAgo: 1).Pod(Master, pod => pod with
             {
-                EndedPredecessor = "orders-0-0-uid",
+                ExitedPredecessor = "orders-0-0-uid",
                 Pod = pod.Pod with { Spec = pod.Pod.Spec! with { NodeName = "host-1" } },
             }),
             Unproven
@@ -104,7 +104,7 @@ public sealed class ProofOfEndTests
             "its successor has the lock on the volume, and a kernel of its own",
             Replaced(secondsAgo: 1).Pod(Master, pod => pod with
             {
-                EndedPredecessor = "orders-0-0-uid",
+                ExitedPredecessor = "orders-0-0-uid",
                 Pod = pod.Pod with { Spec = pod.Pod.Spec! with { RuntimeClassName = "kata" } },
             }),
             Unproven
@@ -142,5 +142,5 @@ public sealed class ProofOfEndTests
 
     static NodeObservation OutOfService(NodeObservation host) => host with { ReadySince = null, IsOutOfService = true };
 
-    static PodObservation Refusing(PodObservation pod) => pod with { IsRefused = true };
+    static PodObservation Refusing(PodObservation pod) => pod with { RefusesConnections = true };
 }

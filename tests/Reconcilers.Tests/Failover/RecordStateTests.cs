@@ -148,7 +148,7 @@ public sealed class RecordStateTests
             "the process of a replica ended before its pod went between two passes",
             Given.Cluster(1)
                 .Server("orders-0-1", replica => replica.Exists = false)
-                .Observed(observation => observation with { EndedPods = ["orders-0-1-uid"] }),
+                .Observed(observation => observation with { TerminatedPods = ["orders-0-1-uid"] }),
             "members orders-0-0 on host-0 master, orders-0-1 on host-1 in-sync ended"
         },
     };
@@ -203,7 +203,7 @@ public sealed class RecordStateTests
     {
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [PodAnnotations.Template.Name] = stamp,
+            [PodAnnotations.TemplateStamp.Name] = stamp,
         };
         return pod with { Pod = pod.Pod with { Metadata = pod.Pod.Metadata with { Annotations = annotations } } };
     }

@@ -17,7 +17,7 @@ public sealed class SpreadMastersTests
         { "every master has a host of its own", Given.Cluster(3) },
         {
             "every master has a host of its own again",
-            Given.Cluster(3).Noted(0, CrowdedMasters.Annotation.Name, "0123456789abcdef 2026-01-01T11:59:00Z"),
+            Given.Cluster(3).Noted(0, ColocatedMasters.Annotation.Name, "0123456789abcdef 2026-01-01T11:59:00Z"),
             "masters are spread as well as they can be"
         },
         { "two masters share a host", Crowded(), Noted },
@@ -25,12 +25,12 @@ public sealed class SpreadMastersTests
         { "two masters have shared a host for less than five minutes", Crowded(sinceSeconds: 299) },
         {
             "two masters share a host, and others were masters when that was noted",
-            Crowded().Noted(0, CrowdedMasters.Annotation.Name, "0123456789abcdef 2026-01-01T11:00:00Z"),
+            Crowded().Noted(0, ColocatedMasters.Annotation.Name, "0123456789abcdef 2026-01-01T11:00:00Z"),
             Noted
         },
         {
             "two masters share a host, and the note is damaged",
-            Crowded().Noted(0, CrowdedMasters.Annotation.Name, "damaged"),
+            Crowded().Noted(0, ColocatedMasters.Annotation.Name, "damaged"),
             Noted
         },
         {
@@ -82,8 +82,8 @@ public sealed class SpreadMastersTests
     static Given Crowded(int sinceSeconds)
     {
         var step = (ChangeStatefulSet)SpreadMasters.Plan(Crowded().Build()).Steps[0];
-        var masters = step.Annotations.Single(note => note.Name == CrowdedMasters.Annotation.Name).Text!.Split(' ')[0];
+        var masters = step.Annotations.Single(note => note.Name == ColocatedMasters.Annotation.Name).Text!.Split(' ')[0];
         var since = Given.Now.AddSeconds(-sinceSeconds).ToString("O", CultureInfo.InvariantCulture);
-        return Crowded().Noted(0, CrowdedMasters.Annotation.Name, $"{masters} {since}");
+        return Crowded().Noted(0, ColocatedMasters.Annotation.Name, $"{masters} {since}");
     }
 }

@@ -14,8 +14,8 @@ public sealed class StartWithoutDataTests
 {
     const string Starts = "let orders-0-0 start without its keys";
     const string FromVolume = "let orders-0-0 start from its volume";
-    const string Dump = ReleasedWords.OffersVolume;
-    const string WholeFile = $"{ReleasedWords.FearsTakeover} {Dump}";
+    const string Dump = StablePhrases.OffersVolume;
+    const string WholeFile = $"{StablePhrases.SuspectsTakeover} {Dump}";
 
     static readonly RuleTable Table = new(StartWithoutData.Plan)
     {

@@ -53,7 +53,7 @@ public sealed class RehearsalTests
     [Fact]
     public void A_plan_that_makes_the_cluster_read_only_comes_to_an_end()
     {
-        var users = ClientUsers.Open.Users;
+        var users = ClientUsers.Unrestricted.Users;
         var given = Given.Cluster(1).Wants(spec => spec with { ReadOnly = true }).Observed(seen => seen with
         {
             Pods = [.. seen.Pods.Select(pod => pod with { Server = pod.Server! with { Users = users } })],
@@ -68,6 +68,6 @@ public sealed class RehearsalTests
     static Forecast Foresee(Given given)
     {
         var (observation, passes) = (given.Build().Observation, 100);
-        return Rehearsal.Run(observation, observation.Cluster, refuse: _ => null, mayGoOn: () => --passes > 0);
+        return PlanSimulation.Run(observation, observation.Cluster, refuse: _ => null, mayContinue: () => --passes > 0);
     }
 }

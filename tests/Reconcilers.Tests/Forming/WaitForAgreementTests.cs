@@ -58,7 +58,7 @@ public sealed class WaitForAgreementTests
 
         var wait = Assert.Single(WaitForAgreement.Plan(view).Waits);
 
-        Assert.Equal(expected, wait.LookAgain.TotalMilliseconds);
+        Assert.Equal(expected, wait.RequeueAfter.TotalMilliseconds);
     }
 
     static Given Behind(string pod) => Given.Cluster(3).Server(pod, server =>

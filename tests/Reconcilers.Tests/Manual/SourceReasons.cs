@@ -97,7 +97,7 @@ static partial class SourceReasons
     public static IReadOnlyList<(string File, string Code)> Sources { get; } = ReadSources();
 
     /// <summary>The reasons that are no strings in the source: the kinds of operations.</summary>
-    public static IEnumerable<string> Operations => Enum.GetNames<OperationKind>();
+    public static IEnumerable<string> Operations => Enum.GetNames<SlotOperationKind>();
 
     public static IEnumerable<string> All() => Sources
         .SelectMany(source => WordsIn(source.Code)

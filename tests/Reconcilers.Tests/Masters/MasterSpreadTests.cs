@@ -10,13 +10,13 @@ public sealed class MasterSpreadTests
     static readonly Config Often = Config.QuickThrowOnFailure.WithMaxTest(500).WithReplay(1, 1);
 
     /// <summary>Clusters of up to 9 shards with up to 2 replicas on up to 5 hosts in up to 3 zones.</summary>
-    static Arbitrary<List<ShardPlaces>> Cases { get; } = (
+    static Arbitrary<List<ShardLocations>> Cases { get; } = (
         from hosts in Gen.Choose(1, 5)
         from zones in Gen.Choose(1, 3)
         from shards in (
             from replicas in Gen.Choose(0, 2)
             from places in Gen.Choose(0, hosts - 1).ArrayOf(replicas + 1)
-            select Shard(places.Select(host => new MasterPlace($"host-{host}", $"zone-{host % zones}"))))
+            select Shard(places.Select(host => new PodLocation($"host-{host}", $"zone-{host % zones}"))))
             .NonEmptyListOf()
         select shards.Take(9).ToList()).ToArbitrary();
 
@@ -35,7 +35,7 @@ public sealed class MasterSpreadTests
     public void The_next_handover(string shards, string? expected)
     {
         var places = shards.Split(", ")
-            .Select(shard => Shard(shard.Split(' ').Select(host => new MasterPlace(host, null))))
+            .Select(shard => Shard(shard.Split(' ').Select(host => new PodLocation(host, null))))
             .ToList();
 
         var move = MasterSpread.Choose(places);
@@ -49,7 +49,7 @@ public sealed class MasterSpreadTests
     public void Zones_count_beside_hosts()
     {
         // the masters are on different hosts of the same zone
-        List<ShardPlaces> places = [Shard([new("a", "1"), new("c", "2")]), Shard([new("b", "1"), new("a", "1")])];
+        List<ShardLocations> places = [Shard([new("a", "1"), new("c", "2")]), Shard([new("b", "1"), new("a", "1")])];
 
         Assert.Equal(1, Score(places));
         Assert.Equal(new SpreadMove(0, 0), MasterSpread.Choose(places));
@@ -98,23 +98,23 @@ public sealed class MasterSpreadTests
     });
 
     /// <summary>Pairs of masters that share a host, and pairs that share a zone.</summary>
-    static int Score(List<ShardPlaces> shards) =>
+    static int Score(List<ShardLocations> shards) =>
         PairsAtOnePlace(shards.Select(shard => shard.Master.Node)) + PairsAtOnePlace(shards.Select(shard => shard.Master.Zone));
 
     static int PairsAtOnePlace(IEnumerable<string?> places) =>
         places.OfType<string>().CountBy(place => place).Sum(place => place.Value * (place.Value - 1) / 2);
 
-    static void Apply(List<ShardPlaces> shards, SpreadMove move)
+    static void Apply(List<ShardLocations> shards, SpreadMove move)
     {
         var shard = shards[move.Shard];
         var candidates = shard.Candidates.ToList();
         var master = candidates[move.Candidate];
         candidates[move.Candidate] = shard.Master;
-        shards[move.Shard] = new ShardPlaces(master, candidates);
+        shards[move.Shard] = new ShardLocations(master, candidates);
     }
 
-    static ShardPlaces Shard(IEnumerable<MasterPlace> places) => new(places.First(), [.. places.Skip(1)]);
+    static ShardLocations Shard(IEnumerable<PodLocation> places) => new(places.First(), [.. places.Skip(1)]);
 
-    static void Check(Action<List<ShardPlaces>> property) =>
+    static void Check(Action<List<ShardLocations>> property) =>
         Prop.ForAll(Cases, shards => property([.. shards])).Check(Often);
 }

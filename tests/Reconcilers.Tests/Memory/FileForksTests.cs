@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Tests.Memory;
 
 public sealed class FileForksTests
 {
-    readonly FileForks _forks = new() { Volume = 1000, PodEndsForks = true };
+    readonly FileForks _forks = new() { Volume = 1000, PodKillsForks = true };
 
     [Theory]
     [InlineData(500, true)]
@@ -43,15 +43,15 @@ public sealed class FileForksTests
 
         Assert.Equal(
             "{title} {listen-addr} {server-mode}end-fork-8. files 1a2b volume 80% full",
-            FileForks.WithRequest(FileForks.WithRequest(Title, 7), 8));
+            FileForks.WithKillRequest(FileForks.WithKillRequest(Title, 7), 8));
     }
 
     bool ForkAndExhaust(int second, long file, string more = "role:master")
     {
         var idle = $"aof_enabled:1\naof_current_size:{file}\nused_memory_dataset:100\n{more}";
         var forking = RedisInfo.Parse($"{idle}\naof_rewrite_in_progress:1");
-        _forks.Follow(TimeSpan.FromSeconds(second), RedisInfo.Parse(idle));
-        _forks.Follow(TimeSpan.FromSeconds(second + 1), forking);
-        return _forks.TryPutOff(TimeSpan.FromSeconds(second + 1), forking);
+        _forks.Update(TimeSpan.FromSeconds(second), RedisInfo.Parse(idle));
+        _forks.Update(TimeSpan.FromSeconds(second + 1), forking);
+        return _forks.TryPostpone(TimeSpan.FromSeconds(second + 1), forking);
     }
 }

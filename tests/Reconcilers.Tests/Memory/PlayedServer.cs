@@ -11,7 +11,7 @@ sealed class PlayedServer(string pod)
 
     readonly SortedDictionary<string, string> _settings = new() { ["activedefrag"] = "no" };
 
-    public ServerTrack Track { get; } = new(pod) { Limit = (long)Limit << 20, MaxMemory = (long)Configured << 20 };
+    public MemoryTracker Track { get; } = new(pod) { Limit = (long)Limit << 20, MaxMemory = (long)Configured << 20 };
 
     public bool IsMaster { get; set; } = pod == "master";
 

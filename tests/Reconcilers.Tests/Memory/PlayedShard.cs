@@ -10,8 +10,8 @@ sealed class PlayedShard(long limit, long resident)
 
     const int ValueBytes = 1000;
 
-    readonly ServerTrack _master = new("master") { Limit = limit };
-    readonly ServerTrack _replica = new("replica") { Limit = limit };
+    readonly MemoryTracker _master = new("master") { Limit = limit };
+    readonly MemoryTracker _replica = new("replica") { Limit = limit };
     TimeSpan _now;
     TimeSpan _writtenAt;
     bool _isDump;
@@ -23,7 +23,7 @@ sealed class PlayedShard(long limit, long resident)
     (TimeSpan At, double Writes, TimeSpan Lasts)? _fork;
     (TimeSpan At, double Copied) _report;
 
-    public ShardPace Pace { get; } = new();
+    public WriteThrottle Pace { get; } = new();
 
     /// <summary>Writes a second, if nothing slows them.</summary>
     public double Rate { get; set; }
@@ -46,7 +46,7 @@ sealed class PlayedShard(long limit, long resident)
 
     public bool PodEndsForks
     {
-        set => _master.Files.PodEndsForks = _replica.Files.PodEndsForks = value;
+        set => _master.Persistence.PodKillsForks = _replica.Persistence.PodKillsForks = value;
     }
 
     /// <summary>What the master keeps from its append-only file.</summary>
@@ -106,13 +106,13 @@ sealed class PlayedShard(long limit, long resident)
 
     void Step()
     {
-        var time = Pace.Share < 1 ? ShardPace.Cycle : new[] { Pace.LookAgain, TimeSpan.FromSeconds(1) }.Min()!.Value;
+        var time = Pace.OpenFraction < 1 ? WriteThrottle.Cycle : new[] { Pace.NextPoll, TimeSpan.FromSeconds(1) }.Min()!.Value;
         _now += time;
-        LongestWait = Math.Max(LongestWait, Pace.Share < 1 ? (_now - _writtenAt).TotalSeconds : 0);
+        LongestWait = Math.Max(LongestWait, Pace.OpenFraction < 1 ? (_now - _writtenAt).TotalSeconds : 0);
         if (Pace.LongPauses.HeldFor is null && !(_isDump && WasExhausted))
         {
             _writtenAt = _now;
-            _writes += Math.Max(Rate * time.TotalSeconds * Pace.Share, Pace.Share < 1 && Rate > 0 ? Waiting : 0);
+            _writes += Math.Max(Rate * time.TotalSeconds * Pace.OpenFraction, Pace.OpenFraction < 1 && Rate > 0 ? Waiting : 0);
         }
 
         _applied = _fork is not null ? _applied : Math.Min(_writes, _applied + (ReplicaRate * time.TotalSeconds));
@@ -122,7 +122,7 @@ sealed class PlayedShard(long limit, long resident)
         _master.Add(_now, RedisInfo.Parse(MasterInfo()));
         _replica.Add(_now, RedisInfo.Parse(ReplicaInfo()), (long)(_writes * ValueBytes));
         Pace.Advance(_master, [_replica], BufferLimit, awaitsReplica: !IsReplicaInSync, new(0, []));
-        LeastShare = Math.Min(LeastShare, Pace.Share);
+        LeastShare = Math.Min(LeastShare, Pace.OpenFraction);
         WasExhausted |= Pace.Budgets.Any(budget => budget.IsExhausted);
     }
 

@@ -11,7 +11,7 @@ public sealed class ShardPressureTests
     readonly PlayedServer _replica = new("replica");
     readonly List<Intervention> _interventions = [];
     ShardPressure _pressure = new();
-    ShardPace _pace = new();
+    WriteThrottle _pace = new();
     string[] _given = [];
     TimeSpan _now;
 
@@ -28,8 +28,8 @@ public sealed class ShardPressureTests
             // Old keys go first and in random order. Their page is free only when all its keys have gone.
             test.Run(seconds: 60, () =>
             {
-                fresh += rate * 0.1 * test._pace.Share;
-                server.Written += rate * 0.1 * test._pace.Share;
+                fresh += rate * 0.1 * test._pace.OpenFraction;
+                server.Written += rate * 0.1 * test._pace.OpenFraction;
                 old = Math.Clamp(server.MaxMemory - fresh, 0, old);
                 fresh = Math.Min(fresh, server.MaxMemory);
                 var pages = Configured * (1 - Math.Pow(1 - (old / Configured), perPage));
@@ -53,7 +53,7 @@ public sealed class ShardPressureTests
 
         (_master.Keys, _master.Fragmentation, _master.FreePages) = (keys, fragmentation, freePages);
         _master.Clients = clients;
-        Run(5, () => Assert.Equal(1, _pace.Share));
+        Run(5, () => Assert.Equal(1, _pace.OpenFraction));
 
         Assert.True(_master is { MaxMemory: Configured, IsDefragmenting: false } && _pressure.Pressure is null, why);
         Assert.Equal(freePages, _master.FreePages);
@@ -96,10 +96,10 @@ public sealed class ShardPressureTests
         Run(seconds, () =>
         {
             _master.Fragmentation += rate * 0.1;
-            least = Math.Min(least, _pace.Share);
+            least = Math.Min(least, _pace.OpenFraction);
         });
 
-        Assert.Equal(isThrottled, Math.Min(least, _pace.Share) < 1);
+        Assert.Equal(isThrottled, Math.Min(least, _pace.OpenFraction) < 1);
     }
 
     [Fact]

@@ -68,6 +68,6 @@ public sealed class StalledReadersTests
     {
         _server.Sockets = sockets;
         _server.Answer(_server.Track.AnsweredAt + TimeSpan.FromSeconds(0.1) ?? TimeSpan.Zero);
-        return _readers.Follow(_server.Track).ConvertAll(peer => $"{peer}");
+        return _readers.Update(_server.Track).ConvertAll(peer => $"{peer}");
     }
 }

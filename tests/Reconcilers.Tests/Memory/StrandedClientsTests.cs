@@ -53,7 +53,7 @@ public sealed class StrandedClientsTests
             }
 
             if (clients.TryBeginPoll(now)
-                && clients.Follow(now, pauses: second >= pausedAt ? 1 : 0, rest: TimeSpan.Zero)
+                && clients.Update(now, pauses: second >= pausedAt ? 1 : 0, rest: TimeSpan.Zero)
                 && clients.FindIn($"id=7 name= idle={Math.Max(0, second - activeAt)} {fields}\n", now).Any())
             {
                 return second;

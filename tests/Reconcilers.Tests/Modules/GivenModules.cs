@@ -17,7 +17,7 @@ static class GivenModules
     public static Given Loaded(ModuleStage stage, int replicas = 1) => Given.Cluster(2, replicas)
         .MadeFrom(FromImage)
         .Servers(Loads)
-        .HasUsers(ClientUsers.Open with { Modules = ModuleStages.Of([(Tally, stage)]) })
+        .HasUsers(ClientUsers.Unrestricted with { Modules = ModuleStages.Of([(Tally, stage)]) })
         .Pods((seen, pod) => pod with
         {
             Pod = pod.Pod with { Spec = seen.Objects.StatefulSets[0].Spec!.Template.Spec },
@@ -30,10 +30,10 @@ static class GivenModules
         spec with { Modules = new() { FromImage = true } };
 
     public static void Loads(GivenServer server) =>
-        server.Config[LackingPrograms.Directive] = $"/run/brings,{Tally}/loads,{Tally}/lacks";
+        server.Config[MissingPrograms.Directive] = $"/run/brings,{Tally}/loads,{Tally}/lacks";
 
     public static void Brings(GivenServer server) =>
-        server.Config[LackingPrograms.Directive] = $"/run/brings,{Tally}/lacks";
+        server.Config[MissingPrograms.Directive] = $"/run/brings,{Tally}/lacks";
 
     /// <summary>The pod does not ask for the module that its server has.</summary>
     public static Given LeftOver(this Given given, string name) => given.Pod(name, pod =>
@@ -61,7 +61,7 @@ static class GivenModules
         return seen with { Objects = seen.Objects with { Secrets = [noted] } };
     });
 
-    static AclUser Close(AclUser user) => ClosedModules.Close(user, [Tally], []);
+    static AclUser Close(AclUser user) => ClosedModules.Deny(user, [Tally], []);
 
     static Given Pods(this Given given, Func<ClusterObservation, PodObservation, PodObservation> change) =>
         given.Observed(seen => seen with { Pods = [.. seen.Pods.Select(pod => change(seen, pod))] });

@@ -13,13 +13,13 @@ public sealed class ModulePortsTests
     {
         var cluster = Named(name);
         var map = ConfigMaps.Build(cluster);
-        var fresh = ClusterPorts.WithBusInUse(cluster, [StatefulSets.Build(cluster, 0)], [map]);
+        var fresh = ClusterPorts.WithExistingBusPort(cluster, [StatefulSets.Build(cluster, 0)], [map]);
         Assert.Equal(port + 1, ClusterPorts.Bus(fresh));
 
         var files = map.Data!.ToDictionary(file => file.Key, file => file.Value.Replace($"{port + 1}", $"{port}"));
-        var earlier = ClusterPorts.WithBusInUse(cluster, [], [map with { Data = files }]);
+        var earlier = ClusterPorts.WithExistingBusPort(cluster, [], [map with { Data = files }]);
         Assert.Equal(files[ConfigMaps.RedisConfKey], ConfigMaps.Build(earlier).Data![ConfigMaps.RedisConfKey]);
-        Assert.Equal(port, ClusterPorts.Bus(ClusterPorts.WithBusInUse(cluster, [StatefulSets.Build(earlier, 0)], [])));
+        Assert.Equal(port, ClusterPorts.Bus(ClusterPorts.WithExistingBusPort(cluster, [StatefulSets.Build(earlier, 0)], [])));
         Assert.Equal([port], BetweenServers(Policies.BuildNetworkPolicy(earlier)));
     }
 

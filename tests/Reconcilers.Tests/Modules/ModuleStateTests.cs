@@ -15,7 +15,7 @@ public sealed class ModuleStateTests
 
     /// <summary>The next stage, and how many pods are outdated now.</summary>
     static readonly RuleTable Table = new(view =>
-        [$"{ModuleState.Of(view).Next.Text.Split(' ')[^1].Trim()} {RollState.Of(view).PodsLeft}".Trim()])
+        [$"{ModuleState.Of(view).Next.Text.Split(' ')[^1].Trim()} {RolloutState.Of(view).PodsLeft}".Trim()])
     {
         { "the image brings a module that nobody wants", Given.Cluster(2).Servers(Brings), "0" },
         { "the field is empty", Given.Cluster(2).Wants(spec => spec with { Modules = new() }), "0" },
@@ -69,9 +69,9 @@ public sealed class ModuleStateTests
     public void Users_follow_the_stage_and_a_settled_cluster_needs_no_step()
     {
         Assert.Empty(ManageUsers.Plan(Loaded(Open).Build()).Steps);
-        Assert.Equal(4, SetUsers(Unwanted(Closing)).Closed.Count);
-        Assert.Empty(SetUsers(Loaded(Open).Closed()).Closed);
-        Assert.True(Assert.Single(AddModules.Plan(Loaded(Open).Closed().Build()).Waits).HoldsReady);
+        Assert.Equal(4, SetUsers(Unwanted(Closing)).Denied.Count);
+        Assert.Empty(SetUsers(Loaded(Open).Closed()).Denied);
+        Assert.True(Assert.Single(AddModules.Plan(Loaded(Open).Closed().Build()).Waits).BlocksReady);
 
         static SetUsers SetUsers(Given given) => (SetUsers)Assert.Single(ManageUsers.Plan(given.Build()).Steps);
     }

@@ -80,12 +80,12 @@ public sealed class CanonicalTemplateTests
     [InlineData("a$b", "a$b")]
     public void A_directive_in_the_template_reaches_the_server_as_it_was_written(string value, string inTemplate)
     {
-        var template = WithFixedConfig(FixedConfig.Write([("syslog-ident", value)], []));
+        var template = WithFixedConfig(StartupConfig.Write([("syslog-ident", value)], []));
 
         var environment = PodTemplates.RedisOf(template)!.Env!;
-        var variable = environment.Single(variable => variable.Name == PodTemplates.FixedConfigVariable);
+        var variable = environment.Single(variable => variable.Name == PodTemplates.StartupConfigVariable);
         Assert.Equal($"syslog-ident {inTemplate}", variable.Value);
-        Assert.Equal(value, Assert.Single(FixedConfig.Parse(template)).Value);
+        Assert.Equal(value, Assert.Single(StartupConfig.Parse(template)).Value);
     }
 
     /// <summary>A new text replaces pods, even if servers read the same from it.</summary>
@@ -93,12 +93,12 @@ public sealed class CanonicalTemplateTests
     public void A_line_of_an_earlier_release_with_the_same_meaning_stays()
     {
         const string Before = "# by default: databases\nsyslog-ident 'redis'";
-        var existing = FixedConfig.Parse(WithFixedConfig(Before));
+        var existing = StartupConfig.Parse(WithFixedConfig(Before));
 
-        Assert.Equal(Before, FixedConfig.Write([("syslog-ident", "redis"), ("databases", null)], existing));
+        Assert.Equal(Before, StartupConfig.Write([("syslog-ident", "redis"), ("databases", null)], existing));
         Assert.Equal(
             "databases 8\nsyslog-ident \"my redis\"",
-            FixedConfig.Write([("syslog-ident", "my redis"), ("databases", "8")], existing));
+            StartupConfig.Write([("syslog-ident", "my redis"), ("databases", "8")], existing));
     }
 
     static V1PodTemplateSpec WithFixedConfig(string lines) =>

@@ -79,7 +79,7 @@ public sealed class ConfigSyntaxTests
 
             Assert.All(names, name => Assert.Equal(fromSet[name], fromFile[name]));
             Assert.All(names, name => Assert.True(
-                DirectiveText.IsSame(name, wanted[name], fromSet[name]),
+                DirectiveValues.AreEqual(name, wanted[name], fromSet[name]),
                 $"{name} {wanted[name]} reads {fromSet[name]}"));
         }
     }

@@ -115,16 +115,16 @@ public sealed class RightsTests : IDisposable
         [
             new("app", password, "~orders:* %R~shared:* &news:* +@read +@write -keys (~queue:* +@list)"),
             new(AclUser.Default, password, AclUser.AllRules),
-            .. Credentials.OwnUsers(Operator.Password, Replication.Password),
-            .. Credentials.Optional(Credentials.ExporterUser, Exporter.Password),
+            .. Credentials.SystemUsers(Operator.Password, Replication.Password),
+            .. Credentials.OptionalUser(Credentials.ExporterUser, Exporter.Password),
         ];
         foreach (var user in users)
         {
-            var readings = RuleReadings.Of(null);
+            var readings = ReportedRules.Of(null);
             foreach (var index in (int[])[0, 1, 0])
             {
                 await using var server = await cluster.ConnectAsync(index, Operator);
-                await server.ExecuteAsync(ServerCommands.AclSetUser(user.Name, user.Words));
+                await server.ExecuteAsync(ServerCommands.AclSetUser(user.Name, user.SetUserArguments));
                 var lines = await server.ExecuteAsync(ServerCommands.AclList);
                 var reported = lines.Select(AclUser.Parse).Single(other => other!.Name == user.Name)!;
                 Assert.Equal(user.Login, reported.Login);
@@ -174,7 +174,7 @@ public sealed class RightsTests : IDisposable
         Assert.Equal(SlotMoveMethod.ValkeyJob, await user.ExecuteAsync(SlotJobCommands.Method));
         var keys = await KeysOfEveryType.WriteAsync(user, Some);
 
-        var result = await MoveAsync(cluster, new JobMover(SlotMoveMethod.ValkeyJob, TimeProvider.System));
+        var result = await MoveAsync(cluster, new NativeSlotMover(SlotMoveMethod.ValkeyJob, TimeProvider.System));
 
         Assert.Equal(Some, result.Started);
         await using var session = await cluster.ConnectAsync(0, Operator);
@@ -194,7 +194,7 @@ public sealed class RightsTests : IDisposable
     {
         string[] rules = [AclUser.AllRules, "allkeys allcommands", "(~k +@all)", "%R~k +@all (%W~k +set) (+@all %W~k)"];
         var users = rules.Select((text, index) => new AclUser($"user{index}", AclUser.NoPassword, text)).ToList();
-        var clients = new ClientUsers([.. ClientUsers.Open.Users, .. users], [])
+        var clients = new ClientUsers([.. ClientUsers.Unrestricted.Users, .. users], [])
         {
             Writes = new() { IsReadOnly = true, IsHandedOver = true },
             Modules = new(modules),
@@ -244,7 +244,7 @@ public sealed class RightsTests : IDisposable
             Slots = Some,
             Credentials = Replication,
             MaxStall = TimeSpan.FromSeconds(4),
-            Slice = TimeSpan.FromSeconds(30),
+            TimeBudget = TimeSpan.FromSeconds(30),
         };
         return await mover.MoveAsync(move, default);
     }

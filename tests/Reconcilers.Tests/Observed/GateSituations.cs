@@ -17,8 +17,8 @@ static class GateSituations
     const string ForLastCopy = "may have them";
     const string ForNewerCopy = "the dump here may be outdated";
     const string ForLastWrites = "the last writes may be missing";
-    const string ForTakeover = ReleasedWords.FearsTakeover;
-    const string ForPermission = ReleasedWords.OffersVolume;
+    const string ForTakeover = StablePhrases.SuspectsTakeover;
+    const string ForPermission = StablePhrases.OffersVolume;
     const string ForFollower = "was at this address";
     const string ForNewOwner = "does not follow it yet";
 

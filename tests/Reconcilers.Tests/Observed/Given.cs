@@ -238,7 +238,7 @@ sealed class Given
         var observation = new ClusterObservation
         {
             At = Now,
-            WatchedSince = Now.AddHours(-1),
+            ObservedSince = Now.AddHours(-1),
             Cluster = cluster,
             Objects = objects.Build(pods, Notes),
             Pods = pods,
@@ -270,7 +270,7 @@ sealed class Given
         if (_wasFormed)
         {
             notes[ShardAnnotations.Formed.Name] = "true";
-            notes[ShardAnnotations.SeenTemplate.Name] = SeenTemplate.AnnotationFor(set).Text!;
+            notes[ShardAnnotations.SeenTemplate.Name] = TemplateDrift.AnnotationFor(set).Text!;
             notes[MemberAnnotation.Annotation.Name] = string.Join(
             ", ",
                 from server in _servers.Values

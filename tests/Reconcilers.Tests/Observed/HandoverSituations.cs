@@ -219,5 +219,5 @@ static class HandoverSituations
         master with { Flags = master.Flags | ClusterNodeFlags.Handshake, Slots = SlotSet.Empty };
 
     static ClusterObservation JustStarted(ClusterObservation observation) =>
-        observation with { WatchedSince = observation.At };
+        observation with { ObservedSince = observation.At };
 }

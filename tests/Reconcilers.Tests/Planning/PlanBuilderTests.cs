@@ -107,7 +107,7 @@ public sealed class PlanBuilderTests
     {
         var plan = new PlanBuilder(maxMoves: 1);
         plan.Add(answer);
-        return plan.Hold?.Reason;
+        return plan.Blocker?.Reason;
     }
 
     /// <summary>A step on the servers of some pods; on Kubernetes objects alone where there are none.</summary>

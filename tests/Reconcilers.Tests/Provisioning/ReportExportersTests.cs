@@ -113,7 +113,7 @@ public sealed class ReportExportersTests
     {
         var pod = Exporting().Silent(Pod).ExporterIs(Crashing("Error", 2), Pod).Build().Observation.Pod(1, 1)! with { IsLoading = true };
 
-        Assert.Equal((true, false), (pod.IsStarting, pod.HasEnded));
+        Assert.Equal((true, false), (pod.IsStarting, pod.HasExited));
     }
 
     [Fact]

@@ -192,7 +192,7 @@ public sealed class WaitForPodsTests
     }
 
     static string Describe(Wait wait) =>
-        $"{wait.Reason}, {wait.LookAgain.TotalSeconds} s{(wait.IsLocal ? ", local" : "")}";
+        $"{wait.Reason}, {wait.RequeueAfter.TotalSeconds} s{(wait.IsLocal ? ", local" : "")}";
 
     static IEnumerable<string> FindHints(ClusterView view)
     {

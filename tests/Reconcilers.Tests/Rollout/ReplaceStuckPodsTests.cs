@@ -352,7 +352,7 @@ public sealed class ReplaceStuckPodsTests
     {
         Annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [PodAnnotations.Template.Name] = "failed",
+            [PodAnnotations.TemplateStamp.Name] = "failed",
         },
     };
 

@@ -15,7 +15,7 @@ static class GivenScaling
     public static Given ScalingOut() => Given.Cluster(2)
         .Owning(16384, 0)
         .Server("orders-1-0", master => master.Keys = 0)
-        .Recorded(OperationKind.ScalingOut);
+        .Recorded(SlotOperationKind.ScalingOut);
 
     /// <summary>The same with servers that have such jobs.</summary>
     public static Given ScalingOutBy(SlotMoveMethod method) =>
@@ -25,7 +25,7 @@ static class GivenScaling
     public static Given ScalingIn() => Given.Cluster(3)
         .Wants(spec => spec with { Shards = 2 })
         .Noted(2, ShardAnnotations.Draining.Name, "true")
-        .Recorded(OperationKind.ScalingIn);
+        .Recorded(SlotOperationKind.ScalingIn);
 
     /// <summary>How many slots each master owns, from slot 0 on.</summary>
     public static Given Owning(this Given given, params int[] counts)
@@ -42,8 +42,8 @@ static class GivenScaling
     }
 
     /// <summary>The operator recorded a minute ago why slots move.</summary>
-    public static Given Recorded(this Given given, OperationKind kind) =>
-        given.Noted(0, Operation.Annotation.Name, $"{kind} 2026-01-01T11:59:00Z");
+    public static Given Recorded(this Given given, SlotOperationKind kind) =>
+        given.Noted(0, SlotOperation.Annotation.Name, $"{kind} 2026-01-01T11:59:00Z");
 
     /// <summary>The source has such a job of Valkey, which moves slots to another master.</summary>
     public static Action<GivenServer> Exports(

@@ -37,7 +37,7 @@ public sealed class MemoryCheckTests
         },
         {
             "only one of two drained shards would fit",
-            Given.Cluster(3).Wants(spec => spec with { Shards = 1 }).Recorded(OperationKind.ScalingIn)
+            Given.Cluster(3).Wants(spec => spec with { Shards = 1 }).Recorded(SlotOperationKind.ScalingIn)
                 .Server("orders-0-0", Uses(0, of: 100))
                 .Server("orders-1-0", HasKeys(60))
                 .Server("orders-2-0", HasKeys(60)),

@@ -41,12 +41,12 @@ public sealed class MoveMethodsTests
         Assert.Equal([(SetSlot, Half)], MovesOf(ScalingOutBy(best).Retrying(FailedTwice)));
 
     [Theory]
-    [InlineData(RedisTask, 0, SlowCause.Fork, SetSlot)]
-    [InlineData(RedisTask, 1, SlowCause.Fork, SetSlot)]
-    [InlineData(ValkeyJob, 0, SlowCause.Fork, ValkeyJob)]
-    [InlineData(ValkeyJob, 0, SlowCause.CopyGivenUp, SetSlot)]
+    [InlineData(RedisTask, 0, ThrottleCause.Fork, SetSlot)]
+    [InlineData(RedisTask, 1, ThrottleCause.Fork, SetSlot)]
+    [InlineData(ValkeyJob, 0, ThrottleCause.Fork, ValkeyJob)]
+    [InlineData(ValkeyJob, 0, ThrottleCause.CopyAborted, SetSlot)]
     public void A_shard_whose_writes_are_slowed_starts_no_job_that_would_fail(
-        SlotMoveMethod best, int shard, SlowCause cause, SlotMoveMethod method)
+        SlotMoveMethod best, int shard, ThrottleCause cause, SlotMoveMethod method)
     {
         var report = MemoryReport.None with { Shards = [new(shard, cause, "")] };
 

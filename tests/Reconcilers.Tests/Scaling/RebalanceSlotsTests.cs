@@ -30,14 +30,14 @@ public sealed class RebalanceSlotsTests
         },
         {
             "a user moved slots to a replica",
-            Given.Cluster(2).Recorded(OperationKind.Rebalancing).Owning(8092, 8192).Server("orders-0-1", OwnsTheRest),
+            Given.Cluster(2).Recorded(SlotOperationKind.Rebalancing).Owning(8092, 8192).Server("orders-0-1", OwnsTheRest),
             "move 100 slots from orders-0-1 to orders-0-0"
         },
 
         // What is recorded
-        { "it is not recorded yet why slots move", ScalingOut().Noted(0, Operation.Annotation.Name, null) },
-        { "another reason is recorded", ScalingOut().Recorded(OperationKind.Rebalancing) },
-        { "all slots have arrived", Given.Cluster(2).Recorded(OperationKind.ScalingOut) },
+        { "it is not recorded yet why slots move", ScalingOut().Noted(0, SlotOperation.Annotation.Name, null) },
+        { "another reason is recorded", ScalingOut().Recorded(SlotOperationKind.Rebalancing) },
+        { "all slots have arrived", Given.Cluster(2).Recorded(SlotOperationKind.ScalingOut) },
 
         // Gates
         { "a replica does not answer", ScalingOut().Silent("orders-0-1"), "waits: ScalingOut" },
@@ -97,7 +97,7 @@ public sealed class RebalanceSlotsTests
         },
         {
             "one of two new masters lacks memory",
-            Given.Cluster(3).Owning(16384, 0, 0).Recorded(OperationKind.ScalingOut)
+            Given.Cluster(3).Owning(16384, 0, 0).Recorded(SlotOperationKind.ScalingOut)
                 .Server("orders-0-0", IsLarge)
                 .Server("orders-1-0", IsFull)
                 .Server("orders-2-0", master => master.Keys = 0),
@@ -125,7 +125,7 @@ public sealed class RebalanceSlotsTests
         },
         {
             "a job has moved its slots and not ended yet",
-            ScalingOut().Owning(100, 16284).Recorded(OperationKind.Rebalancing)
+            ScalingOut().Owning(100, 16284).Recorded(SlotOperationKind.Rebalancing)
                 .Server("orders-1-0", Exports(Some, "orders-0-0")),
             "move 8092 slots from orders-1-0 to orders-0-0"
         },
@@ -210,7 +210,7 @@ public sealed class RebalanceSlotsTests
         { "an open slot cannot be finished", HalfMoved(0), "move 8191 slots from orders-0-0 to orders-1-0" },
         {
             "the only slot that is left to move is open",
-            HalfMoved(0).Owning(8193, 8191).Recorded(OperationKind.Rebalancing)
+            HalfMoved(0).Owning(8193, 8191).Recorded(SlotOperationKind.Rebalancing)
         },
     };
 

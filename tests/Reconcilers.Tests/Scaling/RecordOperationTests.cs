@@ -46,19 +46,19 @@ public sealed class RecordOperationTests
         { "the filling of a new shard is recorded", ScalingOut() },
         {
             "the user removes a shard while slots are being levelled",
-            ScalingIn().Recorded(OperationKind.Rebalancing),
+            ScalingIn().Recorded(SlotOperationKind.Rebalancing),
             "scaling in to 2 shards: 5461 slots are to move, then shard 2 will be removed"
         },
 
         // Ending
         {
             "all slots have arrived",
-            Given.Cluster(3).Recorded(OperationKind.ScalingOut),
+            Given.Cluster(3).Recorded(SlotOperationKind.ScalingOut),
             "all slots are where they belong after 60 s: 3 shards with 5461 to 5462 slots each"
         },
         {
             "all slots have arrived, and one replica has not heard of it",
-            Given.Cluster(3).Recorded(OperationKind.ScalingOut).Server("orders-0-1", replica =>
+            Given.Cluster(3).Recorded(SlotOperationKind.ScalingOut).Server("orders-0-1", replica =>
                 replica.Believes["orders-1-0"] = master => master with { Slots = SlotSet.Empty })
         },
         { "all slots have arrived, and the emptied shard still exists", ScalingIn().Owning(8192, 8192, 0) },
@@ -74,7 +74,7 @@ public sealed class RecordOperationTests
             Manual().Owning(8700, 7684).Annotated(RedisClusterAnnotations.ApproveRebalance.Name, Approval),
             "rebalancing: 508 slots are to move"
         },
-        { "the approved moves are half done", Manual().Owning(8400, 7984).Recorded(OperationKind.Rebalancing) },
+        { "the approved moves are half done", Manual().Owning(8400, 7984).Recorded(SlotOperationKind.Rebalancing) },
         {
             "a shard is to be removed, which needs no approval",
             Manual().Wants(spec => spec with { Shards = 1 }),

@@ -112,7 +112,7 @@ public sealed class RemoveShardsTests
 
     /// <summary>The operator has recorded that.</summary>
     static Given Recorded(int secondsAgo) =>
-        Emptied().Noted(2, ShardAnnotations.Emptied.Name, $"{Given.Now.AddSeconds(-secondsAgo):O}");
+        Emptied().Noted(2, ShardAnnotations.EmptySince.Name, $"{Given.Now.AddSeconds(-secondsAgo):O}");
 
     /// <summary>The pods of shard 2 have ended, and all nodes have forgotten them.</summary>
     static Given Ended(VolumeRetention retention = VolumeRetention.Retain) => Emptied(storage: "1Gi")

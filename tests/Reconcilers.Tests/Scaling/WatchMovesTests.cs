@@ -74,8 +74,8 @@ public sealed class WatchMovesTests
         }
 
         public Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-            IReadOnlyList<RedisCommand> questions,
-            Func<IReadOnlyList<RespValue>, bool> holds,
+            IReadOnlyList<RedisCommand> queries,
+            Func<IReadOnlyList<RespValue>, bool> predicate,
             IReadOnlyList<RedisCommand> commands,
             TimeSpan timeout,
             CancellationToken cancellationToken) => throw new NotSupportedException();

@@ -20,7 +20,7 @@ public sealed class MemberAnnotationTests
     static readonly MemberAnnotation ReplicaNote = new("orders-0-1", "uid-1", "host-b", NodeId.Parse(Id))
     {
         IsInSync = true,
-        HasEnded = true,
+        HasExited = true,
         Restarts = 2,
     };
 

@@ -44,6 +44,6 @@ public sealed class NodeFitTests
         "tolerations": [{"key": "pool", "value": "{{pool}}"}], "nodeSelector": {"zone": "{{zone}}"}
         """));
 
-    static bool Takes(string fields) => NodeFit.Takes(Host, JsonSerializer.Deserialize(
+    static bool Takes(string fields) => NodeFit.CanSchedule(Host, JsonSerializer.Deserialize(
         $$"""{"metadata": {}, "spec": {"containers": [], {{fields}} } }""", V1Pod.JsonTypeInfo)!.Spec!);
 }

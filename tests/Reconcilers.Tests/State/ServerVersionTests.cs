@@ -26,7 +26,7 @@ public sealed class ServerVersionTests
     [InlineData("valkey:9.0", "redis:8.0", false)]
     [InlineData("valkey:8.1", "valkey:9.0", false)]
     public void A_replica_is_not_older_than_its_master(string replica, string master, bool expected) =>
-        Assert.Equal(expected, ServerVersion.Expect(replica)!.CanFollow(ServerVersion.Expect(master)!));
+        Assert.Equal(expected, ServerVersion.FromImage(replica)!.CanReplicate(ServerVersion.FromImage(master)!));
 
     [Theory]
     [InlineData("docker.io/library/redis:7.2.4-alpine", "Redis 7.2")]
@@ -37,5 +37,5 @@ public sealed class ServerVersionTests
     [InlineData("redis:8", null)]
     [InlineData("redis@sha256:abc", null)]
     public void The_name_of_an_image_tells_the_version_if_it_is_exact(string image, string? expected) =>
-        Assert.Equal(expected, ServerVersion.Expect(image)?.ToString());
+        Assert.Equal(expected, ServerVersion.FromImage(image)?.ToString());
 }

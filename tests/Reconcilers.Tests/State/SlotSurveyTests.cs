@@ -17,7 +17,7 @@ public sealed class SlotSurveyTests
         await survey.RunAsync(masters, _ => new SlowEmptyNode(time), null, TestContext.Current.CancellationToken);
         await survey.RunAsync(masters, _ => new SlowEmptyNode(time), null, TestContext.Current.CancellationToken);
 
-        Assert.InRange(time.Elapsed / (survey.RestsUntil - start), 0.009, 0.01);
+        Assert.InRange(time.Elapsed / (survey.PausedUntil - start), 0.009, 0.01);
     }
 
     sealed class SlowEmptyNode(FakeTimeProvider time) : IRedisServer
@@ -32,8 +32,8 @@ public sealed class SlotSurveyTests
         }
 
         public Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-            IReadOnlyList<RedisCommand> questions,
-            Func<IReadOnlyList<RespValue>, bool> holds,
+            IReadOnlyList<RedisCommand> queries,
+            Func<IReadOnlyList<RespValue>, bool> predicate,
             IReadOnlyList<RedisCommand> commands,
             TimeSpan timeout,
             CancellationToken cancellationToken) => throw new NotSupportedException();

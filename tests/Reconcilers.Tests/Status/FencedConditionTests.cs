@@ -14,10 +14,10 @@ public sealed class FencedConditionTests
         var own = new V1Pod { Metadata = new() { Annotations = marks } };
         var view = Given.Cluster(3)
             .MadeFrom(spec => spec with { Recovery = new() { NodeLoss = NodeLossPolicy.Fast } })
-            .Observed(seen => seen with { Place = new("slotwise-system") { Pod = own } })
+            .Observed(seen => seen with { Environment = new("slotwise-system") { Pod = own } })
             .Build();
 
-        var fenced = Assert.Single(FencedCondition.Judge(view));
+        var fenced = Assert.Single(FencedCondition.Build(view));
 
         Assert.Equal("Unprotected", fenced.Reason);
         Assert.Contains("sidecar.istio.io/inject=false", fenced.Message);

@@ -94,13 +94,13 @@ public sealed partial class MeshedConditionTests
         var lines = Lines().Matches(Report(given).Single(condition => condition.Type == Conditions.Meshed).Message!);
 
         Assert.Equal(ways, lines.Count);
-        Assert.False(mesh.IsKeptOutBy(seen.Cluster, PodTemplates.Build(seen.Cluster, 1).Metadata!));
+        Assert.False(mesh.IsDisabledBy(seen.Cluster, PodTemplates.Build(seen.Cluster, 1).Metadata!));
         foreach (Match line in lines)
         {
             var template = System.Text.Json.JsonElement.Parse(KubernetesYaml.Read(line.Value)!["podTemplate"]!.ToJsonString());
             var changed = seen.Cluster with { Spec = seen.Cluster.Spec with { PodTemplate = template } };
             Assert.True(RedisClusterValidation.TryValidate(changed, out _), line.Value);
-            Assert.True(mesh.IsKeptOutBy(changed, PodTemplates.Build(changed, 1).Metadata!), line.Value);
+            Assert.True(mesh.IsDisabledBy(changed, PodTemplates.Build(changed, 1).Metadata!), line.Value);
         }
 
         Assert.All(mesh.Exclusions.Append($"{mesh.OptOut.Key}: \"{mesh.OptOut.Value}\""), words => Assert.Contains($"`{words}`", Repository.Read("docs/networks.md")));

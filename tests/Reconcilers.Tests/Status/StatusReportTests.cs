@@ -46,7 +46,7 @@ public sealed class StatusReportTests
     [Fact]
     public void A_source_that_was_found_open_is_a_warning_once()
     {
-        var record = new WriteRecord { FoundOpen = "old had restarted" };
+        var record = new WriteRecord { WritableSourceWarning = "old had restarted" };
         var told = Following("Promoted", "other words");
         Assert.Equal(["Warning SourceWasOpen"], Transitions(Following("Promoted"), told, record));
         Assert.Empty(Transitions(told, told, record));
@@ -69,7 +69,7 @@ public sealed class StatusReportTests
     static IEnumerable<string> Transitions(
         RedisClusterStatus? before, RedisClusterStatus after, WriteRecord? record = null)
     {
-        var clients = ClientUsers.Open with { Writes = record };
+        var clients = ClientUsers.Unrestricted with { Writes = record };
         var view = Given.Cluster(1).Observed(seen => seen with
         {
             Objects = seen.Objects with { Secrets = [Credentials.BuildSecret(seen.Cluster, "a", "b", clients)] },

@@ -23,7 +23,7 @@ public sealed class ReportDamagedFilesTests
         { "a last copy has damaged commands", Waits(Stored(0), Master, Aof), Annotate(Id) },
         { "its replica has the keys", Waits(Stored(1), Master, Aof) },
         { "both copies are damaged", Waits(Waits(Stored(1), Master, Aof), Replica, Aof), Annotate(Id) },
-        { "a repair would not fit", Waits(Stored(0), Master, Aof, ReleasedWords.LacksRoom), "raise spec.storage.size" },
+        { "a repair would not fit", Waits(Stored(0), Master, Aof, StablePhrases.LacksDiskSpace), "raise spec.storage.size" },
         { "the only shard has lost its table", Waits(Stored(0), Master, Nodes), Annotate($"{Id},1,0-16383") },
         {
             "another shard knows what the table said",
@@ -66,7 +66,7 @@ public sealed class ReportDamagedFilesTests
     public void Long_last_words_begin_with_a_whole_word()
     {
         var end = new V1ContainerStateTerminated { Message = string.Join(' ', Enumerable.Repeat("initialized", 40)) };
-        Assert.StartsWith("... initialized initialized", LastWords.Of(end));
+        Assert.StartsWith("... initialized initialized", TerminationLog.Of(end));
     }
 
     static Given Stored(int replicas, int shards = 1) => Given.Cluster(shards, replicas, storage: "1Gi");
@@ -75,7 +75,7 @@ public sealed class ReportDamagedFilesTests
         $"kubectl annotate pod {Master} -n default --overwrite slotwise.dev/start-empty={value}";
 
     static Given Waits(Given given, string pod, string file, string lack = "") => given
-        .Server(pod, server => server.WhyNoAnswer = $"{file} is damaged {lack} {ReleasedWords.AwaitsRepair}{server.Id}")
+        .Server(pod, server => server.WhyNoAnswer = $"{file} is damaged {lack} {StablePhrases.AwaitsRepair}{server.Id}")
         .Pod(pod, seen => seen with { IsAtGate = true });
 
     static Given Crashes(Given given, string pod, string words, int restarts = 2) => given.Silent(pod)

@@ -17,9 +17,9 @@ public sealed class RewriteAofsTests
     const string Refused = "errorstat_MISCONF:count=7";
     const string Begun = "aof_rewrites:3";
 
-    static readonly AofRepair WasFull = new("process", AskedAt: null, Counts: null);
+    static readonly AofRepair WasFull = new("process", RequestedAt: null, Counts: null);
     static readonly AofRepair JustAsked = new("process", Given.Now.AddSeconds(-5), (7, 2, 500));
-    static readonly AofRepair Asked = JustAsked with { AskedAt = Given.Now.AddMinutes(-2) };
+    static readonly AofRepair Asked = JustAsked with { RequestedAt = Given.Now.AddMinutes(-2) };
 
     static readonly RuleTable Table = new(RewriteAofs.Plan)
     {
@@ -28,7 +28,7 @@ public sealed class RewriteAofsTests
         { "it is still full", Full(Says(WasFull, Refused)), Waits },
         { "it has room again", Says(WasFull), Rewrite, Waits },
         { "it was full while nobody looked", Says(null, Refused), Rewrite, Waits },
-        { "a later process has read the file", Says(WasFull with { Process = "earlier" }) },
+        { "a later process has read the file", Says(WasFull with { RunId = "earlier" }) },
         { "there is no append-only file", Says(null, Refused, "aof_enabled:0") },
         { "a rewrite runs that may be older than the damage", Says(WasFull, "aof_rewrite_in_progress:1"), Waits },
         {
@@ -78,8 +78,8 @@ public sealed class RewriteAofsTests
     public void A_forecast_goes_on_after_the_rewrite()
     {
         var seen = Says(WasFull).Wants(spec => spec with { Image = "redis:7.0.9" }).Build().Observation;
-        var forecast = Rehearsal.Run(seen, seen.Cluster, refuse: _ => null, mayGoOn: () => true);
-        Assert.Empty(forecast.WaitsLast);
+        var forecast = PlanSimulation.Run(seen, seen.Cluster, refuse: _ => null, mayContinue: () => true);
+        Assert.Empty(forecast.RemainingWaits);
     }
 
     static Given Full(Given given) => given.Server(Pod, server => server.Volume = VolumeLevel.Full);

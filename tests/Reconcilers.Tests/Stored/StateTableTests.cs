@@ -18,7 +18,7 @@ public sealed class StateTableTests
                      select $"slotwise.dev/{name} | {row[1]} | {row[2]}";
         var declared = from value in Declarations.All
                        where value.IsAnnotation()
-                       let carriers = Enum.GetValues<Carrier>().Where(one => value.Carrier.HasFlag(one))
+                       let carriers = Enum.GetValues<StoredOn>().Where(one => value.StoredOn.HasFlag(one))
                        select $"{value} | {string.Join(", ", carriers.Select(Describe))} | {Describe(value.Lifetime)}";
         Assert.Equal(declared.Order(), listed.Order());
     }
@@ -51,16 +51,16 @@ public sealed class StateTableTests
 
     static IEnumerable<string> NamesIn(string[] row) => row[0].Split(", ").Select(name => name.Trim('`'));
 
-    static string Describe(Carrier carrier) => carrier switch
+    static string Describe(StoredOn carrier) => carrier switch
     {
-        Carrier.Definition => "CRD",
-        Carrier.AppliedObject => "applied objects",
-        Carrier.FirstStatefulSet => "first StatefulSet",
-        Carrier.PodTemplate => "pod template",
-        Carrier.Pod => "pod",
-        Carrier.Claim => "PVC",
-        Carrier.Credentials => "`NAME-credentials`",
-        Carrier.PodService => "Service `POD-address`",
+        StoredOn.Crd => "CRD",
+        StoredOn.AppliedObject => "applied objects",
+        StoredOn.FirstStatefulSet => "first StatefulSet",
+        StoredOn.PodTemplate => "pod template",
+        StoredOn.Pod => "pod",
+        StoredOn.Claim => "PVC",
+        StoredOn.Credentials => "`NAME-credentials`",
+        StoredOn.PodService => "Service `POD-address`",
         _ => $"{carrier}",
     };
 

@@ -62,10 +62,10 @@ public sealed class RealServerProperties
         foreach (var rules in Enumerable.Range(0, 4000).Select(_ => DrawRules(random)).Where(AreAdmitted))
         {
             var user = UserWith(rules);
-            if (!(await SurviveAsync(connection, rules, ServerCommands.AclSetUser(user.Name, user.Words)))[0].IsError)
+            if (!(await SurviveAsync(connection, rules, ServerCommands.AclSetUser(user.Name, user.SetUserArguments)))[0].IsError)
             {
                 taken++;
-                await File.WriteAllTextAsync(file, $"{ClientUsers.Open.Users[0].Line}\n{user.Line}\n");
+                await File.WriteAllTextAsync(file, $"{ClientUsers.Unrestricted.Users[0].Line}\n{user.Line}\n");
                 var loaded = (await SurviveAsync(connection, rules, ServerCommands.AclLoad))[0];
                 Assert.False(loaded.IsError, $"a server takes {rules}, and would not start with it: {loaded}");
             }
@@ -84,7 +84,7 @@ public sealed class RealServerProperties
     {
         await using var server = await StartAsync(product, version, "--crash-memcheck-enabled", "no");
         await using var connection = await server.ConnectAsync();
-        await connection.ExecuteAsync(ServerCommands.AclSetUser("app", UserWith(rules).Words));
+        await connection.ExecuteAsync(ServerCommands.AclSetUser("app", UserWith(rules).SetUserArguments));
 
         await Assert.ThrowsAnyAsync<RedisConnectionException>(() => connection.ExecuteAsync(ServerCommands.AclList));
 
@@ -162,7 +162,7 @@ public sealed class RealServerProperties
 
     static string[] DrawValues(Random random, string byDefault) =>
         byDefault is "yes" or "no" ? ["yes", "no"]
-        : DirectiveText.Amount(byDefault) is null ? Texts
+        : DirectiveValues.ParseBytes(byDefault) is null ? Texts
         : [.. Numbers, $"{random.NextInt64(1L << random.Next(1, 63))}"];
 
     static AclUser UserWith(string rules) => new("app", ClientUsers.Hash("secret"), rules);

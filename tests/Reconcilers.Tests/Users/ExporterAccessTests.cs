@@ -14,7 +14,7 @@ public sealed class ExporterAccessTests
     const string RemovesPassword = "the Secret loses the password";
     const string Sets = "sets slotwise-exporter on 6 servers";
 
-    static readonly AclUser User = Credentials.Optional(Credentials.ExporterUser, "figures")[0];
+    static readonly AclUser User = Credentials.OptionalUser(Credentials.ExporterUser, "figures")[0];
 
     static readonly AclUser ByHand = new(AclUser.Default, ClientUsers.Hash("by hand"), AclUser.AllRules);
 
@@ -28,7 +28,7 @@ public sealed class ExporterAccessTests
         { "servers have the user", ServersHave(Exporting(), ByHand, User) },
         {
             "a server of the first release does not show its users",
-            Exporting().Pod("orders-0-0", pod => pod with { Server = pod.Server! with { RefusesUsers = true } })
+            Exporting().Pod("orders-0-0", pod => pod with { Server = pod.Server! with { DeniesAclList = true } })
         },
         { "they are switched off, and pods still have exporters", ServersHave(Exporting().Wants(NoMetrics).Rolled(0).Rolled(1).Rolled(2), User) },
         {
@@ -57,7 +57,7 @@ public sealed class ExporterAccessTests
         var secret = observation.Objects.Secrets[0];
         var notes = new SortedDictionary<string, string>(secret.Metadata.Annotations!.ToDictionary(), StringComparer.Ordinal)
         {
-            [RuleReadings.Annotation.Name] = RuleReadings.Of(null).With(User, User).ToString(),
+            [ReportedRules.Annotation.Name] = ReportedRules.Of(null).With(User, User).ToString(),
         };
         return observation with
         {

@@ -16,14 +16,14 @@ static class GivenAccess
     public static Given HasUsers(this Given given, ClientUsers clients) => given.Observed(observation =>
     {
         var secret = Credentials.BuildSecret(observation.Cluster, "operator", "replication", clients);
-        AclUser[] users = [.. Credentials.OwnUsers(secret), .. clients.Users];
-        var readings = users.Aggregate(RuleReadings.Of(null), (known, user) => known.With(user, user));
+        AclUser[] users = [.. Credentials.SystemUsers(secret), .. clients.Users];
+        var readings = users.Aggregate(ReportedRules.Of(null), (known, user) => known.With(user, user));
         var metadata = secret.Metadata with
         {
             Uid = "secret-uid",
             Annotations = new SortedDictionary<string, string>(StringComparer.Ordinal)
             {
-                [RuleReadings.Annotation.Name] = readings.ToString(),
+                [ReportedRules.Annotation.Name] = readings.ToString(),
             },
         };
         return observation with
@@ -59,7 +59,7 @@ static class GivenAccess
     public static Given SecretHolds(this Given given, string? password, string key = "password") =>
         given.Observed(observation => observation with
         {
-            NamedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal)
+            ReferencedSecrets = new SortedDictionary<string, V1Secret?>(StringComparer.Ordinal)
             {
                 [SecretName] = password is null ? null : new V1Secret
                 {

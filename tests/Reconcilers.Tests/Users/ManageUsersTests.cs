@@ -58,7 +58,7 @@ public sealed class ManageUsersTests
         { "the Secret has another key", Protected(One).SecretHolds("one", key: "pass"), "refuses: PasswordMissing" },
         { "the password is empty", Protected(One).SecretHolds("\n"), "refuses: PasswordMissing" },
         { "the password is too long for a login", Protected(One).SecretHolds(new string('x', 16385)), "refuses: PasswordMissing" },
-        { "a new user is noted first", Given.Cluster(3).HasUsers(ClientUsers.Open).Wants(App).SecretHolds("one") },
+        { "a new user is noted first", Given.Cluster(3).HasUsers(ClientUsers.Unrestricted).Wants(App).SecretHolds("one") },
         { "a new user was noted", Given.Cluster(3).HasUsers(WithNewApp).Wants(App).SecretHolds("one"), TryApp },
         { "a user has other rules than before", WithApp("~* +@write").Wants(App).SecretHolds("one"), TryApp },
         { "a user is as it should be", WithApp("~* +@read").Wants(App).SecretHolds("one") },
@@ -81,7 +81,7 @@ public sealed class ManageUsersTests
             "a server was started by an earlier release",
             Protected(One).SecretHolds("one").Pod("orders-1-0", pod => pod with
             {
-                Server = pod.Server! with { Users = null, RefusesUsers = true },
+                Server = pod.Server! with { Users = null, DeniesAclList = true },
             }),
             "let the operator manage the users of orders-1-0"
         },
@@ -122,7 +122,7 @@ public sealed class ManageUsersTests
     {
         var view = Protected(One).SecretHolds("päss #1>'\"\r\n").Build();
 
-        var login = UserState.Of(view).Users.Single(user => user.Name == AclUser.Default).LoginWords;
+        var login = UserState.Of(view).Users.Single(user => user.Name == AclUser.Default).PasswordHashes;
 
         Assert.Equal(
             new[] { ClientUsers.Hash("päss #1>'\"\r\n"), ClientUsers.Hash("päss #1>'\"") }.Order(StringComparer.Ordinal),
@@ -146,13 +146,13 @@ public sealed class ManageUsersTests
         return secret with { Data = data };
     }
 
-    static ClientUsers WithNewApp => ClientUsers.Open with { OldLogins = [new("app", OldLogin.New, Given.Now)] };
+    static ClientUsers WithNewApp => ClientUsers.Unrestricted with { OldLogins = [new("app", OldLogin.New, Given.Now)] };
 
     static ClientUsers Deleted(int minutesAgo) =>
-        ClientUsers.Open with { OldLogins = [new("app", OldLogin.Deleted, Given.Now.AddMinutes(-minutesAgo))] };
+        ClientUsers.Unrestricted with { OldLogins = [new("app", OldLogin.Deleted, Given.Now.AddMinutes(-minutesAgo))] };
 
     static Given WithApp(string rules) => Given.Cluster(3).HasUsers(new ClientUsers(
-        [.. ClientUsers.Open.Users, new AclUser("app", One, rules)], []));
+        [.. ClientUsers.Unrestricted.Users, new AclUser("app", One, rules)], []));
 
     static RedisClusterSpec App(RedisClusterSpec spec) => spec with
     {

@@ -33,11 +33,11 @@ public sealed class CatchUpMachineTests
     [Fact]
     public void A_mark_closes_a_standby_that_knows_of_no_restore()
     {
-        var facts = new CatchUpFacts(Start, "uid") { IsMarked = true };
+        var facts = new CatchUpFacts(Start, "uid") { HasRestoreMarker = true };
 
         var next = CatchUpMachine.Standard.Next(new() { Stage = FollowStage.Following }, facts);
 
-        Assert.Equal(new CatchUp(Start, CatchUpStage.Closing) { MayBeHalf = true }, next.CatchUp);
+        Assert.Equal(new CatchUp(Start, CatchUpStage.Closing) { MayBePartial = true }, next.CatchUp);
     }
 
     static string? FindBrokenLaw(CatchUpMachine machine) => StateSearch.FindBrokenLaw(
@@ -71,14 +71,14 @@ public sealed class CatchUpMachineTests
 
         public string? FindBrokenLaw() =>
             Keys == Contents.Half && !(IsClosed && AreFilesClosed && IsMarked) ? Hidden
-            : IsMarked && !Record.HidesKeys ? Unmarked
+            : IsMarked && !Record.DeniesReads ? Unmarked
             : null;
 
         public IEnumerable<Standby> ListNext(CatchUpMachine machine)
         {
             yield return this with { Record = machine.Next(Record, ReadFacts()) };
-            yield return this with { IsClosed = Record.HidesKeys };
-            yield return this with { AreFilesClosed = Record.StartsHidden };
+            yield return this with { IsClosed = Record.DeniesReads };
+            yield return this with { AreFilesClosed = Record.StartsUnreadable };
             yield return this with { HasSource = !HasSource };
             yield return this with { Record = Record with { Stage = FollowStage.Promoted } };
             yield return Stage switch
@@ -104,12 +104,12 @@ public sealed class CatchUpMachineTests
 
         CatchUpFacts ReadFacts() => new(Start, "uid")
         {
-            IsMarked = IsMarked,
+            HasRestoreMarker = IsMarked,
             ReportedAt = Start,
             Request = IsAsking ? Start.AddHours(Restores) : null,
             SyncedAt = IsAsking ? Start : Start.AddHours(Restores).AddMinutes(1),
             IsFollowerReady = IsAsking && HasSource,
-            IsHeldUp = Stage switch
+            IsStagePending = Stage switch
             {
                 CatchUpStage.Preparing => !AreFilesClosed || !HasSource,
                 CatchUpStage.Closing => !IsClosed || !IsMarked,

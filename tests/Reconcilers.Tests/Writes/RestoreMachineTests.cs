@@ -8,11 +8,11 @@ public sealed class RestoreMachineTests
 {
     static readonly DateTimeOffset Start = DateTimeOffset.UnixEpoch;
     static readonly RestoreRun Missing = new("undo", "uid", "order", "run", Start);
-    static readonly HalfRestore Half = new("yes", "", "pinned") { HasBegun = true };
+    static readonly PartialRestore Half = new("yes", "", "pinned") { HasBegun = true };
 
     static readonly RestoreFacts Counted = new(Start, "uid")
     {
-        IsMarked = false,
+        HasRestoreMarker = false,
         HasServers = true,
         Order = new() { Cluster = "orders", From = new() },
         Signal = new("run") { Preview = new("backup", 1, 0, 0, 0) },
@@ -32,22 +32,22 @@ public sealed class RestoreMachineTests
                 Counted with { Order = Counted.Order! with { DryRun = true } },
                 "Ending Completed"),
         ["a restore over half another makes no backup"] =
-            (At(RestoreStage.ClosingWrites, isExact: true) with { Half = Half }, Counted, "ClosingReads half"),
+            (At(RestoreStage.ClosingWrites, isExact: true) with { PartialRestore = Half }, Counted, "ClosingReads half"),
         ["writes are not closed for long"] = (
             At(RestoreStage.ClosingWrites, isExact: true),
             Counted with { Obstacle = "a pod is silent", Now = Start.AddMinutes(6) },
             "Ending TimedOut"),
         ["half a restore never times out"] = (
-            At(RestoreStage.Writing, isExact: true) with { Half = Half },
+            At(RestoreStage.Writing, isExact: true) with { PartialRestore = Half },
             Counted with { JobReport = new("BadFile", ""), Now = Start.AddDays(9) },
             "Writing half"),
         ["Missing ends with its Job"] =
             (At(RestoreStage.Writing), Counted with { JobReport = new("BadFile", "") }, "Ending BadFile"),
         ["a failure that may pass is waited out"] =
             (At(RestoreStage.Writing), Counted with { JobReport = new("Any", "") { IsTransient = true } }, "Writing"),
-        ["a mark closes a cluster without a restore"] = (new(), Counted with { IsMarked = true }, "half"),
+        ["a mark closes a cluster without a restore"] = (new(), Counted with { HasRestoreMarker = true }, "half"),
         ["accepted keys open once their marks are gone"] =
-            (new() { Half = Half }, Counted with { IsAccepted = true }, ""),
+            (new() { PartialRestore = Half }, Counted with { IsAccepted = true }, ""),
         ["a shard that falls back after the opening is not overwritten"] = (
             new()
             {
@@ -57,9 +57,9 @@ public sealed class RestoreMachineTests
                     Stage = RestoreStage.Ending,
                     Result = new(JobReport.Restored, ""),
                 },
-                Half = Half with { UndoBackup = null },
+                PartialRestore = Half with { UndoBackup = null },
             },
-            Counted with { IsMarked = true, IsJobLockedOut = true },
+            Counted with { HasRestoreMarker = true, IsJobLockedOut = true },
             "Ended HalfRestored half"),
     };
 
@@ -96,7 +96,7 @@ public sealed class RestoreMachineTests
         var next = RestoreMachine.Standard.Next(record, facts);
 
         string?[] words =
-            [next.Restore?.Stage.ToString(), next.Restore?.Result?.Reason, next.Half is null ? null : "half"];
+            [next.Restore?.Stage.ToString(), next.Restore?.Result?.Reason, next.PartialRestore is null ? null : "half"];
         Assert.Equal(expected, string.Join(' ', words.OfType<string>()));
     }
 

@@ -63,7 +63,7 @@ sealed record RestoreWorld
 
     RestoreStage? Stage => Record.Restore?.Stage;
 
-    Access Wanted => Record.HidesKeys ? Access.None : Record.IsClosedByRestore ? Access.Reads : Access.All;
+    Access Wanted => Record.DeniesReads ? Access.None : Record.IsBlockedByRestore ? Access.Reads : Access.All;
 
     public bool HasEndedWell => Stage == RestoreStage.Ended && Keys == Contents.Restored && Master == Access.All;
 
@@ -74,7 +74,7 @@ sealed record RestoreWorld
         { Keys: Contents.Half, HasBackupAllWrites: not true } => Undoable,
         { Stage: RestoreStage.Ended, Record.Restore.Result: var result } when result is null
             || (result.Reason == JobReport.Restored && Keys != Contents.Restored) => Honest,
-        { Stage: RestoreStage.Ended, Keys: Contents.Before, Record.HidesKeys: true } => Reopened,
+        { Stage: RestoreStage.Ended, Keys: Contents.Before, Record.DeniesReads: true } => Reopened,
         _ => null,
     };
 
@@ -87,7 +87,7 @@ sealed record RestoreWorld
 
         yield return this with { Master = Wanted, Grant = Record.Restore is { NeedsJob: true } run ? run.Stage : null };
         yield return this with { Replica = Wanted };
-        yield return this with { AreFilesClosed = Record.StartsHidden };
+        yield return this with { AreFilesClosed = Record.StartsUnreadable };
         yield return this with { IsOrdered = false };
         yield return this with { IsApproved = IsApproved || Stage == RestoreStage.AwaitingApproval };
 
@@ -98,7 +98,7 @@ sealed record RestoreWorld
             yield return this with { HasBackupAllWrites = false };
         }
 
-        if (this is { Keys: Contents.Restored, HasFallenBack: false, Record.HidesKeys: true })
+        if (this is { Keys: Contents.Restored, HasFallenBack: false, Record.DeniesReads: true })
         {
             yield return this with { Keys = Contents.Half, HasFallenBack = true };
         }
@@ -125,7 +125,7 @@ sealed record RestoreWorld
     {
         var facts = new RestoreFacts(now, "uid")
         {
-            IsMarked = Keys == Contents.Half,
+            HasRestoreMarker = Keys == Contents.Half,
             IsJobLockedOut = Grant is null,
             HasServers = true,
             RefusesClients = Master != Access.All || Replica != Access.All,
@@ -154,7 +154,7 @@ sealed record RestoreWorld
             Record = next with
             {
                 Restore = next.Restore is null ? null : next.Restore with { Since = Start, Attempt = 0 },
-                Half = next.Half is null ? null : next.Half with { Acceptance = "" },
+                PartialRestore = next.PartialRestore is null ? null : next.PartialRestore with { AcceptToken = "" },
             },
         };
         return next.Restore?.Attempt > 0 ? world with { Signal = null, Report = null } : world;

@@ -29,7 +29,7 @@ public sealed class AddressTests
             await server.ExecuteAsync(new RedisCommand("CLIENT", "KILL", "TYPE", "normal"));
         }
 
-        Assert.Equal((RespValue.Text("1"), moved[1]), await client.AskAsync(Get, Read));
+        Assert.Equal((RespValue.Text("1"), moved[1]), await client.ExecuteWithServerAsync(Get, Read));
     }
 
     [Theory]
@@ -51,7 +51,7 @@ public sealed class AddressTests
 
         var failure = await Assert.ThrowsAsync<RedisConnectionException>(() => client.ExecuteAsync(Count));
 
-        Assert.False(failure.MayHaveBeenCarriedOut);
+        Assert.False(failure.MayHaveExecuted);
         Assert.Equal(RespValue.Integer(0), await other.RunAsync(0, "DBSIZE"));
     }
 
@@ -69,7 +69,7 @@ public sealed class AddressTests
 
         await cluster.MoveEmptySlotAsync(SlotHash.Of("a"), to: 0);
 
-        Assert.Equal(cluster[0].Endpoint with { Host = "::1" }, (await client.AskAsync(Count, new())).Server);
+        Assert.Equal(cluster[0].Endpoint with { Host = "::1" }, (await client.ExecuteWithServerAsync(Count, new())).Server);
     }
 
     /// <summary>A new pod is listed before its hostname is, and may become a master seconds later.</summary>
@@ -116,16 +116,16 @@ public sealed class AddressTests
         await using var client = await ApplicationClient.ConnectAsync([master], user, options);
         var fromReplica = Read with { ReadFrom = ReadFrom.Replica };
 
-        Assert.Equal((RespValue.Integer(1), master), await client.AskAsync(Count, new()));
+        Assert.Equal((RespValue.Integer(1), master), await client.ExecuteWithServerAsync(Count, new()));
         await FormedCluster.UntilAsync(
             "the replica is read",
-            async () => await client.AskAsync(Get, fromReplica) == (RespValue.Text("1"), replica));
+            async () => await client.ExecuteWithServerAsync(Get, fromReplica) == (RespValue.Text("1"), replica));
         await cluster.HandOverAsync(1);
         await FormedCluster.UntilAsync(
-            "the replica is written", async () => (await client.AskAsync(Count, new())).Server == replica);
+            "the replica is written", async () => (await client.ExecuteWithServerAsync(Count, new())).Server == replica);
 
         await cluster[0].KillAsync();
-        Assert.Equal(replica, (await client.AskAsync(Get, fromReplica)).Server);
+        Assert.Equal(replica, (await client.ExecuteWithServerAsync(Get, fromReplica)).Server);
     }
 
     /// <summary>A server drops its link when it learns of the new port, and would lose a request for a vote.</summary>

@@ -23,21 +23,21 @@ public sealed class ApplicationClientTests
         var user = await cluster.AddUserAsync(rules, added);
         await using var target = await added.ConnectAsync();
         await using var client = await ApplicationClient.ConnectAsync([cluster[0].Endpoint], user);
-        Assert.Equal((RespValue.Null, cluster[1].Endpoint), await client.AskAsync(Get, Read));
+        Assert.Equal((RespValue.Null, cluster[1].Endpoint), await client.ExecuteWithServerAsync(Get, Read));
         await cluster.RunAsync(1, "CLUSTER", "MEET", "127.0.0.1", added.Endpoint.Port);
         await FormedCluster.UntilAsync("it joins", async () => (await target.ExecuteAsync(ClusterCommands.Info)).IsOk);
         var id = await target.ExecuteAsync(ClusterCommands.MyId);
 
         await target.ExecuteAsync(ClusterCommands.SetSlotImporting(Slot, cluster.IdOf(1)));
         await cluster.RunAsync(1, "CLUSTER", "SETSLOT", Slot, "MIGRATING", id);
-        Assert.Equal((RespValue.Integer(1), added.Endpoint), await client.AskAsync(Count, new()));
+        Assert.Equal((RespValue.Integer(1), added.Endpoint), await client.ExecuteWithServerAsync(Count, new()));
         var before = client.Redirects;
-        Assert.Equal((RespValue.Text("1"), added.Endpoint), await client.AskAsync(Get, Read));
+        Assert.Equal((RespValue.Text("1"), added.Endpoint), await client.ExecuteWithServerAsync(Get, Read));
         Assert.True(client.Redirects > before);
 
         await target.ExecuteAsync(ClusterCommands.SetSlotNode(Slot, id));
         await cluster.RunAsync(1, "CLUSTER", "SETSLOT", Slot, "NODE", id);
-        Assert.Equal((RespValue.Text("1"), added.Endpoint), await client.AskAsync(Get, Read));
+        Assert.Equal((RespValue.Text("1"), added.Endpoint), await client.ExecuteWithServerAsync(Get, Read));
         Assert.Equal(added.Endpoint, client.MasterOf(Slot));
     }
 
@@ -51,7 +51,7 @@ public sealed class ApplicationClientTests
         await cluster[1].KillAsync();
         await using var client = await ApplicationClient.ConnectAsync([cluster[1].Endpoint, cluster[0].Endpoint], user);
 
-        var writing = client.AskAsync(Count, new());
+        var writing = client.ExecuteWithServerAsync(Count, new());
         await FormedCluster.UntilAsync("it tries", () => Task.FromResult(client.Redirects > 1 || writing.IsCompleted));
         await cluster.RunAsync(3, "CLUSTER", "FAILOVER", "TAKEOVER");
 
@@ -89,10 +89,10 @@ public sealed class ApplicationClientTests
 
         await FormedCluster.UntilAsync("the old master answers", async () =>
         {
-            var failure = await Assert.ThrowsAnyAsync<RedisConnectionException>(() => client.AskAsync(Get, Read));
+            var failure = await Assert.ThrowsAnyAsync<RedisConnectionException>(() => client.ExecuteWithServerAsync(Get, Read));
             return failure.Message.Contains("is not a master");
         });
-        Assert.Equal((RespValue.Text("old"), cluster[0].Endpoint), await client.AskAsync(Get, new()));
+        Assert.Equal((RespValue.Text("old"), cluster[0].Endpoint), await client.ExecuteWithServerAsync(Get, new()));
     }
 
     [Fact]
@@ -102,14 +102,14 @@ public sealed class ApplicationClientTests
         await using var client = await ApplicationClient.ConnectAsync([cluster[0].Endpoint]);
         await cluster.RunAsync(0, "CLIENT", "PAUSE", 60_000, "WRITE");
         var counting = client.ExecuteAsync(Count);
-        var setting = client.AskAsync(new("SET", "b", 1), Read);
+        var setting = client.ExecuteWithServerAsync(new("SET", "b", 1), Read);
         await FormedCluster.UntilAsync(
             "the write waits", async () => $"{await cluster.RunAsync(0, "INFO")}".Contains("blocked_clients:1"));
 
         await cluster.RunAsync(0, "CLIENT", "KILL", "TYPE", "normal");
         await cluster.RunAsync(0, "CLIENT", "UNPAUSE");
 
-        Assert.True((await Assert.ThrowsAsync<RedisConnectionException>(() => counting)).MayHaveBeenCarriedOut);
+        Assert.True((await Assert.ThrowsAsync<RedisConnectionException>(() => counting)).MayHaveExecuted);
         Assert.Equal(RespValue.Ok, (await setting).Reply);
         Assert.Equal(RespValue.Null, await client.ExecuteAsync(Get));
     }
@@ -124,8 +124,8 @@ public sealed class ApplicationClientTests
 
         var failure = await Assert.ThrowsAsync<RedisTimeoutException>(() => client.ExecuteAsync(Count));
 
-        Assert.True(failure.MayHaveBeenCarriedOut);
-        Assert.Equal(RespValue.Null, (await client.AskAsync(Get, Read)).Reply);
+        Assert.True(failure.MayHaveExecuted);
+        Assert.Equal(RespValue.Null, (await client.ExecuteWithServerAsync(Get, Read)).Reply);
         await cluster.RunAsync(0, "CLIENT", "UNPAUSE");
         Assert.Equal(RespValue.Integer(1), await client.ExecuteAsync(Count));
     }

@@ -30,7 +30,7 @@ public sealed class RedisInfoTests
     [InlineData("10", "0.5", 3.0)] // CONFIG RESETSTAT ran between the samples.
     public void Processor_time_excludes_spinning(string? activeBefore, string? activeAfter, double expected)
     {
-        Assert.Equal(expected, Sample(21, 32, activeAfter).ProcessorSecondsSince(Sample(20, 30, activeBefore)));
+        Assert.Equal(expected, Sample(21, 32, activeAfter).CpuSecondsSince(Sample(20, 30, activeBefore)));
 
         static RedisInfo Sample(int system, int user, string? active) => RedisInfo.Parse(
             $"used_cpu_sys_main_thread:{system}\r\nused_cpu_user_main_thread:{user}\r\n"

@@ -28,7 +28,7 @@ public sealed class AuthenticationTests
         await using var server = await RedisServer.StartAsync(
             "--maxmemory-clients", "1mb", "--user", user, "on", ">secret", "~*", "+@all");
         await using var connection = await RedisConnection.ConnectAsync(
-            server.Endpoint, new(user, "secret"), Patient with { IsSpared = true }, Stop);
+            server.Endpoint, new(user, "secret"), Patient with { IsEvictionExempt = true }, Stop);
 
         var error = await Record.ExceptionAsync(() =>
             connection.ExecuteAsync(new RedisCommand("ECHO", new byte[8 << 20])));

@@ -13,7 +13,7 @@ public sealed class DeadlineTests
     public void An_answer_that_waits_to_be_read_puts_it_off_for_a_bounded_time(int waitsUntil, int expires)
     {
         using var deadline = new Deadline(TimeSpan.FromSeconds(1), _time, CancellationToken.None);
-        deadline.HasArrived = () => _time.Elapsed.TotalMilliseconds < waitsUntil;
+        deadline.IsSocketReady = () => _time.Elapsed.TotalMilliseconds < waitsUntil;
 
         _time.Advance(TimeSpan.FromMilliseconds(expires - 1));
         Assert.False(deadline.Token.IsCancellationRequested);

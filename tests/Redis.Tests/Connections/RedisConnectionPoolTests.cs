@@ -49,7 +49,7 @@ public sealed class RedisConnectionPoolTests
     {
         var lost = new TaskCompletionSource<string>();
         await using var pool = Pool();
-        pool.OnLost = key => lost.TrySetResult(key);
+        pool.OnDisconnected = key => lost.TrySetResult(key);
         await using (var server = FakeServer.Start(_ => RespValue.Pong))
         {
             await PingAsync(pool.Get(server.Endpoint, "a", null));
@@ -66,7 +66,7 @@ public sealed class RedisConnectionPoolTests
     {
         var lost = 0;
         await using var pool = Pool();
-        pool.OnLost = _ => Interlocked.Increment(ref lost);
+        pool.OnDisconnected = _ => Interlocked.Increment(ref lost);
         var server = FakeServer.Start(_ => RespValue.Pong);
         var node = pool.Get(server.Endpoint, "a", null);
         await PingAsync(node);
@@ -89,7 +89,7 @@ public sealed class RedisConnectionPoolTests
         await using var server = FakeServer.Start(_ => RespValue.Pong);
         await using (var pool = Pool())
         {
-            pool.OnLost = lost.Add;
+            pool.OnDisconnected = lost.Add;
             await PingAsync(pool.Get(server.Endpoint, "a", null));
             pool.Forget("a");
             await PingAsync(pool.Get(server.Endpoint, "b", null));
@@ -158,7 +158,7 @@ public sealed class RedisConnectionPoolTests
         await using var pool = Pool();
         var node = pool.Get(server.Endpoint, "a", null);
         var broken = await Assert.ThrowsAsync<RedisConnectionException>(() => node.ExecuteAsync([new RedisCommand("CRASH")], Patience, Stop));
-        Assert.True(broken.MayHaveBeenCarriedOut);
+        Assert.True(broken.MayHaveExecuted);
         await PingAsync(node);
         Assert.Equal(2, server.Accepted);
         await RedisConnectionTests.Eventually(() => server.Open == 1);
@@ -213,7 +213,7 @@ public sealed class RedisConnectionPoolTests
         time.Advance(TimeSpan.FromSeconds(1));
         var error = await Assert.ThrowsAsync<RedisTimeoutException>(() => ping);
         Assert.Equal($"{server.Endpoint}: no connection within 1 s", error.Message);
-        Assert.False(error.MayHaveBeenCarriedOut);
+        Assert.False(error.MayHaveExecuted);
     }
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class RedisConnectionTests
         late.SetResult();
         Assert.False(connection.IsUsable);
         var closed = await Assert.ThrowsAsync<RedisConnectionException>(() => connection.ExecuteAsync(new RedisCommand("NEXT"), Stop));
-        Assert.False(closed.MayHaveBeenCarriedOut);
+        Assert.False(closed.MayHaveExecuted);
         Assert.DoesNotContain("NEXT", server.Received);
     }
 
@@ -123,7 +123,7 @@ public sealed class RedisConnectionTests
         time.Advance(TimeSpan.FromMilliseconds(1));
         var error = await Assert.ThrowsAsync<RedisTimeoutException>(() => ping);
         Assert.Equal($"{server.Endpoint}: no answer to PING within 1 s", error.Message);
-        Assert.True(error.MayHaveBeenCarriedOut);
+        Assert.True(error.MayHaveExecuted);
         Assert.False(connection.IsUsable);
     }
 
@@ -139,8 +139,8 @@ public sealed class RedisConnectionTests
         time.Advance(TimeSpan.FromMilliseconds(1));
         var error = await Assert.ThrowsAsync<RedisTimeoutException>(() => connecting);
         Assert.Equal($"{server.Endpoint}: no answer to the handshake within 1 s", error.Message);
-        Assert.True(error.WasGreeting);
-        Assert.False(error.MayHaveBeenCarriedOut);
+        Assert.True(error.DuringHandshake);
+        Assert.False(error.MayHaveExecuted);
         await Eventually(() => server.Open == 0);
     }
 
@@ -164,7 +164,7 @@ public sealed class RedisConnectionTests
         await using var connection = await ConnectAsync(server);
         var error = await Assert.ThrowsAsync<RedisConnectionException>(() => connection.ExecuteAsync(ServerCommands.Ping, Stop));
         Assert.Contains($"{server.Endpoint}: the connection broke during PING", error.Message, StringComparison.Ordinal);
-        Assert.True(error.MayHaveBeenCarriedOut);
+        Assert.True(error.MayHaveExecuted);
         Assert.False(connection.IsUsable);
     }
 
@@ -186,7 +186,7 @@ public sealed class RedisConnectionTests
 
         var error = await Assert.ThrowsAsync<RedisConnectionException>(() => RedisConnection.ConnectAsync(endpoint, null, Patient, Stop));
         Assert.StartsWith($"{endpoint}: cannot connect: ", error.Message, StringComparison.Ordinal);
-        Assert.False(error.MayHaveBeenCarriedOut);
+        Assert.False(error.MayHaveExecuted);
         var unknown = await Assert.ThrowsAsync<RedisConnectionException>(() => RedisConnection.ConnectAsync(new RedisEndpoint("no such host", 1), null, Patient, Stop));
         Assert.StartsWith("no such host:1: ", unknown.Message, StringComparison.Ordinal);
     }

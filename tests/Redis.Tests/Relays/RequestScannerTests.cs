@@ -19,15 +19,15 @@ public sealed class RequestScannerTests
     {
         for (var size = 1; size <= wire.Length; size++)
         {
-            var conversation = new Conversation();
+            var conversation = new ReplyTracker();
             var scanner = new RequestScanner(conversation);
             foreach (var piece in Encoding.ASCII.GetBytes(wire).Chunk(size))
             {
                 scanner.Scan(piece);
             }
 
-            Assert.Equal(kind, conversation.Due.ToString());
-            Assert.NotEqual(conversation.HasGivenUp, scanner.IsBetweenRequests);
+            Assert.Equal(kind, conversation.OldestPending.ToString());
+            Assert.NotEqual(conversation.HasLostTrack, scanner.IsBetweenRequests);
         }
     }
 }

@@ -69,6 +69,6 @@ public sealed class RespInputTests
     static RespInput InputOf(string wire, int piece)
     {
         var stream = new MemoryStream(Encoding.ASCII.GetBytes(wire));
-        return new(target => stream.ReadAtLeast(target[..Math.Min(piece, target.Length)], 1), RespInput.LongestLine);
+        return new(target => stream.ReadAtLeast(target[..Math.Min(piece, target.Length)], 1), RespInput.MaxLineLength);
     }
 }

@@ -37,7 +37,7 @@ public sealed class RespLineTests
         for (var length = wire.Length; length <= bytes.Length; length++)
         {
             Assert.True(RespLine.TryRead(bytes.AsSpan(0, length), 30, out var line));
-            Assert.Equal((type, number, wire.Length, false), (line.Type, line.Number, line.Length, line.IsCut));
+            Assert.Equal((type, number, wire.Length, false), (line.Type, line.Number, line.Length, line.IsTruncated));
             Assert.Equal(wire.TrimEnd(), Encoding.ASCII.GetString(line.Content));
         }
     }
@@ -49,6 +49,6 @@ public sealed class RespLineTests
     public void A_long_line_is_cut(char first, RespType type)
     {
         Assert.True(RespLine.TryRead(Encoding.ASCII.GetBytes($"{first}{new string('1', 28)}\r\n"), 30, out var line));
-        Assert.Equal((type, 30, true), (line.Type, line.Length, line.IsCut));
+        Assert.Equal((type, 30, true), (line.Type, line.Length, line.IsTruncated));
     }
 }

@@ -18,7 +18,7 @@ public sealed class BoundsTests
         await source.ExecuteAsync(new RedisCommand("SET", names[7], new byte[4 << 20]));
         var stall = TimeSpan.FromMilliseconds(20);
 
-        var obstacle = Assert.Single(await cluster.MoveAsync(0, 1, Some, move => move with { MaxStall = stall, Slice = TimeSpan.FromSeconds(30) }));
+        var obstacle = Assert.Single(await cluster.MoveAsync(0, 1, Some, move => move with { MaxStall = stall, TimeBudget = TimeSpan.FromSeconds(30) }));
 
         Assert.Equal((SlotMoveObstacleKind.LargeKey, SlotSet.Of(large)), (obstacle.Kind, obstacle.Slots));
         Assert.InRange(obstacle.Stall, stall, TimeSpan.FromSeconds(1));
@@ -41,7 +41,7 @@ public sealed class BoundsTests
         await source.ExecuteAsync(new RedisCommand("SET", names[1], RandomNumberGenerator.GetBytes(12 << 20)));
         await target.ExecuteAsync(ServerCommands.ConfigSet("maxmemory-clients", "8mb"));
 
-        Assert.Empty(await cluster.MoveAsync(0, 1, Some, move => move with { Slice = TimeSpan.FromSeconds(30) }));
+        Assert.Empty(await cluster.MoveAsync(0, 1, Some, move => move with { TimeBudget = TimeSpan.FromSeconds(30) }));
 
         await cluster.AssertOwnerAsync(1, 0, Some);
     }
@@ -59,7 +59,7 @@ public sealed class BoundsTests
         await target.ExecuteAsync(ServerCommands.ConfigSet("maxmemory-policy", "allkeys-lru"));
         var keyed = SlotSet.FromRange(0, 999);
 
-        var obstacle = (await cluster.MoveAsync(0, 1, keyed, move => move with { Slice = TimeSpan.FromSeconds(30) })).Single(found => found.Kind == SlotMoveObstacleKind.NoMemory);
+        var obstacle = (await cluster.MoveAsync(0, 1, keyed, move => move with { TimeBudget = TimeSpan.FromSeconds(30) })).Single(found => found.Kind == SlotMoveObstacleKind.NoMemory);
 
         Assert.Contains("maxmemory", obstacle.Message, StringComparison.Ordinal);
         Assert.Equal(100, await source.ExecuteAsync(ServerCommands.DbSize) + await target.ExecuteAsync(ServerCommands.DbSize));
@@ -82,7 +82,7 @@ public sealed class BoundsTests
         await FillAsync(source, keys: 100, bytes: 100_000);
         await target.ExecuteAsync(ServerCommands.ConfigSet("maxmemory", "6mb"));
 
-        var obstacles = await cluster.MoveAsync(0, 1, Some, move => move with { AllowEviction = true, Slice = TimeSpan.FromSeconds(30) });
+        var obstacles = await cluster.MoveAsync(0, 1, Some, move => move with { AllowEviction = true, TimeBudget = TimeSpan.FromSeconds(30) });
 
         Assert.NotEmpty(obstacles);
         Assert.All(obstacles, obstacle => Assert.Equal(SlotMoveObstacleKind.NoMemory, obstacle.Kind));
@@ -103,7 +103,7 @@ public sealed class BoundsTests
         await FillAsync(source, keys: 10, bytes: 100);
         var nobody = new RedisCredentials("slotwise-replication", "a-password-that-nobody-may-see");
 
-        var obstacles = await cluster.MoveAsync(0, 1, Some, move => move with { Credentials = nobody, Slice = TimeSpan.FromSeconds(30) });
+        var obstacles = await cluster.MoveAsync(0, 1, Some, move => move with { Credentials = nobody, TimeBudget = TimeSpan.FromSeconds(30) });
 
         Assert.NotEmpty(obstacles);
         Assert.All(obstacles, obstacle => Assert.Equal(SlotMoveObstacleKind.NoPermission, obstacle.Kind));

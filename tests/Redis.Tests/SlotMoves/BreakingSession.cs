@@ -25,7 +25,7 @@ sealed class BreakingSession(IRedisSession inner, Fuse fuse) : IRedisSession
         fuse.Left = 0;
         await inner.ExecuteAsync(sent, timeout, cancellationToken);
         await inner.DisposeAsync();
-        throw new RedisConnectionException(Endpoint, "the test cut it") { MayHaveBeenCarriedOut = true };
+        throw new RedisConnectionException(Endpoint, "the test cut it") { MayHaveExecuted = true };
     }
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();

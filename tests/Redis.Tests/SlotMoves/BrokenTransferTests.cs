@@ -9,7 +9,7 @@ public sealed class BrokenTransferTests
 
     static readonly int Slot = SlotHash.Of(Key);
 
-    readonly BrokenTransfers _broken = new();
+    readonly InterruptedTransfers _broken = new();
 
     [Fact]
     public async Task A_later_call_moves_the_value_that_clients_have_seen()
@@ -43,14 +43,14 @@ public sealed class BrokenTransferTests
     }
 
     Task<IReadOnlyList<SlotMoveObstacle>> MoveAsync(MovingCluster cluster) =>
-        cluster.MoveAsync(0, 1, SlotSet.Of(Slot), move => move with { Broken = _broken });
+        cluster.MoveAsync(0, 1, SlotSet.Of(Slot), move => move with { Interrupted = _broken });
 
     async Task<MovingCluster> BreakAsync()
     {
         var cluster = await MovingCluster.StartAsync("redis", "7.0", 2, "--enable-debug-command", "yes");
         await AskAsync(cluster, 0, "INCR", Key);
         await Assert.ThrowsAsync<RedisConnectionException>(() => cluster.MoveAsync(0, 1, SlotSet.Of(Slot), move =>
-            move with { Broken = _broken, Source = move.Source with { Session = new Unanswered(move) } }));
+            move with { Interrupted = _broken, Source = move.Source with { Session = new Unanswered(move) } }));
         await AskAsync(cluster, 0, "INCR", Key);
         return cluster;
     }

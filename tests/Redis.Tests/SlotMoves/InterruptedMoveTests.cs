@@ -139,9 +139,9 @@ public sealed class InterruptedMoveTests
         await using var source = await cluster.ConnectAsync(0);
         await using var target = await cluster.ConnectAsync(1);
         await OpenAsync(cluster, source, target, SlotSet.Of(5000));
-        var move = new SlotMove { Source = new SlotMoveEnd(source, cluster.Ids[0]), Target = new SlotMoveEnd(target, cluster.Ids[1]), Slots = SlotSet.FromRange(0, 9), MaxStall = TimeSpan.FromSeconds(1) };
+        var move = new SlotMove { Source = new SlotMoveSide(source, cluster.Ids[0]), Target = new SlotMoveSide(target, cluster.Ids[1]), Slots = SlotSet.FromRange(0, 9), MaxStall = TimeSpan.FromSeconds(1) };
 
-        var result = await new JobMover(SlotMoveMethod.ValkeyJob, TimeProvider.System).MoveAsync(move, CancellationToken.None);
+        var result = await new NativeSlotMover(SlotMoveMethod.ValkeyJob, TimeProvider.System).MoveAsync(move, CancellationToken.None);
 
         Assert.True(result.Started.IsEmpty);
         Assert.Contains("manually", Assert.Single(result.Obstacles).Message, StringComparison.Ordinal);
@@ -171,7 +171,7 @@ public sealed class InterruptedMoveTests
         await using var taker = new BreakingSession(target.Session, fuse);
         try
         {
-            var move = new SlotMove { Source = source with { Session = giver }, Target = target with { Session = taker }, Slots = slots, MaxStall = TimeSpan.FromSeconds(1), Slice = TimeSpan.FromMinutes(1) };
+            var move = new SlotMove { Source = source with { Session = giver }, Target = target with { Session = taker }, Slots = slots, MaxStall = TimeSpan.FromSeconds(1), TimeBudget = TimeSpan.FromMinutes(1) };
             await new SetSlotMover(TimeProvider.System).MoveAsync(move, CancellationToken.None);
             return false;
         }

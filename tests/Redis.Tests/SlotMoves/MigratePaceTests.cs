@@ -12,7 +12,7 @@ public sealed class MigratePaceTests
         var pace = new MigratePace();
         for (var write = 0; write < 100; write++)
         {
-            pace.Learn(pace.Window, TimeSpan.FromMilliseconds(20));
+            pace.Adjust(pace.Window, TimeSpan.FromMilliseconds(20));
         }
 
         Assert.InRange(pace.Window / MigratePace.Weigh(Small), 50, 100);
@@ -24,7 +24,7 @@ public sealed class MigratePaceTests
         var pace = new MigratePace();
         for (var write = 0; write < 100; write++)
         {
-            pace.Learn(pace.Window, TimeSpan.FromMilliseconds(pace.Window / (256.0 * 1024)));
+            pace.Adjust(pace.Window, TimeSpan.FromMilliseconds(pace.Window / (256.0 * 1024)));
         }
 
         Assert.InRange(pace.Window, 200 << 10, 300 << 10);

@@ -57,7 +57,7 @@ sealed class MovingCluster : IAsyncDisposable
     public Task<RedisConnection> ConnectAsync(int index, RedisCredentials? credentials = null) => RedisConnection.ConnectAsync(_servers[index].Endpoint, credentials, Patient);
 
     /// <summary>A session with a server as one side of a move.</summary>
-    public async Task<SlotMoveEnd> EndAsync(int index, RedisCredentials? credentials = null) => new(await ConnectAsync(index, credentials), _ids[index]);
+    public async Task<SlotMoveSide> EndAsync(int index, RedisCredentials? credentials = null) => new(await ConnectAsync(index, credentials), _ids[index]);
 
     /// <summary>Moves until a call has nothing left to do, and returns the obstacles of the last one.</summary>
     public async Task<IReadOnlyList<SlotMoveObstacle>> MoveAsync(int from, int to, SlotSet slots, Func<SlotMove, SlotMove>? change = null)

@@ -43,7 +43,7 @@ public sealed class SetSlotMoverTests
             Target = target with { Session = taker },
             Slots = slots,
             MaxStall = TimeSpan.FromSeconds(1),
-            Slice = TimeSpan.FromSeconds(30),
+            TimeBudget = TimeSpan.FromSeconds(30),
         };
 
         var result = await new SetSlotMover(TimeProvider.System).MoveAsync(move, CancellationToken.None);

@@ -112,8 +112,8 @@ public sealed class SlotJobTests
         var slots = SlotSet.Parse("0-99,200-299");
         var keys = await KeysOfEveryType.WriteAsync(source, slots);
 
-        var move = new SlotMove { Source = new SlotMoveEnd(source, cluster.Ids[0]), Target = new SlotMoveEnd(target, cluster.Ids[1]), Slots = slots, MaxStall = TimeSpan.FromSeconds(1) };
-        var mover = new JobMover(SlotMoveMethod.RedisTask, TimeProvider.System);
+        var move = new SlotMove { Source = new SlotMoveSide(source, cluster.Ids[0]), Target = new SlotMoveSide(target, cluster.Ids[1]), Slots = slots, MaxStall = TimeSpan.FromSeconds(1) };
+        var mover = new NativeSlotMover(SlotMoveMethod.RedisTask, TimeProvider.System);
 
         // A target that refuses writes would take the slots, and drop their keys.
         await target.ExecuteAsync(ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "1"));
@@ -140,8 +140,8 @@ public sealed class SlotJobTests
     }
 
     static Task<SlotMoveResult> MoveAsync(SlotMoveMethod method, IRedisSession source, IRedisSession target, SlotSet slots) =>
-        new JobMover(method, TimeProvider.System).MoveAsync(
-            new SlotMove { Source = new SlotMoveEnd(source, Source), Target = new SlotMoveEnd(target, Target), Slots = slots, MaxStall = TimeSpan.FromSeconds(1) },
+        new NativeSlotMover(method, TimeProvider.System).MoveAsync(
+            new SlotMove { Source = new SlotMoveSide(source, Source), Target = new SlotMoveSide(target, Target), Slots = slots, MaxStall = TimeSpan.FromSeconds(1) },
             CancellationToken.None);
 
     static RespValue AnswerAs(NodeId id, IReadOnlyList<string> command) => command switch

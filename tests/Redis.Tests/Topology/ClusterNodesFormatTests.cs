@@ -60,7 +60,7 @@ public sealed class ClusterNodesFormatTests
     {
         Prop.ForAll(Nodes.ToArbitrary(), node =>
         {
-            var lines = new SharedNodeLines();
+            var lines = new ClusterNodesLineCache();
             var first = lines.Read(RespValue.Text(NodeLine.Of(node, pong: 7)));
             var second = lines.Read(RespValue.Text(NodeLine.Of(node, pong: 1234)));
 
@@ -73,7 +73,7 @@ public sealed class ClusterNodesFormatTests
     public void Shared_lines_hide_no_difference_between_tables()
     {
         var line = $"{new string('a', 40)} 10.0.0.1:6379@16379,host master - 0 17 3 connected 0-99 200";
-        var lines = new SharedNodeLines();
+        var lines = new ClusterNodesLineCache();
         var others = from at in Enumerable.Range(0, line.Length)
                      from end in new[] { "", line[at..], line[(at + 1)..] }
                      from added in (string[])["", "5", " "]

@@ -30,9 +30,9 @@ sealed class Gateways(SimulatedKubernetes kubernetes)
         return gateway is not null && SettingsOf(gateway).Routes.FirstOrDefault(route => route.ListenPort == port) is { } found ? (gateway, found) : null;
     }
 
-    /// <summary>What the address says to <see cref="GatewaySettings.Question"/>; null for nothing.</summary>
+    /// <summary>What the address says to <see cref="GatewaySettings.ProbeRequest"/>; null for nothing.</summary>
     public string? Ask(RedisEndpoint address) => Follow(address) is var (gateway, route)
-        ? SettingsOf(gateway).AnswerOf(route, GatewaySettings.StampOf(FileOf(gateway))).TrimEnd()
+        ? SettingsOf(gateway).ProbeReplyOf(route, GatewaySettings.StampOf(FileOf(gateway))).TrimEnd()
         : null;
 
     static byte[]? FileOf(PodRun pod) => pod.Files.Read("settings", GatewaySettings.Key) is { } text ? Encoding.UTF8.GetBytes(text) : null;

@@ -157,7 +157,7 @@ sealed class HandoverHook(
             return await AwaitCopyAsync($"{heir.Ip} does not take over");
         }
 
-        for (; SecondsSince(asked) < HandoverLimits.Duration.TotalSeconds + 2; await SleepAsync(Pause))
+        for (; SecondsSince(asked) < HandoverLimits.Timeout.TotalSeconds + 2; await SleepAsync(Pause))
         {
             if (!await LookAsync())
             {
@@ -300,7 +300,7 @@ sealed class HandoverHook(
         }
 
         _passes = true;
-        var isTooSoon = tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterMemory * _nodeTimeout;
+        var isTooSoon = tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterCooldownFactor * _nodeTimeout;
         var hasOpenSlots = _me.Myself is { Migrating.Count: > 0 } or { Importing.Count: > 0 };
         var hidesKeys = _me.Myself.Migrating.Count > 0 && !_candidateHasMarks;
         _copiedAt = hidesKeys && !isTooSoon && Elapsed + Moment < Patience ? Elapsed : _copiedAt;
@@ -346,7 +346,7 @@ sealed class HandoverHook(
         _nextQuestion = Elapsed + BetweenQuestions;
         var own = StartFiles.HostnameOf(start);
         _deniedAt = IsNobody(own) && IsNobody(own.Split('.', 2)[1]) ? _deniedAt ?? Elapsed : null;
-        return Elapsed - _deniedAt > HandoverLimits.NameMemorySeconds;
+        return Elapsed - _deniedAt > HandoverLimits.NegativeDnsCacheSeconds;
     }
 
     bool IsNobody(string name) => start.Resolve("kubernetes.default.svc") is not null && start.Resolve(name) is null;
@@ -382,7 +382,7 @@ sealed class HandoverHook(
             }
 
             var cluster = ClusterInfo.Parse(state.AsText() ?? "");
-            var allowedLag = said.MasterSilentFor > Second ? 0 : HandoverLimits.FinalLag;
+            var allowedLag = said.TimeSinceMasterIo > Second ? 0 : HandoverLimits.MaxFinalLag;
             var lags = _me.Info.MasterOffset - said.ReplicaOffset > allowedLag;
             _copy = lags ? _copy : node;
             if (lags
@@ -402,7 +402,7 @@ sealed class HandoverHook(
     }
 
     bool MayBeElected(ClusterInfo candidate) => candidate.VoteRequestsSent is not > 0
-        || (tenure.MasterSince is { } since && SecondsSince(since) > HandoverLimits.CandidateMemory * _nodeTimeout);
+        || (tenure.MasterSince is { } since && SecondsSince(since) > HandoverLimits.CandidateCooldownFactor * _nodeTimeout);
 
     async Task<bool> VotersKnowAsync(ClusterNode candidate)
     {
@@ -454,7 +454,7 @@ sealed class HandoverHook(
 
     async Task<bool> LookAsync()
     {
-        var get = ServerCommands.ConfigGet([VolumeReport.Directive, .. Fence.Periods]);
+        var get = ServerCommands.ConfigGet([VolumeReport.Directive, .. Fence.PeriodDirectives]);
         RedisCommand[] questions = [new("INFO"), new("CLUSTER", "INFO"), new("CLUSTER", "NODES"), get];
         if (await AskAsync(start.Address, questions) is not [var info, var state, { IsError: false } table, var config]
             || ClusterCommands.Nodes.Read(table) is not { Myself: { } myself } known)
@@ -475,7 +475,7 @@ sealed class HandoverHook(
         if (_mayBeFenced
             && ReadOnlyMarker.Read(directives) == 0
             && await AskAsync(address, get) is [{ IsError: false } reply]
-            && ReadOnlyMarker.Read(get.Read(reply)) == Fence.Raised)
+            && ReadOnlyMarker.Read(get.Read(reply)) == Fence.MinReplicas)
         {
             await AskAsync(address, ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "0"));
         }

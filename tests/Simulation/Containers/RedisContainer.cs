@@ -73,7 +73,7 @@ public sealed class RedisContainer : IContainer
 
     public void RunPreStop(Action done)
     {
-        if (StartFiles.IsBroken(_start, ConfigMaps.StopScript))
+        if (StartFiles.IsBroken(_start, ConfigMaps.PreStopScript))
         {
             _redis.Simulator.After(TimeSpan.Zero, done);
             return;
@@ -104,7 +104,7 @@ public sealed class RedisContainer : IContainer
         // The startup probe of later releases is a connection, which the kernel accepts for a server that hangs.
         var isScript = question != "startup" || _start.Container.StartupProbe?.Exec is not null;
         if ((isScript && StartFiles.IsBroken(_start, ConfigMaps.ProbeScript))
-            || (question == "readiness" && !_hasJoined && StartFiles.IsBroken(_start, ConfigMaps.StopScript)))
+            || (question == "readiness" && !_hasJoined && StartFiles.IsBroken(_start, ConfigMaps.PreStopScript)))
         {
             return false;
         }
@@ -380,7 +380,7 @@ public sealed class RedisContainer : IContainer
 
         if (NodesFile.Read(Data) is null or { IsMaster: true, Slots.IsEmpty: true })
         {
-            directives[CopyHold.Delay] = CopyHold.Endless;
+            directives[CopyHold.DelayDirective] = CopyHold.InfiniteDelay;
         }
     }
 

@@ -31,7 +31,7 @@ static class StartFiles
     public static SortedDictionary<string, string> ReadDirectives(ContainerStart start)
     {
         var directives = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        var own = Variable(start, PodTemplates.FixedConfigVariable).Replace("$$", "$", StringComparison.Ordinal);
+        var own = Variable(start, PodTemplates.StartupConfigVariable).Replace("$$", "$", StringComparison.Ordinal);
         foreach (var line in $"{start.ReadFile(Config, ConfigMaps.RedisConfKey)}\n{own}".Split('\n').Where(line => line.Length > 0 && line[0] != '#'))
         {
             var words = line.Split(' ', 2);
@@ -73,7 +73,7 @@ static class StartFiles
         return script.Contains(BusProtection.Directive, StringComparison.Ordinal);
     }
 
-    public static bool HasOnlyTls(ContainerStart start) => Variable(start, PodTemplates.OnlyTlsVariable).Length > 0;
+    public static bool HasOnlyTls(ContainerStart start) => Variable(start, PodTemplates.TlsOnlyVariable).Length > 0;
 
     /// <summary>How the scripts encrypt; null for not at all.</summary>
     public static RedisTls? ReadTls(ContainerStart start) =>

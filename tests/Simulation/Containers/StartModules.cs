@@ -24,7 +24,7 @@ sealed class StartModules(ContainerStart start)
     /// <returns>Why the script refuses to start the server; null if it does not.</returns>
     public string? Choose(StartGate gate)
     {
-        foreach (var line in ModuleLines.Of(start.Pod.Spec).Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var line in ModuleVariable.Of(start.Pod.Spec).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             var path = line == "image" ? ServerModule.Json.Path : line.Split(' ')[0];
             if (ServerModule.All.Where(Exists).FirstOrDefault(one => one.Path == path) is not { } module)

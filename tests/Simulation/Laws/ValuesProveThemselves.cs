@@ -34,7 +34,7 @@ sealed class ValuesProveThemselves() : Law("14", "a change proves itself on one 
         }
 
         // Rules and directives are drawn anew each time. The certificate is new again after any change of TLS.
-        var secret = observation.NamedSecrets.GetValueOrDefault(Certificates.SecretName);
+        var secret = observation.ReferencedSecrets.GetValueOrDefault(Certificates.SecretName);
         var tls = $"{spec.Tls} {secret?.Metadata.ResourceVersion}";
         if (tls != _tls)
         {

@@ -98,14 +98,14 @@ sealed class ChangedNodes(IRedisServers inner) : IRedisServers
             nodes.Change(commands, await inner.ExecuteAsync(commands, timeout, cancellationToken), key);
 
         public async Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-            IReadOnlyList<RedisCommand> questions,
-            Func<IReadOnlyList<RespValue>, bool> holds,
+            IReadOnlyList<RedisCommand> queries,
+            Func<IReadOnlyList<RespValue>, bool> predicate,
             IReadOnlyList<RedisCommand> commands,
             TimeSpan timeout,
             CancellationToken cancellationToken)
         {
             // Whoever asks reads the answers there.
-            var answers = await inner.ExecuteIfAsync(questions, answers => holds(nodes.Change(questions, answers, key)) || nodes.SkipsChecks, nodes.Loosen(commands), timeout, cancellationToken);
+            var answers = await inner.ExecuteIfAsync(queries, answers => predicate(nodes.Change(queries, answers, key)) || nodes.SkipsChecks, nodes.Loosen(commands), timeout, cancellationToken);
             return answers is null ? null : nodes.Change(commands, answers, key);
         }
     }

@@ -42,14 +42,14 @@ static class CloudMutants
         {
             Fate = "is silent",
             Addresses = lost.Addresses(view),
-            Half = new LostHalf([], [], [], TimeSpan.Zero, view.Observation.At, []),
+            SplitProof = new EvenSplitProof([], [], [], TimeSpan.Zero, view.Observation.At, []),
             ReplicationId = lost.Replicas[0].Server.Info.ReplicationId,
         };
 
     static IEnumerable<IStep> RenewAll(ClusterView view) =>
-        from shard in RollState.Of(view).Shards
+        from shard in RolloutState.Of(view).Shards
         from renewal in shard.VolumeReplacements
-        select RollSteps.Replace(view, shard, renewal.Pod) with { Claim = renewal.Claim?.Metadata };
+        select RolloutSteps.Replace(view, shard, renewal.Pod) with { Claim = renewal.Claim?.Metadata };
 
     static Scenario World(string cluster, string features, string incidents) => ScenarioText.Read(
         $"seed 1\ncluster {cluster} redis:7.0 15000ms\nclients 8 keys 400ms\nfeatures {features}\n{incidents}");

@@ -13,12 +13,12 @@ static class FailoverMutants
     [
         new Mutant("FAILOVER before the voters know the candidate", "whether a master is replaced is decided as if all servers knew each other, and nobody is asked once more")
         {
-            Plan = plan => view => Hasten(plan(view), plan(new ClusterView(Informed(view.Observation), view.Lasting))),
+            Plan = plan => view => Hasten(plan(view), plan(new ClusterView(Informed(view.Observation), view.Cache))),
             Redis = nodes => new ChangedNodes(nodes) { SkipsChecks = true },
         },
         new Mutant("TAKEOVER when only the pod object is gone", "a process whose pod is gone is taken for ended")
         {
-            Plan = plan => view => WithoutSecondLook(plan(new ClusterView(WithEnded(view.Observation), view.Lasting))),
+            Plan = plan => view => WithoutSecondLook(plan(new ClusterView(WithEnded(view.Observation), view.Cache))),
         },
         new Mutant("TAKEOVER before the fence has closed", "a cut-off master writes for longer than the operator waits")
         {
@@ -52,7 +52,7 @@ static class FailoverMutants
     static ClusterObservation WithEnded(ClusterObservation observation)
     {
         var present = observation.Pods.Select(pod => pod.Uid).ToList();
-        return observation with { EndedPods = [.. observation.Objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).Select(note => note.PodUid).Where(uid => !present.Contains(uid))] };
+        return observation with { TerminatedPods = [.. observation.Objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).Select(note => note.PodUid).Where(uid => !present.Contains(uid))] };
     }
 
     static Plan WithoutSecondLook(Plan plan) => plan with { Steps = [.. plan.Steps.Select(step => step is PromoteReplica promotion ? promotion with { Trace = null } : step)] };

@@ -37,7 +37,7 @@ static class FeatureMutants
         new Mutant("take half a restore for old keys", "the marks and the Job of a restore are overlooked")
         {
             Plan = Seeing(seen =>
-                seen.RestoreMarks is [_, ..] ? seen with { RestoreMarks = [], Jobs = new([], "slotwise:1") } : seen),
+                seen.RestoreMarkers is [_, ..] ? seen with { RestoreMarkers = [], Jobs = new([], "slotwise:1") } : seen),
             Case = WorldWith("""features {"restoreFrom":{"backup":"earlier"}}"""),
         },
         new Mutant("restore while clients read", "an approved exact restore goes straight to its writing")
@@ -47,7 +47,7 @@ static class FeatureMutants
         },
         new Mutant("open after a cancelled restore", "the marks of an exact restore are overlooked")
         {
-            Plan = Seeing(seen => seen.HalfMarked is null ? seen : seen with { HalfMarked = [] }),
+            Plan = Seeing(seen => seen.PartlyRestored is null ? seen : seen with { PartlyRestored = [] }),
             Case = WorldWith($"{ExactRestore}\nat 15 annotate accept-half-restore"),
         },
         new Mutant("open a standby that keeps up", "a follower that streams counts as promoted")
@@ -64,7 +64,7 @@ static class FeatureMutants
         {
             Plan = Changing(plan => plan with
             {
-                Steps = [.. plan.Steps.Select(step => step is SetUsers users ? users with { Closed = [] } : step)],
+                Steps = [.. plan.Steps.Select(step => step is SetUsers users ? users with { Denied = [] } : step)],
             }),
             Case = WorldWith("""
                 features {}
@@ -89,15 +89,15 @@ static class FeatureMutants
 
     static Func<Func<ClusterView, Plan>, Func<ClusterView, Plan>> Seeing(
         Func<ClusterObservation, ClusterObservation> change) =>
-        plan => view => plan(new ClusterView(change(view.Observation), view.Lasting));
+        plan => view => plan(new ClusterView(change(view.Observation), view.Cache));
 
     static Func<Func<ClusterView, Plan>, Func<ClusterView, Plan>> WithRow(
         RestoreStage from, RestoreTrigger on, RestoreStage to) => plan => view =>
     {
         var rows = RestoreMachine.Standard.Transitions
             .Select(row => (row.From, row.On) == (from, on) ? (from, on, to) : row);
-        var own = new ClusterView(view.Observation, view.Lasting);
-        own.GetOrDerive(nameof(WriteState), seen => new WriteState(seen, new([.. rows])));
+        var own = new ClusterView(view.Observation, view.Cache);
+        own.GetOrCompute(nameof(WriteState), seen => new WriteState(seen, new([.. rows])));
         return plan(own);
     };
 

@@ -13,7 +13,7 @@ static class KubernetesMutants
         new Mutant("remember a decision only in the process", "failovers that were asked for are noted in the process and not on the StatefulSet")
         {
             Kubernetes = api => new ForgetfulApi(api, Memory.Of),
-            Plan = plan => view => plan(new ClusterView(Remember(view.Observation), view.Lasting)),
+            Plan = plan => view => plan(new ClusterView(Remember(view.Observation), view.Cache)),
         },
         new Mutant("a second FAILOVER too soon", "failovers that were asked for are noted nowhere")
         {

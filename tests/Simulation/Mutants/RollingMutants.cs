@@ -18,7 +18,7 @@ static class RollingMutants
         },
         new Mutant("two shards rolled at once", "the resource is read as if it allowed several shards to be updated at a time")
         {
-            Plan = plan => view => plan(new ClusterView(Hurried(view.Observation), view.Lasting)),
+            Plan = plan => view => plan(new ClusterView(Hurried(view.Observation), view.Cache)),
         },
         new Mutant("edit all templates at once", "when the turn of one shard has come the templates of all that are outdated are edited")
         {
@@ -33,7 +33,7 @@ static class RollingMutants
             return plan;
         }
 
-        var due = RollState.Of(view).Shards.Where(shard => shard.IsDue).Select(shard => shard.Set.Metadata.Uid).ToList();
+        var due = RolloutState.Of(view).Shards.Where(shard => shard.NeedsUpdate).Select(shard => shard.Set.Metadata.Uid).ToList();
         return plan with { Steps = [.. plan.Steps.Select(step => step is Handover handover && due.Contains(handover.Set.Uid) ? Replace(view.Observation, handover.Master.Server) : step)] };
     }
 
@@ -53,8 +53,8 @@ static class RollingMutants
             return plan;
         }
 
-        var others = RollState.Of(view).Shards.Where(shard => !shard.IsTemplateCurrent && !edited.Contains(shard.Set.Metadata.Name!));
-        var changes = others.SelectMany(shard => RollSteps.ChangeTemplate(view, shard).Steps);
+        var others = RolloutState.Of(view).Shards.Where(shard => !shard.IsTemplateCurrent && !edited.Contains(shard.Set.Metadata.Name!));
+        var changes = others.SelectMany(shard => RolloutSteps.ChangeTemplate(view, shard).Steps);
         return plan with { Steps = [.. plan.Steps, .. changes] };
     }
 }

@@ -12,7 +12,7 @@ static class TrialMutants
         new("take silence for a pass", "a value whose server does not answer any more is noted as proven")
         {
             Plan = plan => view => Change(plan(view), step =>
-                step is RecordCanaries { After.Running: { Run.IsUnanswered: true } trial } note
+                step is RecordCanaries { After.Running: { Run.IsUnresponsive: true } trial } note
                     ? note with { After = note.After.With(Passed(view, trial)) }
                     : step),
         };

@@ -20,7 +20,7 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
     /// <summary>Until Kubernetes starts an operator again that has ended.</summary>
     static readonly Between Restart = Between.Milliseconds(800, 3000);
 
-    static readonly OperatorPlace Place = new("slotwise", IsOpenShift: false);
+    static readonly OperatorEnvironment Place = new("slotwise", IsOpenShift: false);
 
     readonly Random _random = world.Simulator.NewRandom($"operator {name}");
     Action? _stop;
@@ -105,7 +105,7 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         {
             Gateways = new GatewayObserver(informers.Caches, routes, FindImage),
             Jobs = jobs,
-            Place = jobs is null ? null : Place,
+            Environment = jobs is null ? null : Place,
         };
         var passwords = new SeededPasswords(random);
         var watchers = new ClusterWatchers(informers.Caches, api, redis, passwords, events, time, log);
@@ -121,10 +121,10 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
         routes.Changed = cluster => controller.Queue.Add(cluster);
         using var recording = new CancellationTokenSource();
         var recorder = world.WritesEvents ? events.RunAsync(recording.Token) : Task.CompletedTask;
-        var work = watchers.Beside(controller.RunAsync);
+        var work = watchers.WithBackgroundLoop(controller.RunAsync);
         using var backups = jobs is null ? null : HostBackups(jobs);
         using var restores = world.HasRestores ? HostRestores(jobs!) : null;
-        var ofJobs = restores is null ? jobs?.All : [.. jobs!.All, .. jobs.OfRestores];
+        var ofJobs = restores is null ? jobs?.All : [.. jobs!.All, .. jobs.RestoreInformers];
         var elector = BuildElector(api, process, random, log);
         await new ControllerHost([.. informers.All, .. ofJobs ?? []], LeadAsync, elector).RunAsync(stop.Token);
         recording.Cancel();
@@ -140,7 +140,7 @@ public sealed class SimulatedOperator(OperatorWorld world, string name)
             var passes = new RedisRestoreController(informers.Caches, watched, api, events, time);
             var hosted = new Controller<RedisRestore>(passes, RedisClusterController.Options, time, log);
             watched.Changed += cluster => hosted.Queue.Add(cluster);
-            hosted.WaitFor([.. informers.All, .. watched.All, .. watched.OfRestores]);
+            hosted.WaitFor([.. informers.All, .. watched.All, .. watched.RestoreInformers]);
             return hosted;
         }
 

@@ -13,10 +13,10 @@ sealed class SimulatedRouteChecks(Gateways gateways, TimeProvider time) : IRoute
 
     public Action<NamespacedName>? Changed { get; set; }
 
-    public IReadOnlyList<RouteCheck> Follow(NamespacedName cluster, IReadOnlyList<RouteQuestion> questions)
+    public IReadOnlyList<RouteCheck> Track(NamespacedName cluster, IReadOnlyList<RouteProbe> probes)
     {
         var before = _clusters.GetValueOrDefault(cluster) ?? [];
-        _clusters[cluster] = [.. questions.Distinct().Select(question => before.Find(known => known.Latest.Question == question) ?? new(new(question, RouteResult.NotAskedYet)))];
+        _clusters[cluster] = [.. probes.Distinct().Select(question => before.Find(known => known.Latest.Probe == question) ?? new(new(question, RouteResult.NotProbedYet)))];
         foreach (var followed in _clusters[cluster].Except(before))
         {
             _ = RepeatAsync(cluster, followed);
@@ -31,19 +31,19 @@ sealed class SimulatedRouteChecks(Gateways gateways, TimeProvider time) : IRoute
         await Task.Delay(TimeSpan.FromMilliseconds(10), time);
         while (_clusters[cluster].Contains(followed))
         {
-            var question = followed.Latest.Question;
-            var check = gateways.Ask(question.Address) is not { } answer ? new(question, RouteResult.NoAnswer)
+            var question = followed.Latest.Probe;
+            var check = gateways.Ask(question.Address) is not { } answer ? new(question, RouteResult.NoReply)
                 : answer.StartsWith(question.Expected, StringComparison.Ordinal) ? new(question, RouteResult.Confirmed)
-                : new RouteCheck(question, RouteResult.OtherAnswer, answer);
+                : new RouteCheck(question, RouteResult.UnexpectedReply, answer);
             wrongSince = check.Result == RouteResult.Confirmed ? null : wrongSince ?? time.GetTimestamp();
-            check = check with { IsLasting = wrongSince is { } since && time.GetElapsedTime(since) >= WorksWithin };
+            check = check with { IsPersistent = wrongSince is { } since && time.GetElapsedTime(since) >= WorksWithin };
             if (check != followed.Latest)
             {
                 followed.Latest = check;
                 Changed?.Invoke(cluster);
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(wrongSince is null ? 30 : check.IsLasting ? 10 : 0.5), time);
+            await Task.Delay(TimeSpan.FromSeconds(wrongSince is null ? 30 : check.IsPersistent ? 10 : 0.5), time);
         }
     }
 

@@ -34,9 +34,9 @@ sealed partial class ClusterCase
 
     readonly SeededPasswords _passwords;
     readonly ServiceChecks _serviceChecks = new();
-    readonly ResultsByCluster _results = new();
+    readonly ResultCaches _results = new();
     Process? _process;
-    UsageWatches? _usage;
+    UsageTrackers? _usage;
     SortedSet<string>? _deaths;
 
     /// <param name="hosts">How many there are, each in a zone of its own.</param>
@@ -64,9 +64,9 @@ sealed partial class ClusterCase
             Nodes = Kubernetes.Caches.Nodes,
             Certificates = new LiveCache<V1Certificate>(Kubernetes.Store),
             Gateways = new LiveCache<V1Deployment>(Kubernetes.Store),
-            NamedSecrets = ClusterCaches.SecretsIn(Kubernetes.Caches.Secrets),
+            ReferencedSecrets = ClusterCaches.SecretsIn(Kubernetes.Caches.Secrets),
         };
-        Kubernetes.Caches.Pods.AddHandler(Caches.EndedPods.OnPodChanged);
+        Kubernetes.Caches.Pods.AddHandler(Caches.TerminatedPods.OnPodChanged);
         WatchedSince = Simulator.Time.GetUtcNow().AddHours(-1);
         _passwords = new SeededPasswords(Simulator.NewRandom("passwords"));
         Kubernetes.Start();
@@ -153,7 +153,7 @@ sealed partial class ClusterCase
             Caches,
             new ClusterObserver(Caches, nodes, process.Time)
             {
-                WatchedSince = WatchedSince,
+                ObservedSince = WatchedSince,
                 Scripts = Scripts,
                 Services = _serviceChecks,
                 Usage = _usage ??= new(Simulator.Time),

@@ -61,7 +61,7 @@ public sealed class ClusterWatchersTests
         Recorder[] recorders = [new("a", _calls), new("b", _calls)];
         var watchers = new ClusterWatchers(recorders);
 
-        await watchers.Beside(_ => Task.CompletedTask)(CancellationToken.None);
+        await watchers.WithBackgroundLoop(_ => Task.CompletedTask)(CancellationToken.None);
         var finishing = watchers.FinishAsync();
         recorders[0].Finished.SetResult();
 
@@ -102,7 +102,7 @@ public sealed class ClusterWatchersTests
 
         public void Forget(NamespacedName key) => calls.Add($"{name} forgets");
 
-        public Func<CancellationToken, Task> Beside(Func<CancellationToken, Task> work) =>
+        public Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) =>
             token => Record("runs", work(token));
 
         public Task FinishAsync() => Finished.Task;

@@ -157,7 +157,7 @@ public sealed partial class RunWorld
     async Task SettleAsync()
     {
         // A former root goes from the servers and then from the Secret, each time once all pods have the new file.
-        var end = Simulator.Now + Patience + (Reconcilers.Objects.ConfigMaps.FilesAreUpdatedWithin * (_certificate is null ? 0 : 2));
+        var end = Simulator.Now + Patience + (Reconcilers.Objects.ConfigMaps.MaxFileSyncDelay * (_certificate is null ? 0 : 2));
         while (Simulator.Now < end)
         {
             TryBlamedValuesAgain();

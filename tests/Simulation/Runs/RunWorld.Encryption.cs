@@ -41,15 +41,15 @@ public sealed partial class RunWorld
         var config = TlsConfig.Of(Kubernetes.Caches.ConfigMaps.Get(Key with { Name = ClusterNames.ConfigMap(Key.Name) }));
         if (Outcome.IsRefused)
         {
-            return config?.Since + ConfigMaps.FilesAreUpdatedWithin + (2 * Silence) > Simulator.Time.GetUtcNow() ? "pods may still have former files" : null;
+            return config?.Since + ConfigMaps.MaxFileSyncDelay + (2 * Silence) > Simulator.Time.GetUtcNow() ? "pods may still have former files" : null;
         }
 
         var secret = Kubernetes.Caches.Secrets.Get(Key with { Name = ClusterNames.CredentialsSecret(Key.Name) });
         var files = TlsFiles.Of(secret);
         return Servers.FirstOrDefault(server => !EncryptsAs(server, cluster.Spec.Tls)) is { } wrong ? $"{wrong.Name} does not encrypt as it was asked for"
             : files.Ids.Count() != (cluster.Spec.Tls is null ? 0 : 1) || config is null != cluster.Spec.Tls is null ? "former certificates are still kept"
-            : Kubernetes.Caches.StatefulSets.List().Any(set => set.Metadata.Annotations?.ContainsKey(CrowdedMasters.Annotation.Name) == true) ? "masters will be spread, as a run with TLS lasts so long"
-            : ClientUsers.Read(secret)?.OldLogins.Any(old => old.Since + ConfigMaps.FilesAreUpdatedWithin + (2 * Silence) > Simulator.Time.GetUtcNow()) == true ? "deleted users will be forgotten, too"
+            : Kubernetes.Caches.StatefulSets.List().Any(set => set.Metadata.Annotations?.ContainsKey(ColocatedMasters.Annotation.Name) == true) ? "masters will be spread, as a run with TLS lasts so long"
+            : ClientUsers.Read(secret)?.OldLogins.Any(old => old.Since + ConfigMaps.MaxFileSyncDelay + (2 * Silence) > Simulator.Time.GetUtcNow()) == true ? "deleted users will be forgotten, too"
             : null;
     }
 

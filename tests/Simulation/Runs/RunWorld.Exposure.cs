@@ -21,7 +21,7 @@ public sealed partial class RunWorld
     /// <remarks>The certificates of this world are not valid for addresses outside.</remarks>
     string? FindWrongExposure()
     {
-        var services = Kubernetes.Caches.Services.List().Where(ExternalServices.IsOne).ToList();
+        var services = Kubernetes.Caches.Services.List().Where(ExternalServices.IsExternal).ToList();
         if (Cluster is not { Spec.IsExposed: true } cluster)
         {
             IKubernetesObject?[] objects = [.. services, Kubernetes.Caches.Deployments.Get(GatewayKey), Kubernetes.Caches.Secrets.Get(GatewayKey), Kubernetes.Caches.Budgets.Get(GatewayKey)];

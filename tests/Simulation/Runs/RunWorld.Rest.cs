@@ -78,7 +78,7 @@ public sealed partial class RunWorld
         }
 
         bool IsNear() => Kubernetes.Caches.StatefulSets.OwnedBy(Key).Any(set =>
-            set.Metadata.Annotations?.GetValueOrDefault(CrowdedMasters.Annotation.Name) is { } note
+            set.Metadata.Annotations?.GetValueOrDefault(ColocatedMasters.Annotation.Name) is { } note
             && DateTimeOffset.Parse(note.Split(' ')[1], null).AddMinutes(5) < Simulator.Time.GetUtcNow() + Silence);
     }
 

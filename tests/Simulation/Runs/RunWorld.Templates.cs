@@ -9,7 +9,7 @@ public sealed partial class RunWorld
 {
     /// <summary>The stamp of the template that a StatefulSet is to get; null where the write says nothing of it.</summary>
     public static string? TemplateOf(ObjectWrite write) =>
-        write.Kind == "StatefulSet" && write.Body?["spec"] is JsonObject spec ? spec["template"]?["metadata"]?["annotations"]?[PodAnnotations.Template.Name]?.GetValue<string>() : null;
+        write.Kind == "StatefulSet" && write.Body?["spec"] is JsonObject spec ? spec["template"]?["metadata"]?["annotations"]?[PodAnnotations.TemplateStamp.Name]?.GetValue<string>() : null;
 
     /// <summary>The StatefulSet of a shard, by its uid, and the stamp of its template; null if there is none.</summary>
     public (string Uid, string? Stamp)? TemplateOf(int shard) =>

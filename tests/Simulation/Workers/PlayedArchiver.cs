@@ -13,13 +13,13 @@ sealed class PlayedArchiver(RunWorld world, ContainerStart start) : Worker(world
 
     bool IsStoreDown => World.Simulator.Now < World.Backups.DownUntil;
 
-    public override void Terminate() => World.Simulator.After(ArchiverObjects.Lingers, () => Exit(0, ""));
+    public override void Terminate() => World.Simulator.After(ArchiverObjects.ShutdownDelay, () => Exit(0, ""));
 
     public override bool Probe(string question) => _hasStored;
 
     public RespValue Answer(RedisCommand question)
     {
-        var history = HistoryOutline.Empty with
+        var history = HistorySummary.Empty with
         {
             Ranges = World.History,
             ArchivedUntil = World.History.LastOrDefault()?.To,

@@ -28,7 +28,7 @@ sealed class PlayedFollower(RunWorld world, ContainerStart start, FollowTask tas
         var orders = JsonSerializer.Deserialize(text, FollowJson.Default.FollowOrders)!;
         var stored = masters.Read(FollowKeys.Report) ?? "null";
         var last = JsonSerializer.Deserialize(stored, FollowJson.Default.FollowReport);
-        if (!orders.IsOver)
+        if (!orders.IsPromoted)
         {
             var report = (last?.Run == task.Run ? last : new FollowReport(task.Run)) with
             {
@@ -50,7 +50,7 @@ sealed class PlayedFollower(RunWorld world, ContainerStart start, FollowTask tas
         if (orders.Approval != Question && keys.Except([FollowKeys.Report, .. PlayedSource.Keys]).Any())
         {
             var problem = $"the cluster has keys: annotate it with slotwise.dev/replace-keys={Question}";
-            return report with { Reason = "NeedsApproval", Problem = problem, Question = Question };
+            return report with { Reason = "NeedsApproval", Problem = problem, ApprovalToken = Question };
         }
 
         return new FollowReport(task.Run)
@@ -83,7 +83,7 @@ sealed class PlayedFollower(RunWorld world, ContainerStart start, FollowTask tas
     FollowReport SwitchOver(FollowReport report, FollowOrders orders)
     {
         var source = World.Source;
-        if (!orders.Promotes || report.OpenHazards(orders.Accepted, orders.ClosesSource).Count > 0)
+        if (!orders.Promotes || report.UnacceptedHazards(orders.Accepted, orders.ClosesSource).Count > 0)
         {
             source.StoppedAt = null;
             return report with { Phase = FollowPhase.Streaming };

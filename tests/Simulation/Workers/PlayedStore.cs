@@ -17,12 +17,12 @@ sealed class PlayedStore
     /// <summary>Keeps the newest backup and those to be spared; null if the task has no retention.</summary>
     public KeptBackups? Retain(StoredBackup newest, JobTask task)
     {
-        if ((task.Keep ?? task.KeepBesidePins) is null)
+        if ((task.Keep ?? task.KeepUnpinned) is null)
         {
             return null;
         }
 
-        var spare = task.Spare!;
+        var spare = task.Exemptions!;
         var older = Made.FindAll(one => one != newest && one.Identity == newest.Identity && !Deleted.Contains(one.Id));
         var held = older.Where(one => one.TakenAt < spare.LostAt).TakeLast(1)
             .Where(one => !spare.Released.Contains(one.Id))
@@ -31,7 +31,7 @@ sealed class PlayedStore
         Held = held.FirstOrDefault()?.Id ?? Held;
         var spared = spare.Pinned.Union(held.Select(one => one.Id)).ToList();
         Deleted.AddRange(older.Select(one => one.Id).Except(spared));
-        var series = KeptBackups.SeriesOf(newest.Identity, newest.Store);
+        var series = KeptBackups.SeriesIdOf(newest.Identity, newest.Store);
         return KeptBackups.Of(series, newest.TakenAt, spared) with { Held = held };
     }
 }

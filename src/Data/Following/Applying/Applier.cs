@@ -4,39 +4,39 @@ namespace Slotwise.Data.Following.Applying;
 
 /// <summary>Applies the changes from one source replication stream to the cluster, each exactly once.</summary>
 /// <param name="slots">The slots whose marks hold a valid offset in that stream.</param>
-sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotSet slots, CancellationToken token)
+sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId, SlotSet slots, CancellationToken token)
 {
     public SlotSet Slots { get; private set; } = slots;
 
     /// <summary>The slots that have no keys waiting to be re-read from the source.</summary>
-    public SlotSet CompleteSlots => Slots.Except(SlotSet.Of([.. marks.Owing]));
+    public SlotSet CompleteSlots => Slots.Except(SlotSet.Of([.. marks.WithRereads]));
 
     /// <summary>The stream position that all slots have reached. Their own marks may be behind or ahead.</summary>
-    public Mark Place { get; private set; } =
-        slots.Select(slot => marks[slot]).MinBy(mark => (mark.Offset, mark.Database == Mark.UnknownDatabase))!;
+    public SlotMark Position { get; private set; } =
+        slots.Select(slot => marks[slot]).MinBy(mark => (mark.Offset, mark.Database == SlotMark.UnknownDatabase))!;
 
     /// <summary>Rewrites the marks to the new replication ID after a source failover, keeping the offsets.</summary>
-    public void AdoptHistory() => marks.Move(
-        from slot in marks.Where(Slots, mark => mark.History != history)
-        select new SlotUpdate(slot, marks.At(history, marks[slot].Offset, marks[slot].Database), []));
+    public void AdoptReplicationId() => marks.Move(
+        from slot in marks.Where(Slots, mark => mark.ReplicationId != replicationId)
+        select new SlotUpdate(slot, marks.At(replicationId, marks[slot].Offset, marks[slot].Database), []));
 
     public void KeepOnly(SlotSet kept) => Slots = Slots.Intersect(kept);
 
     /// <summary>Adds slots, and queues every key that either side has in them for re-reading.</summary>
     /// <param name="keys">The source's keys at the offset, by slot.</param>
-    public void TakeUp(long offset, int database, IReadOnlyDictionary<int, byte[][]> keys)
+    public void AddSlots(long offset, int database, IReadOnlyDictionary<int, byte[][]> keys)
     {
         marks.Move(
             from slot in keys
-            let owed = slot.Value.Select(key => new Change.Owed(offset, key))
-            select new SlotUpdate(slot.Key, marks.At(history, offset, database), owed, SlotReset.RereadAllKeys));
+            let rereads = slot.Value.Select(key => new Change.Reread(offset, key))
+            select new SlotUpdate(slot.Key, marks.At(replicationId, offset, database), rereads, SlotReset.RereadAllKeys));
         Slots = Slots.Union(SlotSet.Of([.. keys.Keys]));
     }
 
     /// <summary>Applies the batch's changes. The caller applies its <see cref="Batch.Sweep"/> separately.</summary>
     public void Apply(Batch batch)
     {
-        var next = marks.At(history, batch.End, batch.Database);
+        var next = marks.At(replicationId, batch.End, batch.Database);
         var bySlot =
             from change in batch.Changes
             let slot = change.Slot
@@ -51,7 +51,7 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
             marks.Move(bySlot.Select(changes => new SlotUpdate(changes.Key, next, changes)));
         }
 
-        Place = next;
+        Position = next;
     }
 
     public SlotSet SlotsHitBy(Sweep sweep) =>
@@ -60,35 +60,35 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string history, SlotS
     /// <summary>Applies a flush. Any other sweep invalidates and drops its slots, which need a new copy.</summary>
     public void Apply(Sweep sweep)
     {
-        var next = marks.At(history, sweep.Offset, Place.Database);
+        var next = marks.At(replicationId, sweep.Offset, Position.Database);
         var hit = SlotsHitBy(sweep);
         if (sweep is not Sweep.Flush)
         {
-            marks.Move(hit, Mark.Copying(history));
+            marks.Move(hit, SlotMark.Copying(replicationId));
             Slots = Slots.Except(hit);
         }
         else if (!hit.IsEmpty)
         {
-            SlotCopy.Run(target.Router, marks, hit, stale: hit, history, _ => next, token);
+            SlotCopy.Run(target.Router, marks, hit, stale: hit, replicationId, _ => next, token);
         }
 
-        Place = next;
+        Position = next;
     }
 
     /// <summary>Saves the offset of idle slots, which would otherwise fall out of the source's backlog.</summary>
     public void Checkpoint()
     {
-        var lineup = target.Router.Lineup;
-        var place = marks.At(history, Place.Offset, Place.Database);
+        var lineup = target.Router.MastersId;
+        var position = marks.At(replicationId, Position.Offset, Position.Database);
         Verify();
         try
         {
-            marks.Checkpoint(Slots, place, lineup);
+            marks.Checkpoint(Slots, position, lineup);
         }
         catch (TransferException error) when (error.Reason == Failure.DoesNotFit)
         {
             // A master at maxmemory refuses the checkpoint's SET, but still runs the script that moves a mark.
-            marks.Move(marks.Where(Slots, mark => mark.Offset < place.Offset), place);
+            marks.Move(marks.Where(Slots, mark => mark.Offset < position.Offset), position);
         }
     }
 

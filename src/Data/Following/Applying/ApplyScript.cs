@@ -10,23 +10,23 @@ static class ApplyScript
 {
     /// <summary>The flag that is added to <see cref="Effects"/> for a value that was read from the source.</summary>
     const int Copy = 8;
-    const string OwedScore = "9000000000000000";
+    const string RereadScore = "9000000000000000";
 
     static readonly LuaScript Adding = new("apply.lua");
-    static readonly LuaScript Freeing = new("apply.lua", runsWhenFull: true);
+    static readonly LuaScript Freeing = new("apply.lua", allowsOom: true);
 
     public static IEnumerable<LuaScript> Variants => [Adding, Freeing];
 
     /// <summary>The script's reply if the slot does not have the expected mark. Nothing was changed.</summary>
-    public static RespValue OtherMark => RespValue.Integer(-1);
+    public static RespValue MarkMismatch => RespValue.Integer(-1);
 
     /// <summary>Returns a positive hash of the key's name. Its negation stands for the key's hash fields.</summary>
     public static long Fingerprint(ReadOnlySpan<byte> key) => Math.Max(1, (long)(XxHash3.HashToUInt64(key) >> 1));
 
-    public static (int Slot, RedisCommand Command) ListOwed(int slot, int most) =>
-        (slot, new("ZRANGEBYSCORE", FollowKeys.Owed(slot), OwedScore, OwedScore, "LIMIT", 0, most));
+    public static (int Slot, RedisCommand Command) ListRereads(int slot, int limit) =>
+        (slot, new("ZRANGEBYSCORE", FollowKeys.PendingRereads(slot), RereadScore, RereadScore, "LIMIT", 0, limit));
 
-    public static (int Slot, RedisCommand Command) Call(Mark expected, SlotUpdate update)
+    public static (int Slot, RedisCommand Command) Call(SlotMark expected, SlotUpdate update)
     {
         List<RedisArgument> arguments = [expected.Text, update.Next.Text];
         if (update.Reset != SlotReset.None)
@@ -71,7 +71,7 @@ static class ApplyScript
         Change.Replayed replayed => ((int)replayed.Effects, replayed.Command),
         Change.Deleted deleted => ((int)Effects.Replaces, ["UNLINK", deleted.Key]),
         Change.Popped popped => ((int)Effects.None, [popped.Command, popped.Key]),
-        Change.Owed => (0, []),
+        Change.Reread => (0, []),
         Change.Copied copied => (Copy | (int)(Effects.Replaces | copied.Effects), copied.Command),
         Change.Missing missing => (Copy | (int)Effects.Replaces, ["UNLINK", missing.Key]),
         _ => throw new UnreachableException(),

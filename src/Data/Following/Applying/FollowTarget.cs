@@ -9,10 +9,10 @@ sealed class FollowTarget : IDisposable
     (string Lineup, Libraries[] Sources) _functions = ("", []);
 
     /// <param name="script">An extra script to load on every master, in addition to apply.lua.</param>
-    public FollowTarget(ServerList servers, LuaScript script, IPorts ports, CancellationToken token)
+    public FollowTarget(ServerList servers, LuaScript script, IPlatform platform, CancellationToken token)
     {
-        Moves = new MovedSlots(ports);
-        Router = new SlotRouter(servers, [.. ApplyScript.Variants, script], Moves.RecordMasters, ports, token);
+        Moves = new MovedSlots(platform);
+        Router = new SlotRouter(servers, [.. ApplyScript.Variants, script], Moves.RecordMasters, platform, token);
     }
 
     public SlotRouter Router { get; }
@@ -20,10 +20,10 @@ sealed class FollowTarget : IDisposable
     public MovedSlots Moves { get; }
 
     /// <summary>A value that changes whenever the cluster's marks may differ from those the feeds cached.</summary>
-    public string Lineup => $"{Moves.Invalidations} {Router.Lineup}";
+    public string Lineup => $"{Moves.Invalidations} {Router.MastersId}";
 
     /// <summary>Sends a query to any master. An <c>ERR</c> reply is returned, and other errors are thrown.</summary>
-    public RespValue AskAnyMaster(RedisCommand question)
+    public RespValue QueryAnyMaster(RedisCommand query)
     {
         if (Router.Masters is not [var master, ..])
         {
@@ -31,8 +31,8 @@ sealed class FollowTarget : IDisposable
         }
 
         // Not cancellable, because cancelling would close a connection that other threads share.
-        var reply = master.Send([question], CancellationToken.None)[0];
-        return reply.ErrorCode == "ERR" ? reply : master.Check(question.Name, reply);
+        var reply = master.Send([query], CancellationToken.None)[0];
+        return reply.ErrorCode == "ERR" ? reply : master.Check(query.Name, reply);
     }
 
     /// <summary>Loads the source's function libraries on the masters, unless they already have them.</summary>

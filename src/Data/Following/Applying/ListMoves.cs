@@ -9,10 +9,10 @@ namespace Slotwise.Data.Following.Applying;
 sealed class ListMoves
 {
     /// <summary>The memory limit for all popped elements of one batch.</summary>
-    const int MostHeldBytes = 16 << 20;
+    const int MaxBufferedBytes = 16 << 20;
 
     readonly SlotMarks _marks;
-    readonly Mark _end;
+    readonly SlotMark _end;
     readonly List<Queue<Change>> _slots;
 
     /// <summary>The offsets of the pops that are not applied yet.</summary>
@@ -20,13 +20,13 @@ sealed class ListMoves
     readonly Dictionary<long, RedisArgument> _elements = [];
     readonly int _longestElement;
 
-    public ListMoves(SlotMarks marks, IEnumerable<IEnumerable<Change>> slots, Mark end)
+    public ListMoves(SlotMarks marks, IEnumerable<IEnumerable<Change>> slots, SlotMark end)
     {
         _marks = marks;
         _end = end;
         _slots = [.. slots.Select(changes => new Queue<Change>(changes))];
         _awaited = [.. _slots.SelectMany(changes => changes).OfType<Change.Popped>().Select(pop => pop.Offset)];
-        _longestElement = MostHeldBytes / Math.Max(1, _awaited.Count);
+        _longestElement = MaxBufferedBytes / Math.Max(1, _awaited.Count);
     }
 
     public void Apply()
@@ -34,8 +34,8 @@ sealed class ListMoves
         while (_slots.Count > 0)
         {
             // If all slots wait for each other, apply what precedes their pushes. The earliest pop is always ready.
-            var whole = _slots.FindAll(changes => changes.All(IsReady));
-            var ready = whole.Count > 0 ? whole : _slots.FindAll(changes => IsReady(changes.Peek()));
+            var fullyReady = _slots.FindAll(changes => changes.All(IsReady));
+            var ready = fullyReady.Count > 0 ? fullyReady : _slots.FindAll(changes => IsReady(changes.Peek()));
             var updates = ready.ConvertAll(TakeReady);
             foreach (var (offset, element) in _marks.Move(updates))
             {
@@ -58,7 +58,7 @@ sealed class ListMoves
         }
 
         var next = changes.TryPeek(out var left) && left is Change.Pushed waiting
-            ? _marks.At(_end.History, waiting.Start, waiting.Database)
+            ? _marks.At(_end.ReplicationId, waiting.Start, waiting.Database)
             : _end;
         return new SlotUpdate(taken[0].Slot, next, taken);
     }
@@ -68,7 +68,7 @@ sealed class ListMoves
         Change.Popped pop => pop with { LongestElement = _longestElement },
         Change.Pushed push when _elements.Remove(push.Offset, out var element) =>
             new Change.Replayed(push.Offset, push.Keys, [push.Command, push.Key, element], Effects.None),
-        Change.Pushed push => new Change.Owed(push.Offset, push.Key),
+        Change.Pushed push => new Change.Reread(push.Offset, push.Key),
         _ => change,
     };
 }

@@ -6,10 +6,10 @@ namespace Slotwise.Data.Following.Applying;
 /// Invalidates the marks of target slots that were migrating around the time when a target master failed. A slot
 /// migrates key by key, so some of its keys may be lost while its mark survives.
 /// </summary>
-sealed class MovedSlots(IPorts ports)
+sealed class MovedSlots(IPlatform platform)
 {
     /// <summary>How long a moved slot is at risk: longer than a replica can lag without losing its link.</summary>
-    static readonly TimeSpan ReplicatedWithin = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan RiskWindow = TimeSpan.FromSeconds(60);
 
     readonly Lock _gate = new();
     readonly Dictionary<int, DateTimeOffset> _movedAt = [];
@@ -27,11 +27,11 @@ sealed class MovedSlots(IPorts ports)
     /// <returns>The masters and their slots, for the next follower; null while some slots have no master.</returns>
     public (string Lineup, string[] Layout)? Review(SlotRouter target, FollowReport report, CancellationToken token)
     {
-        target.Refresh(unlessWithin: TimeSpan.FromSeconds(_hasInherited ? 1 : 0));
-        var lineup = target.Lineup;
+        target.Refresh(minInterval: TimeSpan.FromSeconds(_hasInherited ? 1 : 0));
+        var lineup = target.MastersId;
         var layout = _masters.Select(master => master.Slots).ToList();
-        var isWhole = layout.Sum(slots => slots.Count) == SlotSet.SlotCount;
-        if (isWhole && !_hasInherited && report.Lineup?.Split(' ').Except(lineup.Split(' ')).Any() == true)
+        var isComplete = layout.Sum(slots => slots.Count) == SlotSet.SlotCount;
+        if (isComplete && !_hasInherited && report.MastersId?.Split(' ').Except(lineup.Split(' ')).Any() == true)
         {
             var changed = layout.Where(slots => !report.Layout!.Contains($"{slots}"));
             lock (_gate)
@@ -40,16 +40,16 @@ sealed class MovedSlots(IPorts ports)
             }
         }
 
-        _hasInherited |= isWhole;
-        TakeProofsBack(target, token);
-        return isWhole ? (lineup, layout.Select(slots => $"{slots}").ToArray()) : null;
+        _hasInherited |= isComplete;
+        InvalidateMarks(target, token);
+        return isComplete ? (lineup, layout.Select(slots => $"{slots}").ToArray()) : null;
     }
 
     public void RecordMasters(IReadOnlyList<ClusterNode> masters, bool hasLostOne)
     {
         var left = _masters.Join(masters, one => one.Id, one => one.Id, (old, now) => old.Slots.Except(now.Slots));
         var open = masters.SelectMany(master => master.Migrating.Concat(master.Importing)).Select(one => one.Slot);
-        var now = ports.Now;
+        var now = platform.Now;
         foreach (var slot in left.SelectMany(slots => slots).Concat(open))
         {
             _movedAt[slot] = now;
@@ -57,13 +57,13 @@ sealed class MovedSlots(IPorts ports)
 
         lock (_gate)
         {
-            var recent = _movedAt.Where(slot => hasLostOne && now - slot.Value < ReplicatedWithin);
+            var recent = _movedAt.Where(slot => hasLostOne && now - slot.Value < RiskWindow);
             _masters = masters;
             _atRisk = _atRisk.Union(SlotSet.Of([.. recent.Select(slot => slot.Key)]));
         }
     }
 
-    void TakeProofsBack(SlotRouter target, CancellationToken token)
+    void InvalidateMarks(SlotRouter target, CancellationToken token)
     {
         if (_atRisk is { IsEmpty: false } slots)
         {

@@ -11,39 +11,39 @@ namespace Slotwise.Data.Following.Applying;
 sealed class SlotCopy : IDisposable
 {
     /// <summary>The limit on 8-byte key fingerprints in memory. More keys need several scans of the target.</summary>
-    const int MostHeld = 4 << 20;
+    const int MaxFingerprints = 4 << 20;
 
-    static readonly Lock OneSweep = new();
+    static readonly Lock CleanupLock = new();
 
     readonly SlotRouter _router;
     readonly ConnectedCluster _cluster;
     readonly SlotSet _slots;
     readonly ClusterWriter _writer;
-    readonly Payload _payload;
+    readonly ValueBuffer _payload;
     readonly CancellationToken _token;
     readonly BinaryWriter _added = new(ScratchFile.Create());
     readonly List<(int Slot, long Fingerprint)> _expiring = [];
 
     SlotCopy(SlotRouter router, ConnectedCluster cluster, SlotSet slots, CancellationToken token)
     {
-        var target = Target.ReadAsync(cluster.Masters, token).Await();
+        var target = ImportTarget.ReadAsync(cluster.Masters, token).Await();
         _router = router;
         _cluster = cluster;
         _slots = slots;
         _token = token;
         _writer = new ClusterWriter(cluster, target, replaces: true, token);
-        _payload = new Payload(target);
+        _payload = new ValueBuffer(target);
     }
 
     /// <param name="fill">Adds the keys, and returns the mark to store for them, or null for none.</param>
     /// <param name="stale">The slots whose marks and bookkeeping keys must be reset first.</param>
     public static void Run(
-        SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string history, Func<SlotCopy, Mark?> fill,
+        SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string replicationId, Func<SlotCopy, SlotMark?> fill,
         CancellationToken token)
     {
         using var cluster = router.Connect(token);
         router.Refresh();
-        var lineup = router.Lineup;
+        var lineup = router.MastersId;
         var ended = new TaskCompletionSource();
         _ = cluster.KeepAliveAsync(ended.Task, token);
         try
@@ -51,7 +51,7 @@ sealed class SlotCopy : IDisposable
             var hadKeys = CountKeys(cluster, slots, token) > 0;
             using var copy = new SlotCopy(router, cluster, slots, token);
             var unmarked = marks.Where(stale, mark => !hadKeys && mark.Text == "");
-            var copying = Mark.Copying(history);
+            var copying = SlotMark.Copying(replicationId);
             marks.Create(unmarked, copying, lineup);
             var resets = stale.Except(unmarked).Select(at => new SlotUpdate(at, copying, [], SlotReset.ClearBookkeeping));
             marks.Move(resets, lineup);
@@ -60,7 +60,7 @@ sealed class SlotCopy : IDisposable
             copy.RecordTtls();
             if (hadKeys)
             {
-                copy.DeleteOthers();
+                copy.DeleteLeftovers();
             }
 
             // Marks are written after the keys and to the same masters, so no replica has a mark without its keys.
@@ -99,7 +99,7 @@ sealed class SlotCopy : IDisposable
         }
 
         _payload.Fill(value);
-        _payload.WriteTo(_writer.For(slot), key, times);
+        _payload.WriteTo(_writer.WriterFor(slot), key, times);
         _added.Write(fingerprint);
         if (recordsTtls && times.Expiry is not null)
         {
@@ -158,13 +158,13 @@ sealed class SlotCopy : IDisposable
         _expiring.Clear();
     }
 
-    void DeleteOthers()
+    void DeleteLeftovers()
     {
         using var added = new BinaryReader(_added.BaseStream);
         var count = added.BaseStream.Length / sizeof(long);
-        lock (OneSweep)
+        lock (CleanupLock)
         {
-            var parts = (count / MostHeld) + 1;
+            var parts = (count / MaxFingerprints) + 1;
             var held = new List<long>((int)(count / parts * 1.01));
             for (var part = 0; part < parts; part++)
             {

@@ -9,21 +9,21 @@ namespace Slotwise.Data.Following.Applying;
 /// <param name="verified">The target's set of masters, captured before the first mark is read.</param>
 sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, CancellationToken token)
 {
-    readonly Dictionary<int, Mark> _marks = [];
-    readonly HashSet<int> _owing = [];
+    readonly Dictionary<int, SlotMark> _marks = [];
+    readonly HashSet<int> _withRereads = [];
 
     /// <summary>The slots that have had keys queued for re-reading since the last checkpoint.</summary>
-    readonly HashSet<int> _haveOwed = [];
+    readonly HashSet<int> _hadRereads = [];
 
-    /// <summary>The slots that store an <see cref="IdleSlots"/> checkpoint key.</summary>
+    /// <summary>The slots that store an <see cref="IdleCheckpoint"/> checkpoint key.</summary>
     readonly HashSet<int> _withCheckpoints = [];
 
     /// <summary>The slots that may have keys waiting to be re-read from the source.</summary>
-    public IReadOnlyCollection<int> Owing => _owing;
+    public IReadOnlyCollection<int> WithRereads => _withRereads;
 
-    public Mark this[int slot] => _marks[slot];
+    public SlotMark this[int slot] => _marks[slot];
 
-    public Mark At(string history, long offset, int database) => Mark.At(history, offset, database, choice.Id);
+    public SlotMark At(string replicationId, long offset, int database) => SlotMark.At(replicationId, offset, database, choice.Id);
 
     /// <summary>
     /// Returns the slots whose marks are not before the earliest mark with a known database, which is where a stream
@@ -31,12 +31,12 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     /// </summary>
     public SlotSet FromKnownDatabase(SlotSet slots)
     {
-        var known = slots.Select(slot => _marks[slot]).Where(mark => mark.Database != Mark.UnknownDatabase);
+        var known = slots.Select(slot => _marks[slot]).Where(mark => mark.Database != SlotMark.UnknownDatabase);
         var earliest = known.Min(mark => (long?)mark.Offset);
         return Where(slots, mark => mark.Offset >= earliest);
     }
 
-    public SlotSet Where(SlotSet slots, Func<Mark, bool> test) => SlotSet.Of([.. slots.Where(at => test(_marks[at]))]);
+    public SlotSet Where(SlotSet slots, Func<SlotMark, bool> test) => SlotSet.Of([.. slots.Where(at => test(_marks[at]))]);
 
     /// <returns>Whether the marks in the target equal the cached ones.</returns>
     public bool Load(SlotSet slots)
@@ -54,11 +54,11 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
                 }
             }
 
-            var proven = Array.FindAll(some, slot => _marks[slot].IsProof);
-            var questions = proven.Select(slot => (slot, new RedisCommand("EXISTS", FollowKeys.Owed(slot))));
-            foreach (var (slot, owes) in proven.Zip(target.Run(questions, token)))
+            var valid = Array.FindAll(some, slot => _marks[slot].IsValid);
+            var queries = valid.Select(slot => (slot, new RedisCommand("EXISTS", FollowKeys.PendingRereads(slot))));
+            foreach (var (slot, hasRereads) in valid.Zip(target.Run(queries, token)))
             {
-                Cache(slot, _marks[slot], owes);
+                Cache(slot, _marks[slot], hasRereads);
             }
         }
 
@@ -68,13 +68,13 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     /// <summary>Advances the loaded marks by the last checkpoint.</summary>
     public void LoadCheckpoint(SlotSet slots)
     {
-        foreach (var some in Where(slots, mark => mark.IsProof).Chunk(4096))
+        foreach (var some in Where(slots, mark => mark.IsValid).Chunk(4096))
         {
             var checkpoints = target.Run(some.Select(slot => (slot, new RedisCommand("GET", FollowKeys.Idle(slot)))), token);
             foreach (var (slot, checkpoint) in some.Zip(checkpoints).Where(found => !found.Second.IsNull))
             {
                 _withCheckpoints.Add(slot);
-                IdleSlots.Apply(checkpoint.Bytes.ToArray(), _marks);
+                IdleCheckpoint.Apply(checkpoint.Bytes.ToArray(), _marks);
             }
         }
     }
@@ -84,17 +84,17 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     /// key is stored on the master of its slots, so a failover rolls it back together with their marks.
     /// </summary>
     /// <param name="lineup">The masters on which the marks were verified.</param>
-    public void Checkpoint(SlotSet slots, Mark place, string lineup)
+    public void Checkpoint(SlotSet slots, SlotMark position, string lineup)
     {
         // Advancing a mark makes apply.lua drop the offsets that it recorded for re-read keys.
-        var settled = Where(SlotSet.Of([.. _haveOwed]).Intersect(slots), mark => mark.Offset < place.Offset);
-        _haveOwed.ExceptWith(settled);
-        Move(settled, place);
+        var settled = Where(SlotSet.Of([.. _hadRereads]).Intersect(slots), mark => mark.Offset < position.Offset);
+        _hadRereads.ExceptWith(settled);
+        Move(settled, position);
 
         // Store each checkpoint in the middle slot, because slots at the ends of a range are migrated first.
         var checkpoints = slots.GroupBy(target.OwnerOf).Select(owned => owned.ToList()).ToDictionary(
             owned => owned[owned.Count / 2],
-            owned => IdleSlots.Write(place, owned.FindAll(slot => _marks[slot].WrittenOffset < place.Offset), _marks));
+            owned => IdleCheckpoint.Write(position, owned.FindAll(slot => _marks[slot].WrittenOffset < position.Offset), _marks));
         var sets = checkpoints.Select(checkpoint => (checkpoint.Key, new RedisCommand("SET", FollowKeys.Idle(checkpoint.Key), checkpoint.Value)));
         target.Run(sets, token, lineup);
         var former = _withCheckpoints.Except(checkpoints.Keys);
@@ -106,7 +106,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     /// <summary>Throws if a failover has rolled marks back. An idle slot would not reveal that by itself.</summary>
     public void Verify(SlotSet slots, string lineup)
     {
-        AssertKept(lineup == verified || Load(slots));
+        AssertExpectedMark(lineup == verified || Load(slots));
         verified = lineup;
     }
 
@@ -120,8 +120,8 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
             var calls = some.Select(update => ApplyScript.Call(_marks[update.Slot], update));
             foreach (var (update, reply) in some.Zip(target.Run(calls, token, lineup)))
             {
-                AssertKept(reply != ApplyScript.OtherMark);
-                Cache(update.Slot, update.Next, reply.Items is [var owes, _] ? owes : reply);
+                AssertExpectedMark(reply != ApplyScript.MarkMismatch);
+                Cache(update.Slot, update.Next, reply.Items is [var hasRereads, _] ? hasRereads : reply);
                 foreach (var pair in reply.Items is [_, var pairs] ? pairs.Items : [])
                 {
                     var offset = long.Parse(pair.Items[0].Bytes, CultureInfo.InvariantCulture);
@@ -133,31 +133,31 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         return popped;
     }
 
-    public void Move(SlotSet slots, Mark next, string? lineup = null) =>
+    public void Move(SlotSet slots, SlotMark next, string? lineup = null) =>
         Move(slots.Select(slot => new SlotUpdate(slot, next, [])), lineup);
 
     /// <summary>Returns a batch of the keys in these slots that must be re-read from the source.</summary>
-    public List<byte[]> ListOwed(SlotSet slots)
+    public List<byte[]> ListRereads(SlotSet slots)
     {
-        var owing = _owing.Where(slots.Contains).Take(1000).ToList();
-        var questions = owing.Select(slot => ApplyScript.ListOwed(slot, Math.Min(500, 2000 / owing.Count)));
-        var lists = target.Run(questions, token);
-        _owing.ExceptWith(owing.Where((_, index) => lists[index].Items.IsEmpty));
+        var pending = _withRereads.Where(slots.Contains).Take(1000).ToList();
+        var queries = pending.Select(slot => ApplyScript.ListRereads(slot, Math.Min(500, 2000 / pending.Count)));
+        var lists = target.Run(queries, token);
+        _withRereads.ExceptWith(pending.Where((_, index) => lists[index].Items.IsEmpty));
         return [.. lists.SelectMany(list => list.Items.ToArray()).Select(key => key.Bytes.ToArray())];
     }
 
     /// <summary>Creates the first marks by plain SET, which is faster than the script but fails at maxmemory.</summary>
-    public void Create(SlotSet slots, Mark first, string lineup)
+    public void Create(SlotSet slots, SlotMark first, string lineup)
     {
         var sets = slots.Select(at => (at, new RedisCommand("SET", FollowKeys.Mark(at), first.Text, "NX", "GET")));
         foreach (var (slot, found) in slots.Zip(target.Run(sets, token, lineup)))
         {
-            AssertKept(found.IsNull || found.AsText() == first.Text);
+            AssertExpectedMark(found.IsNull || found.AsText() == first.Text);
             _marks[slot] = first;
         }
     }
 
-    static void AssertKept(bool hasExpectedMark)
+    static void AssertExpectedMark(bool hasExpectedMark)
     {
         if (!hasExpectedMark)
         {
@@ -166,23 +166,23 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     }
 
     /// <summary>Parses a mark. One written for another key selection gets an empty replication ID.</summary>
-    Mark Parse(RespValue text)
+    SlotMark Parse(RespValue text)
     {
-        var mark = Mark.Parse(text.AsText() ?? "");
-        return mark.IsProof && mark.Choice != choice.Id ? mark with { History = "" } : mark;
+        var mark = SlotMark.Parse(text.AsText() ?? "");
+        return mark.IsValid && mark.Choice != choice.Id ? mark with { ReplicationId = "" } : mark;
     }
 
-    void Cache(int slot, Mark mark, RespValue owes)
+    void Cache(int slot, SlotMark mark, RespValue hasRereads)
     {
         _marks[slot] = mark;
-        if (owes == RespValue.Integer(1))
+        if (hasRereads == RespValue.Integer(1))
         {
-            _owing.Add(slot);
-            _haveOwed.Add(slot);
+            _withRereads.Add(slot);
+            _hadRereads.Add(slot);
         }
         else
         {
-            _owing.Remove(slot);
+            _withRereads.Remove(slot);
         }
     }
 }

@@ -3,7 +3,7 @@ using Slotwise.Data.Following.Translating;
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>The changes to one slot, and its next mark, which are applied in one atomic step.</summary>
-readonly record struct SlotUpdate(int Slot, Mark Next, IEnumerable<Change> Changes, SlotReset Reset = SlotReset.None);
+readonly record struct SlotUpdate(int Slot, SlotMark Next, IEnumerable<Change> Changes, SlotReset Reset = SlotReset.None);
 
 /// <summary>The cleanup that runs before the changes of a <see cref="SlotUpdate"/>.</summary>
 enum SlotReset

@@ -9,9 +9,9 @@ namespace Slotwise.Data.Following.Feeds;
 /// <param name="copies">Limits concurrent full copies, and so their memory and the forks on the source.</param>
 sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, long spoolBytes)
 {
-    static readonly TimeSpan LongestRest = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(5);
 
-    readonly FollowBoard _board = context.Board;
+    readonly FollowerStatus _status = context.Status;
     readonly CancellationToken _token = context.Token;
     readonly SourceRestore _restore = new(context, state);
     bool _needsCopy;
@@ -28,14 +28,14 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             }
             catch (Exception error) when (error is TransferException or OperationCanceledException or IOException)
             {
-                var rest = TimeSpan.FromSeconds(Math.Min(3, 0.1 * state.Failures));
+                var backoff = TimeSpan.FromSeconds(Math.Min(3, 0.1 * state.Failures));
                 state.RecordFailure(error as TransferException ?? new(Failure.Interrupted, error.Message));
-                _board.Hold(state, SlotSet.Empty);
-                context.Ports.Rest(rest, _token);
+                _status.AssignSlots(state, SlotSet.Empty);
+                context.Platform.Wait(backoff, _token);
             }
         }
 
-        _board.Hold(state, SlotSet.Empty);
+        _status.AssignSlots(state, SlotSet.Empty);
         state.ReplaceLink(null);
     }
 
@@ -43,11 +43,11 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
     {
         var began = context.Now;
         using var master = context.Connect(state.Shard);
-        Safeguards.AssertIsAnother(context, master);
-        _restore.AssertIsOver(master);
+        Safeguards.AssertNoCycle(context, master);
+        _restore.AssertNotRestoring(master);
         state.RecordRunId(master.Info.RunId);
         var marks = new SlotMarks(context.Target.Router, context.Target.Lineup, master.Choice, _token);
-        var slots = _board.Hold(state, master.Slots);
+        var slots = _status.AssignSlots(state, master.Slots);
         if (slots != master.Slots || slots.IsEmpty)
         {
             throw new TransferException(Failure.Interrupted, $"slots are still moving to {master.Server}");
@@ -81,7 +81,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         }
 
         state.RecordRound(null);
-        using var replay = new Replay(context, state, master, marks, slots);
+        using var replay = new StreamReplay(context, state, master, marks, slots);
         replay.Run();
         _needsCopy = replay.NeedsCopy;
     }
@@ -92,11 +92,11 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         var round = context.Now - began;
         state.RecordRound(round);
         state.RecordProgress(master, master.Info.MasterOffset);
-        _board.RecordSynced(master, slots, began);
+        _status.RecordSynced(master, slots, began);
 
         // Pause for as long as the round took, so that the source spends at most half of its time on the scan.
         var next = context.Now.AddSeconds(Math.Max(2, round.TotalSeconds));
-        while (context.Now < next && _board.WantedSync < began && !state.IsRetired)
+        while (context.Now < next && _status.SyncRequestedAt < began && !state.IsRetired)
         {
             context.Sleep(TimeSpan.FromMilliseconds(20));
         }
@@ -105,38 +105,38 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
     /// <returns>The slots whose stream can be resumed, or null if a full copy is needed.</returns>
     SlotSet? Resume(SourceMaster master, SlotMarks marks, SlotSet slots)
     {
-        master.Look();
-        var proven = marks.Where(slots, mark => mark.IsProof && mark.Offset <= master.EndOf(mark.History));
-        proven = marks.FromKnownDatabase(proven.Intersect(master.Slots));
-        if (_needsCopy || !IsEnough(proven))
+        master.Poll();
+        var resumable = marks.Where(slots, mark => mark.IsValid && mark.Offset <= master.LastOffsetOf(mark.ReplicationId));
+        resumable = marks.FromKnownDatabase(resumable.Intersect(master.Slots));
+        if (_needsCopy || !IsEnough(resumable))
         {
             return null;
         }
 
         // Reuse the link. Even a closed link is reused, until its buffer is drained and its error has been seen.
-        if (state.Link is { } link && link.History == master.History && (link.End is null || link.End != state.Problem)
-            && link.TrySeek(proven.Min(slot => marks[slot].Offset)))
+        if (state.Link is { } link && link.ReplicationId == master.ReplicationId && (link.CloseReason is null || link.CloseReason != state.Problem)
+            && link.TrySeek(resumable.Min(slot => marks[slot].Offset)))
         {
-            return proven;
+            return resumable;
         }
 
         state.ReplaceLink(null);
         using var replica = master.FindReplica(state.Shard.Replicas);
         var hasAll = replica is not null && Within(replica.Info).Count >= Within(master.Info).Count;
-        var server = hasAll || master.CountsReplicas() ? replica : null;
+        var server = hasAll || master.RequiresReplicas() ? replica : null;
         var resumed = Within(server?.Info ?? master.Info);
         if (!IsEnough(resumed))
         {
             return null;
         }
 
-        var after = (master.History, resumed.Min(slot => marks[slot].Offset));
+        var after = (master.ReplicationId, resumed.Min(slot => marks[slot].Offset));
         return TryLink(master, server, after) ? resumed : null;
 
         bool IsEnough(SlotSet some) => master.IsInCluster ? some.Count * 2 > slots.Count : some.IsFull;
 
         SlotSet Within(RedisInfo info) => info.Number("repl_backlog_first_byte_offset") is > 0 and var first
-            ? marks.FromKnownDatabase(marks.Where(proven, mark => mark.Offset + 1 >= first))
+            ? marks.FromKnownDatabase(marks.Where(resumable, mark => mark.Offset + 1 >= first))
             : SlotSet.Empty;
     }
 
@@ -147,8 +147,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         Safeguards.AssertSourceHasKeys(context, master, marks, slots);
 
         // Back off exponentially, because each copy makes the source fork.
-        var rest = Math.Min(Math.Pow(2, state.UnfinishedCopies) - 1, LongestRest.TotalSeconds);
-        if (context.Now < _copiedAt.AddSeconds(rest))
+        var backoff = Math.Min(Math.Pow(2, state.UnfinishedCopies) - 1, MaxBackoff.TotalSeconds);
+        if (context.Now < _copiedAt.AddSeconds(backoff))
         {
             throw state.Problem ?? new(Failure.Interrupted, $"{master.Server} repeatedly needs a full copy");
         }
@@ -159,14 +159,14 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         copies.Wait(_token);
         try
         {
-            if (state.Round is null)
+            if (state.ScanDuration is null)
             {
-                _board.RecordCopy(began);
+                _status.RecordCopy(began);
             }
 
-            if (!marks.Where(slots, mark => mark.IsProof).IsEmpty || _needsCopy)
+            if (!marks.Where(slots, mark => mark.IsValid).IsEmpty || _needsCopy)
             {
-                _board.RecordRecopy($"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
+                _status.RecordRecopy($"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
             }
 
             CopyKeys(master, marks, slots, wasFull);
@@ -185,11 +185,11 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         state.Progress.Begin("");
     }
 
-    void CopyKeys(SourceMaster master, SlotMarks marks, SlotSet slots, bool needsRoom)
+    void CopyKeys(SourceMaster master, SlotMarks marks, SlotSet slots, bool needsMemory)
     {
         // A managed service may require replicas (min-replicas-to-write) that nobody else can reach.
         var mayStream =
-            (state.Round is null && !master.CountsReplicas()) || SourceCheck.AllowsStream(master.Server, _token);
+            (state.ScanDuration is null && !master.RequiresReplicas()) || SourceCheck.AllowsStream(master.Server, _token);
         using var replica = master.FindReplica(mayStream ? state.Shard.Replicas : []);
         var hasStream = mayStream && TryLink(master, replica, after: null);
         state.RecordCopyBegun();
@@ -197,24 +197,24 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         // Check again: an entire restore of the source may have run while this copy waited for its turn.
         _restore.AssertIsCleared(master);
         _needsCopy = false;
-        var reading = new WholeCopy(_board, state, master, slots, _token);
-        var stale = marks.Where(slots, mark => hasStream || mark.IsProof || mark.History != master.History);
-        SlotCopy.Run(context.Target.Router, marks, slots, stale, master.History, Fill, _token);
+        var fullCopy = new FullCopy(_status, state, master, slots, _token);
+        var stale = marks.Where(slots, mark => hasStream || mark.IsValid || mark.ReplicationId != master.ReplicationId);
+        SlotCopy.Run(context.Target.Router, marks, slots, stale, master.ReplicationId, Fill, _token);
 
-        Mark? Fill(SlotCopy copy)
+        SlotMark? Fill(SlotCopy copy)
         {
-            if (needsRoom)
+            if (needsMemory)
             {
-                reading.MakeRoom(copy);
+                fullCopy.DeleteObsoleteKeys(copy);
             }
 
-            return hasStream ? reading.FromSnapshot(state.Link!, copy) : reading.ByScan(copy);
+            return hasStream ? fullCopy.FromSnapshot(state.Link!, copy) : fullCopy.ByScan(copy);
         }
     }
 
     bool TryLink(SourceMaster master, Server? replica, (string, long)? after)
     {
-        if (replica is null && master.CountsReplicas())
+        if (replica is null && master.RequiresReplicas())
         {
             throw new TransferException(
                 Failure.SourceUnreachable,
@@ -231,8 +231,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         }
 
         // Refresh, because a master generates a new replication ID when its first replica connects.
-        master.Look();
-        if (state.Link is { } link && link.History != master.History)
+        master.Poll();
+        if (state.Link is { } link && link.ReplicationId != master.ReplicationId)
         {
             throw master.FailedOver();
         }

@@ -9,33 +9,33 @@ sealed class FeedSet(FollowContext context) : IDisposable
     /// <summary>The disk space for buffering replication streams, shared by all feeds.</summary>
     const long SpoolBytes = 1L << 30;
 
-    static readonly TimeSpan RetiresWithin = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan RetireGracePeriod = TimeSpan.FromSeconds(2);
 
-    readonly SemaphoreSlim _copies = new(Workers.Readers);
+    readonly SemaphoreSlim _copies = new(Workers.MaxReaders);
     readonly Dictionary<FeedState, Task> _running = [];
 
-    public void Keep(IReadOnlyList<SourceShard> shards)
+    public void Sync(IReadOnlyList<SourceShard> shards)
     {
         foreach (var (feed, running) in _running.ToList())
         {
             if (running.IsCompleted)
             {
-                End(feed);
+                AwaitAndRemove(feed);
             }
             else if (shards.FirstOrDefault(shard => shard.Id == feed.Shard.Id) is { } shard)
             {
-                feed.Redirect(shard);
+                feed.UpdateShard(shard);
             }
             else
             {
-                feed.Retire(RetiresWithin);
+                feed.Retire(RetireGracePeriod);
             }
         }
 
         var added = shards.ExceptBy(_running.Keys.Select(feed => feed.Shard.Id), shard => shard.Id)
-            .Select(shard => new FeedState(shard, context.Ports, context.Token))
+            .Select(shard => new FeedState(shard, context.Platform, context.Token))
             .ToList();
-        context.Board.ListFeeds([.. _running.Keys, .. added]);
+        context.Status.SetFeeds([.. _running.Keys, .. added]);
         var spool = Math.Max(4 << 20, SpoolBytes / shards.Count);
         foreach (var state in added)
         {
@@ -47,11 +47,11 @@ sealed class FeedSet(FollowContext context) : IDisposable
     /// <summary>Waits for the feeds to exit. The caller must cancel the context's token first.</summary>
     public void Dispose()
     {
-        _running.Keys.ToList().ForEach(End);
+        _running.Keys.ToList().ForEach(AwaitAndRemove);
         _copies.Dispose();
     }
 
-    void End(FeedState feed)
+    void AwaitAndRemove(FeedState feed)
     {
         _running[feed].Await();
         _running.Remove(feed);

@@ -11,37 +11,37 @@ namespace Slotwise.Data.Following.Feeds;
 sealed class SourceRestore(FollowContext context, FeedState feed)
 {
     /// <summary>How many restore IDs to remember. A master that loads an old file shows an earlier one.</summary>
-    const int MostKnown = 8;
+    const int MaxKnownRestores = 8;
 
     const string WaitsForFeeds = "the source was restored, and not all of its masters can be followed yet";
 
     const string WaitsForOperator =
         "the source was restored, and the follower waits for the operator: see the condition Restoring";
 
-    static readonly TimeSpan HiddenWithin = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan ClearanceTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Probe commands. Every follower may run at least one, except while a restore blocks clients.</summary>
     static readonly RedisCommand[] Reads = [new("PEXPIRETIME", FollowKeys.Report), new("SCAN", 0, "COUNT", 1)];
 
-    readonly FollowBoard _board = context.Board;
+    readonly FollowerStatus _status = context.Status;
 
-    public void AssertIsOver(SourceMaster master)
+    public void AssertNotRestoring(SourceMaster master)
     {
         if (master.Info.FunctionLibraries > 0 || Libraries.MustBeListed(master.Info))
         {
-            ReadMarks(master);
+            ReadMarkers(master);
         }
 
-        if (_board.Report.LacksRestore)
+        if (_status.Report.LacksRestore)
         {
-            AssertIsOpen(master);
+            AssertAllowsReads(master);
         }
     }
 
     /// <summary>Like <see cref="AwaitClearance"/>, but throws, since waiting would block other feeds' copies.</summary>
     public void AssertIsCleared(SourceMaster master)
     {
-        AssertIsOver(master);
+        AssertNotRestoring(master);
         if (!IsCleared())
         {
             throw Interrupted(WaitsForFeeds);
@@ -52,7 +52,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     public void RecordMarkerInStream(SourceMaster master)
     {
         RecordRestore();
-        ReadMarks(master);
+        ReadMarkers(master);
     }
 
     /// <summary>
@@ -61,22 +61,22 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     /// </summary>
     public void AwaitClearance(SourceMaster master)
     {
-        AssertIsOver(master);
+        AssertNotRestoring(master);
         if (IsCleared())
         {
             return;
         }
 
-        for (var end = context.Now + HiddenWithin; !IsCleared(); context.Sleep(TimeSpan.FromMilliseconds(100)))
+        for (var end = context.Now + ClearanceTimeout; !IsCleared(); context.Sleep(TimeSpan.FromMilliseconds(100)))
         {
-            AssertIsOpen(master);
+            AssertAllowsReads(master);
             var isOver = context.Now > end;
-            var isRequested = _board.Report.CatchesUpSince is not null;
+            var isRequested = _status.Report.CatchesUpSince is not null;
             var wait = Interrupted(isRequested ? WaitsForOperator : WaitsForFeeds);
             feed.RecordWait(isWaiting: true, isRequested || isOver ? wait : null);
-            if (_board.CanCatchUp)
+            if (_status.CanCatchUp)
             {
-                Request();
+                RequestReadBlock();
             }
 
             if (isOver)
@@ -90,7 +90,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
 
     static TransferException Interrupted(string message) => new(Failure.Interrupted, message);
 
-    void AssertIsOpen(SourceMaster master)
+    void AssertAllowsReads(SourceMaster master)
     {
         if (master.Server.Send(Reads, context.Token).All(reply => reply.IsForbidden()))
         {
@@ -98,23 +98,23 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
         }
     }
 
-    bool IsCleared() => _board.Report is var report
-        && (!report.LacksRestore || (report.CatchesUpSince is { } since && since == _board.Orders.HiddenFor));
+    bool IsCleared() => _status.Report is var report
+        && (!report.LacksRestore || (report.CatchesUpSince is { } since && since == _status.Orders.ReadsBlockedFor));
 
-    void Request()
+    void RequestReadBlock()
     {
         var now = context.Now;
-        _board.Change(report => report is { LacksRestore: true, CatchesUpSince: null }
+        _status.Change(report => report is { LacksRestore: true, CatchesUpSince: null }
             ? report with { CatchesUpSince = now, SawRestoreAt = now }
             : report);
     }
 
-    void RecordRestore() => _board.Change(report => report with { SawRestoreAt = context.Now });
+    void RecordRestore() => _status.Change(report => report with { SawRestoreAt = context.Now });
 
-    void ReadMarks(SourceMaster master)
+    void ReadMarkers(SourceMaster master)
     {
         var libraries = Libraries.Read(master.Server, context.Token);
-        if (libraries.Codes.ContainsKey(HalfMark.Library))
+        if (libraries.Codes.ContainsKey(PartialRestoreMarker.Library))
         {
             RecordRestore();
             throw Interrupted($"{master.Server} is partially restored: following resumes after its restore");
@@ -122,9 +122,9 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
 
         if (libraries.LastRestore is { } id)
         {
-            _board.Change(report => report.KnownRestores?.Contains(id) == true ? report : report with
+            _status.Change(report => report.KnownRestores?.Contains(id) == true ? report : report with
             {
-                KnownRestores = [.. (report.KnownRestores ?? []).TakeLast(MostKnown - 1), id],
+                KnownRestores = [.. (report.KnownRestores ?? []).TakeLast(MaxKnownRestores - 1), id],
 
                 // Ignored during the first copy, which is partial anyway: the cluster is not ready until it completes.
                 SawRestoreAt = report.SyncedAt is null ? report.SawRestoreAt : context.Now,

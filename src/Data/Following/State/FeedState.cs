@@ -7,9 +7,9 @@ namespace Slotwise.Data.Following.State;
 /// The shared state of one feed: which source master it replicates, and its progress. Other threads only use this
 /// object, and never call the feed itself.
 /// </summary>
-sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token) : IDisposable
+sealed class FeedState(SourceShard shard, IPlatform platform, CancellationToken token) : IDisposable
 {
-    static readonly TimeSpan MovesWithin = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan StuckMoveTimeout = TimeSpan.FromSeconds(10);
 
     readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(token);
     (long Applied, long Known) _offsets;
@@ -28,7 +28,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
     public ReplicationLink? Link { get; private set; }
 
     /// <summary>The replication ID that the feed is streaming, or null while it is not streaming.</summary>
-    public string? History => Problem is null or { IsTransient: true } && !IsRetired ? Link?.History : null;
+    public string? ReplicationId => Problem is null or { IsTransient: true } && !IsRetired ? Link?.ReplicationId : null;
 
     public TransferException? Problem { get; private set; }
 
@@ -45,7 +45,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
     public TransferProgress Progress { get; } = new();
 
     /// <summary>The duration of the last SCAN and DUMP round, or null if the source allows PSYNC.</summary>
-    public TimeSpan? Round { get; private set; }
+    public TimeSpan? ScanDuration { get; private set; }
 
     public long LagBytes => _offsets.Known == 0 ? 0 : Math.Max(_offsets.Known, Link?.Received ?? 0) - _offsets.Applied;
 
@@ -53,7 +53,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
     public Libraries? Functions { get; private set; }
 
     /// <summary>Updates the master's address and replicas, which can change while its ID stays the same.</summary>
-    public void Redirect(SourceShard same) => Shard = same;
+    public void UpdateShard(SourceShard same) => Shard = same;
 
     /// <summary>Stops the feed after a grace period in which it can checkpoint its offset.</summary>
     public void Retire(TimeSpan within)
@@ -61,7 +61,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
         if (!IsRetired)
         {
             IsRetired = true;
-            ports.CancelAfter(Problem is null ? within : TimeSpan.Zero, _stop);
+            platform.CancelAfter(Problem is null ? within : TimeSpan.Zero, _stop);
         }
     }
 
@@ -84,7 +84,7 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
 
     public void RecordFunctions(Libraries functions) => Functions = functions;
 
-    public void RecordRound(TimeSpan? round) => Round = round;
+    public void RecordRound(TimeSpan? round) => ScanDuration = round;
 
     public void RecordCopyDue(long keys)
     {
@@ -106,10 +106,10 @@ sealed class FeedState(SourceShard shard, IPorts ports, CancellationToken token)
 
         if (master.OpenSlot != _open.Slot)
         {
-            _open = (master.OpenSlot, master.AskedAt);
+            _open = (master.OpenSlot, master.PolledAt);
         }
 
-        Problem = _open.Slot is { } slot && master.AskedAt - _open.Since > MovesWithin
+        Problem = _open.Slot is { } slot && master.PolledAt - _open.Since > StuckMoveTimeout
             ? new(Failure.Interrupted, $"slot {slot} is leaving {master.Server}, and is followed only after its move: "
                 + "if that move is stuck, run redis-cli --cluster fix on the source")
             : master.MissingChoice;

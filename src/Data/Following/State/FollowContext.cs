@@ -4,22 +4,22 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.State;
 
 /// <summary>The dependencies that every thread of a follower receives.</summary>
-sealed record FollowContext(IPorts Ports, FollowTarget Target, FollowBoard Board, CancellationToken Token)
+sealed record FollowContext(IPlatform Platform, FollowTarget Target, FollowerStatus Status, CancellationToken Token)
 {
-    public DateTimeOffset Now => Ports.Now;
+    public DateTimeOffset Now => Platform.Now;
 
-    public void Sleep(TimeSpan time) => Ports.Sleep(time, Token);
+    public void Sleep(TimeSpan time) => Platform.Sleep(time, Token);
 
-    public SourceMaster Connect(SourceShard shard) => SourceMaster.Connect(shard, Ports, Token);
+    public SourceMaster Connect(SourceShard shard) => SourceMaster.Connect(shard, Platform, Token);
 
-    public void CopyFunctions() => Target.CopyFunctions(Board.Feeds.Select(feed => feed.Functions), Token);
+    public void CopyFunctions() => Target.CopyFunctions(Status.Feeds.Select(feed => feed.Functions), Token);
 
     /// <summary>Invalidates the marks of slots that may have lost keys. See <see cref="MovedSlots"/>.</summary>
     public void ReviewMoves()
     {
-        if (Target.Moves.Review(Target.Router, Board.Report, Token) is var (lineup, layout))
+        if (Target.Moves.Review(Target.Router, Status.Report, Token) is var (lineup, layout))
         {
-            Board.Change(report => report with { Lineup = lineup, Layout = layout });
+            Status.Change(report => report with { MastersId = lineup, Layout = layout });
         }
     }
 }

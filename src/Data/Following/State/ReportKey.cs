@@ -5,7 +5,7 @@ namespace Slotwise.Data.Following.State;
 /// <summary>Accesses the Redis key that holds the follower's report and fences off older followers.</summary>
 sealed class ReportKey(SlotRouter target, CancellationToken token)
 {
-    public static readonly LuaScript Script = new("report.lua", runsWhenFull: true);
+    public static readonly LuaScript Script = new("report.lua", allowsOom: true);
 
     /// <summary>This follower's sequence number in the cluster, starting at 1. The highest number wins.</summary>
     public long Number { get; private set; }
@@ -48,7 +48,7 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
         SlotSet.Full.Select(slot => (slot, new RedisCommand(["UNLINK", .. FollowKeys.StateKeysOf(slot)]))), token);
 
     /// <summary>Writes a report after the promotion. The operator stores its content, so the key may expire.</summary>
-    public void Tell(FollowReport report)
+    public void WriteAfterPromotion(FollowReport report)
     {
         Run(new("HSET", FollowKeys.Report, FollowReport.Field, report.ToJson()));
         Run(new("EXPIRE", FollowKeys.Report, 3600));

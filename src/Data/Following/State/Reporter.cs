@@ -6,7 +6,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     readonly Lock _writing = new();
-    readonly FollowBoard _board = context.Board;
+    readonly FollowerStatus _status = context.Status;
 
     /// <summary>See <see cref="ReportKey.Number"/>.</summary>
     public long Number => key.Number;
@@ -17,10 +17,10 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
     public void Save(Func<FollowReport, FollowReport> change)
     {
         context.Token.ThrowIfCancellationRequested();
-        _board.Change(change);
+        _status.Change(change);
         lock (_writing)
         {
-            Write(_board.Report, lineup: null);
+            Write(_status.Report, lineup: null);
         }
     }
 
@@ -29,26 +29,26 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
     {
         lock (_writing)
         {
-            Write(change(_board.Report), lineup);
-            _board.Change(change);
+            Write(change(_status.Report), lineup);
+            _status.Change(change);
         }
     }
 
     /// <summary>Saves the report periodically, and logs each new phase or problem.</summary>
     public void Run(Action<string> log)
     {
-        var news = new News(log);
+        var statusLog = new DedupingLog(log);
         while (!context.Token.IsCancellationRequested)
         {
-            var phase = _board.Report.Phase;
+            var phase = _status.Report.Phase;
             var failure = TransferException.Catch(() => Save(same => same));
-            var report = _board.Report;
+            var report = _status.Report;
 
             // Write errors are expected after the promotion: the operator revokes the follower's permissions.
             var problem = failure is null || report.Phase == FollowPhase.Promoted ? report.Problem : failure.Message;
             string?[] parts = [$"{report.Phase}", problem, report.LastRecopy];
-            news.Tell(string.Join("; ", parts.OfType<string>()));
-            Rest(phase);
+            statusLog.Write(string.Join("; ", parts.OfType<string>()));
+            AwaitNextReport(phase);
         }
     }
 
@@ -62,16 +62,16 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
             throw new OperationCanceledException();
         }
 
-        static string? Hide(string? text) => text is null ? null : KeyText.Hide(text, "the follower's log");
+        static string? Hide(string? text) => text is null ? null : KeyText.Redact(text, "the follower's log");
     }
 
     /// <summary>Waits for the next report, or until the phase changes, so a finished copy shows at once.</summary>
-    void Rest(FollowPhase phase)
+    void AwaitNextReport(FollowPhase phase)
     {
         var end = context.Now + Interval;
-        while (context.Now < end && !context.Token.IsCancellationRequested && _board.Report.Phase == phase)
+        while (context.Now < end && !context.Token.IsCancellationRequested && _status.Report.Phase == phase)
         {
-            context.Ports.Rest(phase < FollowPhase.Streaming ? Interval / 10 : Interval, context.Token);
+            context.Platform.Wait(phase < FollowPhase.Streaming ? Interval / 10 : Interval, context.Token);
         }
     }
 }

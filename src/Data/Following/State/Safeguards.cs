@@ -10,30 +10,30 @@ static class Safeguards
     /// <summary>
     /// A source with an unknown replication ID needs approval if it has less than this fraction of the target's keys.
     /// </summary>
-    const double LeastShare = 0.9;
+    const double MinKeyRatio = 0.9;
 
     /// <summary>Checks before the first copy that the selected keys exist and fit, and no target key is lost.</summary>
     public static void AssertMayBegin(FollowContext context, IReadOnlyList<SourceShard> shards, KeyCensus census)
     {
-        var (_, target, board, token) = context;
+        var (_, target, status, token) = context;
         using var cluster = target.Router.Connect(token);
         var bytes = census.Bytes;
-        var isProven = board.Choice.Id is null;
+        var isProven = status.Choice.Id is null;
         foreach (var shard in shards)
         {
             using var master = context.Connect(shard);
-            AssertIsAnother(context, master);
-            isProven &= board.Orders.HandedOver is { } given && Libraries.Read(master.Server, token).HaveReceipt(given);
+            AssertNoCycle(context, master);
+            isProven &= status.Orders.HandedOver is { } given && Libraries.Read(master.Server, token).HaveReceipt(given);
         }
 
         census.AssertFindsKeys();
         var limits =
             cluster.Masters.Select(one => one.Info.MaxMemory > 0 ? one.Info.MaxMemory : one.Address.MemoryLimit);
-        if (limits.Aggregate((sum, limit) => sum + limit) is { } room && bytes > room)
+        if (limits.Aggregate((sum, limit) => sum + limit) is { } capacity && bytes > capacity)
         {
             throw new TransferException(
                 Failure.DoesNotFit,
-                $"the source's keys take {ByteText.Of(bytes)}, and the masters have room for {ByteText.Of(room)}: "
+                $"the source's keys take {ByteText.Of(bytes)}, and the masters have room for {ByteText.Of(capacity)}: "
                 + "raise spec.resources.limits.memory or spec.shards");
         }
 
@@ -44,30 +44,30 @@ static class Safeguards
 
         if (!isProven && SlotCopy.CountKeys(cluster, SlotSet.Full, token) is > 0 and var keys)
         {
-            var why = board.Report.Source is null
+            var why = status.Report.Source is null
                 ? ", which the source may lack"
                 : " from before spec.follow.database or spec.follow.keys changed";
-            var situation = $"the cluster has {Plural.Grouped(keys, "key")}{why}";
-            board.Require(Failure.TargetHasKeys, new FollowObjection(board.SourceName + board.Choice.Id, situation));
+            var situation = $"the cluster has {Plural.WithSeparators(keys, "key")}{why}";
+            status.RequireApproval(Failure.TargetHasKeys, new FollowObjection(status.SourceName + status.Choice.Id, situation));
         }
     }
 
     /// <summary>Throws if the source master belongs to the target cluster, or replicates from it.</summary>
-    public static void AssertIsAnother(FollowContext context, SourceMaster master)
+    public static void AssertNoCycle(FollowContext context, SourceMaster master)
     {
-        var (_, target, board, token) = context;
-        AssertIsNotOwn(target.Router, master);
+        var (_, target, status, token) = context;
+        AssertIsNotTarget(target.Router, master);
         if (master.IsInCluster && master.Slots.Contains(FollowKeys.ReportSlot))
         {
             var reply = master.Server.Send([FollowReport.Read], token)[0];
             string[] runs = !reply.IsError && FollowReport.Read.Read(reply) is { Phase: < FollowPhase.Decided } other
                 ? [other.Run, .. other.Upstream?.TakeWhile(run => run != other.Run).Take(32) ?? []]
                 : [];
-            board.Change(report => report with { Upstream = runs });
+            status.Change(report => report with { Upstream = runs });
         }
 
         // Before the first copy the masters are checked in turn, and a later one may show that the cycle is gone.
-        if (board.Report is { Upstream: { } upstream } own && upstream.Contains(own.Run) && master.IsInCluster
+        if (status.Report is { Upstream: { } upstream } own && upstream.Contains(own.Run) && master.IsInCluster
             && (own.Source is not null || master.Slots.Contains(FollowKeys.ReportSlot)))
         {
             throw new TransferException(
@@ -75,7 +75,7 @@ static class Safeguards
         }
     }
 
-    public static void AssertIsNotOwn(SlotRouter target, SourceMaster master)
+    public static void AssertIsNotTarget(SlotRouter target, SourceMaster master)
     {
         if (target.Masters.Any(own => own.Info.RunId == master.Info.RunId))
         {
@@ -90,9 +90,9 @@ static class Safeguards
     /// </summary>
     public static void AssertSourceHasKeys(FollowContext context, SourceMaster master, SlotMarks marks, SlotSet slots)
     {
-        var (_, target, board, token) = context;
+        var (_, target, status, token) = context;
 
-        var others = board.Feeds.Select(feed => feed.History).ToHashSet();
+        var others = status.Feeds.Select(feed => feed.ReplicationId).ToHashSet();
         var unrelated = marks.Where(slots, IsUnrelated);
         if (unrelated.IsEmpty)
         {
@@ -101,39 +101,39 @@ static class Safeguards
 
         using var cluster = target.Router.Connect(token);
         var counted = master.IsInCluster ? unrelated : SlotSet.Full;
-        var here = SlotCopy.CountKeys(cluster, counted, token);
-        var there = master.CountKeys(counted);
-        var report = board.Report;
+        var targetKeys = SlotCopy.CountKeys(cluster, counted, token);
+        var sourceKeys = master.CountKeys(counted);
+        var report = status.Report;
 
         // Once the switchover is decided, the cluster has writes that another replication history may lack.
         var isDecided = report.Phase == FollowPhase.Decided;
-        var isAnotherSource = report.Source != board.SourceName;
-        var hasFewerKeys = there < here * LeastShare;
-        if (here > 0 && (isDecided || WasSuspectedBefore() || isAnotherSource || hasFewerKeys || MayHaveOlderData()))
+        var isAnotherSource = report.Source != status.SourceName;
+        var hasFewerKeys = sourceKeys < targetKeys * MinKeyRatio;
+        if (targetKeys > 0 && (isDecided || WasSuspectedBefore() || isAnotherSource || hasFewerKeys || MayHaveOlderData()))
         {
             var situation = $"{master.Server} may lack keys, as it has restarted or is another server "
-                + $"(it had {Plural.Grouped(there, "key")} where the cluster has {here:N0})";
+                + $"(it had {Plural.WithSeparators(sourceKeys, "key")} where the cluster has {targetKeys:N0})";
             var subject = $"{master.Server} {master.Info.RunId}";
-            board.Require(Failure.SourceLostKeys, new FollowObjection(subject, situation, $"{unrelated}"));
+            status.RequireApproval(Failure.SourceLostKeys, new FollowObjection(subject, situation, $"{unrelated}"));
         }
 
-        bool WasSuspectedBefore() => Questions.MayHaveLost(report, unrelated);
+        bool WasSuspectedBefore() => ApprovalRequests.MayHaveLost(report, unrelated);
 
         bool MayHaveOlderData() => MayHaveLostWrites(master.Info, report.SyncedAt, context.Now);
 
-        bool IsUnrelated(Mark mark)
+        bool IsUnrelated(SlotMark mark)
         {
-            if (mark.History == "" || mark.History == master.History)
+            if (mark.ReplicationId == "" || mark.ReplicationId == master.ReplicationId)
             {
                 return false;
             }
 
             // A mark with the replication ID of another running master only means that the slot has moved.
-            var isOfFormerMaster = mark.History == master.Info["master_replid2"];
-            return isOfFormerMaster ? MayBeNewer(mark) : !others.Contains(mark.History);
+            var isOfFormerMaster = mark.ReplicationId == master.Info["master_replid2"];
+            return isOfFormerMaster ? MayBeNewer(mark) : !others.Contains(mark.ReplicationId);
         }
 
-        bool MayBeNewer(Mark mark) => !mark.IsProof || mark.Offset > master.EndOf(mark.History);
+        bool MayBeNewer(SlotMark mark) => !mark.IsValid || mark.Offset > master.LastOffsetOf(mark.ReplicationId);
     }
 
     /// <summary>Whether the server started after the last sync, from an older RDB file or with no data.</summary>

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Following.Switching;
 /// Makes a former primary cluster read-only if it is recreated in an empty namespace, where its own operator cannot
 /// know of the switchover. Each recreated cluster is handled only once, so the user can make it writable again.
 /// </summary>
-sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToken token)
+sealed class RecreatedSource(SourceFinder finder, IPlatform platform, CancellationToken token)
 {
     /// <summary>The ACL LIST entry that only a standby, or a promoted standby, has.</summary>
     const string FollowerUser = "user slotwise-follower ";
@@ -16,23 +16,23 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
     /// The uptime limit for blocking writes. An older cluster may have replaced the promoted one while that was down or
     /// partitioned.
     /// </summary>
-    static readonly TimeSpan ClosesWithin = TimeSpan.FromMinutes(3);
+    static readonly TimeSpan MaxUptimeToClose = TimeSpan.FromMinutes(3);
 
     /// <summary>The ACL poll interval, long enough for new orders to stop this watch after a switch back.</summary>
-    static readonly TimeSpan ReadsUsersEvery = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan AclPollInterval = TimeSpan.FromSeconds(30);
 
-    DateTimeOffset _readsUsersAt;
+    DateTimeOffset _nextAclPoll;
     bool _wasOpen;
 
     /// <summary>See <see cref="FollowReport.Former"/>. Null while the cluster in the orders is still current.</summary>
-    public SourceCluster? Judged { get; private set; }
+    public SourceCluster? Evaluated { get; private set; }
 
-    /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
+    /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>.</summary>
     public string? FoundOpen { get; private set; }
 
     public void Watch(SourceCluster former, int markerToken, SlotRouter target)
     {
-        var known = Judged ?? former;
+        var known = Evaluated ?? former;
         if (known.IsReopened)
         {
             return;
@@ -47,13 +47,13 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
             }
             else if (finder.Uid is { } uid && !IsOwn(uid, target))
             {
-                using var gate = new SourceGate(shards, name: null, ports, token);
-                Judge(gate, known, markerToken);
+                using var gate = new SourceGate(shards, name: null, platform, token);
+                Evaluate(gate, known, markerToken);
             }
         }
         catch (TransferException error) when (error.Reason == Failure.SourceRefused)
         {
-            FoundOpen ??= $"the source refused the follower at {ports.Now:yyyy-MM-dd HH:mm:ss} UTC, so it is "
+            FoundOpen ??= $"the source refused the follower at {platform.Now:yyyy-MM-dd HH:mm:ss} UTC, so it is "
                 + "unknown whether it was recreated and takes writes";
         }
     }
@@ -65,34 +65,34 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
         return target.Masters.Any(master => SourceGate.UidOf(master.Info) == uid);
     }
 
-    static bool IsOpen(SourceGate gate) => !gate.HasMarker && !gate.UsersHave(ReadOnlyMarker.ReadOnlySelector);
+    static bool IsOpen(SourceGate gate) => !gate.HasMarker && !gate.AclContains(ReadOnlyMarker.ReadOnlySelector);
 
     void DetectReopening(IReadOnlyList<SourceShard> shards, SourceCluster known)
     {
-        if (ports.Now < _readsUsersAt)
+        if (platform.Now < _nextAclPoll)
         {
             return;
         }
 
-        _readsUsersAt = ports.Now + ReadsUsersEvery;
-        using var gate = new SourceGate(shards, name: null, ports, token);
+        _nextAclPoll = platform.Now + AclPollInterval;
+        using var gate = new SourceGate(shards, name: null, platform, token);
         var isOpen = gate.Uid == known.Uid && IsOpen(gate);
-        Judged = isOpen && _wasOpen ? known with { IsReopened = true } : Judged;
+        Evaluated = isOpen && _wasOpen ? known with { IsReopened = true } : Evaluated;
         _wasOpen = isOpen;
     }
 
-    void Judge(SourceGate gate, SourceCluster known, int markerToken)
+    void Evaluate(SourceGate gate, SourceCluster known, int markerToken)
     {
         if (gate.IdentifyCluster() is not { } found || found.Uid != finder.Uid)
         {
             return;
         }
 
-        var at = $"{ports.Now:yyyy-MM-dd HH:mm:ss} UTC";
-        var isRival = found.BusPort == known.BusPort && IsOpen(gate) && !gate.UsersHave(FollowerUser);
-        if (isRival && gate.Servers.All(server => server.Info.Uptime < ClosesWithin))
+        var at = $"{platform.Now:yyyy-MM-dd HH:mm:ss} UTC";
+        var isRival = found.BusPort == known.BusPort && IsOpen(gate) && !gate.AclContains(FollowerUser);
+        if (isRival && gate.Servers.All(server => server.Info.Uptime < MaxUptimeToClose))
         {
-            gate.CloseForGood(markerToken, wasClosed: _ => false, found.Uid);
+            gate.ClosePermanently(markerToken, wasClosed: _ => false, found.Uid);
             FoundOpen = $"the source was recreated and was writable, until the follower blocked its writes at {at}";
         }
         else if (isRival)
@@ -101,6 +101,6 @@ sealed class RecreatedSource(SourceFinder finder, IPorts ports, CancellationToke
                 + "there: set spec.readOnly on the cluster that is not your primary";
         }
 
-        Judged = known with { Uid = found.Uid };
+        Evaluated = known with { Uid = found.Uid };
     }
 }

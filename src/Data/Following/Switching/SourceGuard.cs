@@ -9,11 +9,11 @@ namespace Slotwise.Data.Following.Switching;
 /// Keeps the source read-only after the switchover. A restarted cluster master refuses writes for 2 s, and must be made
 /// read-only within that time. So each server has its own watcher, which never waits for another server.
 /// </summary>
-sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts ports, CancellationToken token)
+sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatform platform, CancellationToken token)
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
-    static readonly TimeSpan CountsEvery = TimeSpan.FromSeconds(5);
-    static readonly TimeSpan SavesEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
 
     readonly ConcurrentDictionary<string, bool> _closed = [];
     volatile Dictionary<string, ServerAddress> _listed = [];
@@ -22,13 +22,13 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     volatile string[] _masters = [];
     Task? _watching;
     string? _sourceUid;
-    DateTimeOffset _countsAt;
-    ChosenReading? _reading;
+    DateTimeOffset _nextCount;
+    KeyDigest? _digest;
     bool _isShared;
 
-    public WriteCounters Counters { get; } = new(ports, token);
+    public WriteCounters Counters { get; } = new(platform, token);
 
-    /// <summary>See <see cref="FollowReport.FoundOpen"/>.</summary>
+    /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>.</summary>
     public string? FoundOpen { get; private set; }
 
     /// <param name="sourceUid">The UID of the RedisCluster that this process made read-only, if known.</param>
@@ -41,7 +41,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
         }
 
         var shards = finder.Find();
-        using var gate = new SourceGate(shards, name: null, ports, token);
+        using var gate = new SourceGate(shards, name: null, platform, token);
         if (gate.Uid is not null)
         {
             _watching = Close(gate, markerToken.Value) ? Task.CompletedTask : null;
@@ -54,43 +54,43 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     }
 
     /// <summary>Takes over the switchover's baseline, so that writes right after it are also detected.</summary>
-    public void Inherit(bool isShared, ChosenReading? reading)
+    public void Inherit(bool isShared, KeyDigest? digest)
     {
         _isShared |= isShared;
-        _reading ??= reading;
+        _digest ??= digest;
     }
 
     /// <summary>Polls a source that could not be made read-only, and records the first write to it.</summary>
     public void WatchOpen(SourceFinder finder, SlotRouter target)
     {
-        if (FoundOpen is not null || ports.Now < _countsAt)
+        if (FoundOpen is not null || platform.Now < _nextCount)
         {
             return;
         }
 
-        _countsAt = ports.Now + CountsEvery;
+        _nextCount = platform.Now + CountInterval;
         var shards = finder.Find();
-        var counted = Counters.Look(shards);
+        var counted = Counters.Poll(shards);
         _isShared |= shards[0].Master.Choice.HasPatterns || Counters.HasSeenOtherDatabase;
-        if (_isShared ? FindsChosenWrites(shards, counted) : counted == SourceWrites.Seen)
+        if (_isShared ? HasSelectedKeyWrites(shards, counted) : counted == SourceWrites.Seen)
         {
             // The source's address may point to the promoted cluster by now, whose writes do not count.
             target.Refresh();
             var what = _isShared ? "had new values in chosen keys" : "counted new writes";
             FoundOpen = Counters.HasSeenAny(target.Masters.Select(master => master.Info.RunId))
                 ? null
-                : $"the source {what} at {ports.Now:yyyy-MM-dd HH:mm:ss} UTC";
+                : $"the source {what} at {platform.Now:yyyy-MM-dd HH:mm:ss} UTC";
         }
     }
 
     /// <summary>Scans a shared source for changes to the selected keys, using at most 10% of the time.</summary>
-    bool FindsChosenWrites(IReadOnlyList<SourceShard> shards, SourceWrites? counted)
+    bool HasSelectedKeyWrites(IReadOnlyList<SourceShard> shards, SourceWrites? counted)
     {
-        var began = ports.Now;
+        var began = platform.Now;
         var hasFound = counted != SourceWrites.None
-            && _reading?.Compare(shards, check: () => { }, token) == SourceWrites.Seen;
-        _reading ??= new ChosenReading(shards, check: () => { }, ports, token);
-        _countsAt += 10 * (ports.Now - began);
+            && _digest?.Compare(shards, check: () => { }, token) == SourceWrites.Seen;
+        _digest ??= new KeyDigest(shards, check: () => { }, platform, token);
+        _nextCount += 10 * (platform.Now - began);
         return hasFound;
     }
 
@@ -105,7 +105,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     {
         try
         {
-            var isDue = gate.CloseForGood(markerToken, _closed.ContainsKey, _sourceUid);
+            var isDue = gate.ClosePermanently(markerToken, _closed.ContainsKey, _sourceUid);
             foreach (var server in gate.Servers)
             {
                 if (_closed.TryAdd(server.Info.RunId, true) && isDue)
@@ -114,7 +114,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
                 }
             }
 
-            return !isDue && gate.Missing is null;
+            return !isDue && gate.ConnectError is null;
         }
         finally
         {
@@ -128,7 +128,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     void WatchAll(int markerToken)
     {
         // Users repoint the source's Service to the promoted cluster while clients still know the old servers.
-        using var finder = new SourceFinder(source, ports, token) { KeepsToKnownCluster = true };
+        using var finder = new SourceFinder(source, platform, token) { KeepsToKnownCluster = true };
         var watchers = new Dictionary<string, Task>();
         Repeat(() =>
         {
@@ -158,7 +158,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
     {
         if (_listed.TryGetValue(name, out var address))
         {
-            using var gate = new SourceGate([address], name: null, ports, token);
+            using var gate = new SourceGate([address], name: null, platform, token);
             gate.AssertComplete();
             if (_masters is [_, ..] masters && !gate.KnowsAny(masters))
             {
@@ -166,13 +166,13 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
             }
 
             Close(gate, markerToken);
-            DateTimeOffset? nextSave = ports.Now;
-            for (; _listed.ContainsKey(name); ports.Sleep(Interval, token))
+            DateTimeOffset? nextSave = platform.Now;
+            for (; _listed.ContainsKey(name); platform.Sleep(Interval, token))
             {
                 gate.Ping();
-                if (ports.Now >= nextSave)
+                if (platform.Now >= nextSave)
                 {
-                    nextSave = gate.TrySave() ? null : ports.Now + SavesEvery;
+                    nextSave = gate.TrySave() ? null : platform.Now + SaveInterval;
                 }
             }
         }
@@ -182,11 +182,11 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPorts 
 
     void Repeat(Func<bool> round)
     {
-        var news = new News(log);
-        for (var goesOn = true; !token.IsCancellationRequested; ports.Rest(Interval, token))
+        var errorLog = new DedupingLog(log);
+        for (var continues = true; !token.IsCancellationRequested; platform.Wait(Interval, token))
         {
-            news.Tell(TransferException.Catch(() => goesOn = round())?.Message);
-            if (!goesOn)
+            errorLog.Write(TransferException.Catch(() => continues = round())?.Message);
+            if (!continues)
             {
                 return;
             }

@@ -13,14 +13,14 @@ sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
     /// Makes the source writable again if the follower exits before the switchover is decided. If the standby was
     /// deleted, no later follower would do so.
     /// </summary>
-    public static void Abandon(FollowReport report, long follower, Func<SourceAddress> source, IPorts ports)
+    public static void Abandon(FollowReport report, long follower, Func<SourceAddress> source, IPlatform platform)
     {
         if (report.Phase == FollowPhase.Closing)
         {
             using var limit = new CancellationTokenSource();
-            ports.CancelAfter(Blocking.AnswerWithin, limit);
-            using var finder = new SourceFinder(source, ports, limit.Token);
-            using var gate = new SourceGate(finder.Find(), new GateName(report.Run, follower), ports, limit.Token);
+            platform.CancelAfter(Blocking.ReplyTimeout, limit);
+            using var finder = new SourceFinder(source, platform, limit.Token);
+            using var gate = new SourceGate(finder.Find(), new GateClientName(report.Run, follower), platform, limit.Token);
             gate.Open(report, follower, finder.IsSentinel);
         }
     }
@@ -29,7 +29,7 @@ sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
     /// <param name="mayBegin">False to only finish what an earlier attempt or process has left behind.</param>
     public void Advance(FollowOrders orders, bool mayBegin)
     {
-        State = SwitchoverMachine.Take(State, orders);
+        State = SwitchoverMachine.ApplyOrders(State, orders);
         try
         {
             Stage before;

@@ -6,10 +6,10 @@ namespace Slotwise.Data.Following.Switching;
 /// </summary>
 sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), Stage> Transitions)
 {
-    static readonly TimeSpan RepeatsAfter = TimeSpan.FromSeconds(0.5);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(0.5);
 
     /// <summary>The retry interval for making source servers writable that were unreachable earlier.</summary>
-    static readonly TimeSpan OpensOthersAfter = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan ReopenInterval = TimeSpan.FromSeconds(3);
 
     public static SwitchoverMachine Standard { get; } = new(new Dictionary<(Stage, Trigger), Stage>
     {
@@ -55,18 +55,18 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         [(Stage.Redraining, Trigger.Failed)] = Stage.Recovering,
     });
 
-    public static TransferException TakenBack => new(Failure.Interrupted, "the request was withdrawn");
+    public static TransferException Withdrawn => new(Failure.Interrupted, "the request was withdrawn");
 
     /// <summary>Applies the operator's orders. Changed orders reset the backoff, so they are tried at once.</summary>
-    public static SwitchoverState Take(SwitchoverState state, FollowOrders orders) => orders == state.Orders
+    public static SwitchoverState ApplyOrders(SwitchoverState state, FollowOrders orders) => orders == state.Orders
         ? state
         : state with { Orders = orders, Problem = null, NextAttempt = default, Closings = 0 };
 
     /// <summary>Returns the state after the current stage's step. The stage is unchanged if nothing is due.</summary>
     public SwitchoverState Next(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {
-        state = Learn(state, result, facts.Report);
-        var failure = FindFindings(state, result, facts) ?? result.Failure ?? FindWithdrawal(state.Stage, facts);
+        state = ApplyResult(state, result, facts.Report);
+        var failure = FindOpenHazards(state, result, facts) ?? result.Failure ?? FindWithdrawal(state.Stage, facts);
         if ((failure is null ? TriggerOf(state, facts) : Trigger.Failed) is not { } trigger)
         {
             return state;
@@ -75,7 +75,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         return Schedule(state, failure, facts.Now) with { Stage = Transitions[(state.Stage, trigger)] };
     }
 
-    static SwitchoverState Learn(SwitchoverState state, StageResult result, FollowReport report) => state.Stage switch
+    static SwitchoverState ApplyResult(SwitchoverState state, StageResult result, FollowReport report) => state.Stage switch
     {
         Stage.Starting => state with { Closes = report.Token is not null, Writes = report.LastWrites },
 
@@ -97,7 +97,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     /// changed and right before the decision. After that only new writers count: their source is writable, so a wait
     /// blocks nobody.
     /// </summary>
-    static TransferException? FindFindings(SwitchoverState state, StageResult result, SwitchoverFacts facts)
+    static TransferException? FindOpenHazards(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {
         var begins = state.Stage == Stage.Idle && TriggerOf(state, facts) == Trigger.Due;
         var hasNewWriters = result.Writes == SourceWrites.Seen && facts.Report.LastWrites != SourceWrites.Seen;
@@ -109,13 +109,13 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         var run = facts.Report.Run;
         var open = result.Writes == SourceWrites.Seen && !Hazard.Writers.IsAccepted(run, state.Orders.Accepted)
             ? [Hazard.Writers]
-            : facts.Report.OpenHazards(state.Orders.Accepted, state.Orders.ClosesSource);
+            : facts.Report.UnacceptedHazards(state.Orders.Accepted, state.Orders.ClosesSource);
         var lines = open.Select(hazard => hazard.Text).Append(Hazard.HowToAccept(open, run));
         return open is [] ? null : new(Failure.SourceNotClosed, string.Join("; ", lines));
     }
 
     static TransferException? FindWithdrawal(Stage stage, SwitchoverFacts facts) =>
-        stage is Stage.Recording or Stage.Verifying && !facts.IsOrdered ? TakenBack : null;
+        stage is Stage.Recording or Stage.Verifying && !facts.IsOrdered ? Withdrawn : null;
 
     static Trigger? TriggerOf(SwitchoverState state, SwitchoverFacts facts) => (state.Stage, facts.Report) switch
     {
@@ -140,12 +140,12 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
             (Stage.Reopening, _) => state with
             {
                 OpeningProblem = failure,
-                NextOpening = now + (failure is null ? OpensOthersAfter : RepeatsAfter),
+                NextOpening = now + (failure is null ? ReopenInterval : RetryDelay),
             },
             (Stage.Promoting, null) => state with { Problem = null, OpeningProblem = null },
             (_, null) => state,
             _ when state.Stage >= Stage.Deciding =>
-                state with { Problem = DescribeDelay(failure), NextAttempt = now + RepeatsAfter },
+                state with { Problem = DescribeDelay(failure), NextAttempt = now + RetryDelay },
 
             // Back off exponentially: each time the source is made read-only, its clients get errors.
             _ => state with

@@ -17,10 +17,10 @@ sealed class SwitchoverSteps(
     /// <summary>The quiet period once a writer was seen, so that a retry cannot fit between two writes.</summary>
     static readonly TimeSpan QuietAfterWriters = TimeSpan.FromSeconds(10);
 
-    readonly FollowBoard _board = context.Board;
-    readonly Arrival _arrival = new(context);
-    BothSides? _sides;
-    SortedDictionary<string, string> _rights = [];
+    readonly FollowerStatus _status = context.Status;
+    readonly CatchUpWait _catchUp = new(context);
+    SwitchoverConnections? _connections;
+    SortedDictionary<string, string> _permissions = [];
     WriterWatch? _writers;
 
     /// <summary>The run IDs of the source servers that were still read-only when this attempt began.</summary>
@@ -30,17 +30,17 @@ sealed class SwitchoverSteps(
     bool _mayOpenLate = true;
 
     /// <summary>The scan of the source's keys that the promotion relied on, or null if it used none.</summary>
-    public ChosenReading? PromotedReading { get; private set; }
+    public KeyDigest? PromotedDigest { get; private set; }
 
-    BothSides Current => _sides ??= BothSides.Connect(context, source, Name);
+    SwitchoverConnections Current => _connections ??= SwitchoverConnections.Connect(context, source, Name);
 
-    GateName Name => new(_board.Report.Run, reporter.Number);
+    GateClientName Name => new(_status.Report.Run, reporter.Number);
 
     /// <summary>Collects the state machine's inputs. Unreadable orders count as no switchover request.</summary>
     public SwitchoverFacts Observe(bool mayBegin)
     {
         var isOrdered = TransferException.Catch(AssertOrdered) is null;
-        return new SwitchoverFacts(context.Now, _board.Report, isOrdered, mayBegin && _arrival.KeepsUp);
+        return new SwitchoverFacts(context.Now, _status.Report, isOrdered, mayBegin && _catchUp.KeepsUp);
     }
 
     public StageResult Run(SwitchoverState state)
@@ -54,7 +54,7 @@ sealed class SwitchoverSteps(
                 Stage.Recording => Do(Record),
                 Stage.Closing => Do(Close),
                 Stage.Watching => new(Writes: Watch(state.HasSeenWriters, AssertOrdered)),
-                Stage.Draining => Do(() => _arrival.AwaitWrites(Current.Cluster, AssertOrdered)),
+                Stage.Draining => Do(() => _catchUp.AwaitWrites(Current.Cluster, AssertOrdered)),
                 Stage.Verifying => new(Writes: Verify(state)),
                 Stage.Reopening => Do(Reopen),
                 Stage.Deciding => Do(() => Decide(state)),
@@ -79,8 +79,8 @@ sealed class SwitchoverSteps(
 
     public void Disconnect()
     {
-        _sides?.Dispose();
-        _sides = null;
+        _connections?.Dispose();
+        _connections = null;
         _writers = null;
     }
 
@@ -90,7 +90,7 @@ sealed class SwitchoverSteps(
     bool Check(bool mustClose)
     {
         // With any key selection, leave the source writable: another application may just have no keys right now.
-        if (!mustClose && _board.Choice.IsMade)
+        if (!mustClose && _status.Choice.IsSet)
         {
             return false;
         }
@@ -99,9 +99,9 @@ sealed class SwitchoverSteps(
         try
         {
             gate.AssertComplete();
-            _rights = gate.ReadRights();
+            _permissions = gate.ReadPermissions();
             AssertIsPrimary();
-            gate.AssertMayClose(_rights);
+            gate.AssertMayClose(_permissions);
             if (mustClose)
             {
                 gate.AssertStaysClosed();
@@ -119,8 +119,8 @@ sealed class SwitchoverSteps(
     void AssertIsPrimary()
     {
         using var master = context.Connect(Current.Shards.First(one => one.Slots.Contains(FollowKeys.ReportSlot)));
-        Safeguards.AssertIsAnother(context, master);
-        if ((master.IsInCluster && _board.Report.Upstream is [_, ..]) || Current.Gate.IsClosedByAnother(_board.Report))
+        Safeguards.AssertNoCycle(context, master);
+        if ((master.IsInCluster && _status.Report.Upstream is [_, ..]) || Current.Gate.IsClosedByAnother(_status.Report))
         {
             throw Failed(
                 "the source is a standby, or was made read-only by another switchover: follow the writable primary");
@@ -134,9 +134,9 @@ sealed class SwitchoverSteps(
             BeginWatch(AssertOrdered);
         }
 
-        if (_board.Feeds.Any(feed => feed.Round is null))
+        if (_status.Feeds.Any(feed => feed.ScanDuration is null))
         {
-            _arrival.AwaitWrites(Current.Cluster, AssertOrdered);
+            _catchUp.AwaitWrites(Current.Cluster, AssertOrdered);
         }
     }
 
@@ -147,10 +147,10 @@ sealed class SwitchoverSteps(
     void Record()
     {
         var gate = Current.Gate;
-        var left = _board.Report.ClosedServers ?? [];
+        var left = _status.Report.ClosedServers ?? [];
         _leftClosed = left;
         _mayOpenLate = left.Intersect(gate.RunIds).Any();
-        var recorded = _board.Report.SourceRights?.Where(right => left.Contains(right.Key.Split(' ')[0])) ?? [];
+        var recorded = _status.Report.SourcePermissions?.Where(right => left.Contains(right.Key.Split(' ')[0])) ?? [];
         var former = gate.IdentifyCluster();
         reporter.Save(report => report with
         {
@@ -158,9 +158,9 @@ sealed class SwitchoverSteps(
             SourceUid = gate.Uid,
             Former = former,
             ClosedServers = [.. left.Union(gate.RunIds)],
-            SourceRights = recorded.UnionBy(_rights, right => right.Key).ToDictionary(),
+            SourcePermissions = recorded.UnionBy(_permissions, right => right.Key).ToDictionary(),
         });
-        _arrival.AwaitReplicas(Current.Cluster);
+        _catchUp.AwaitReplicas(Current.Cluster);
         if (gate.FindMovingSlots() is [_, ..])
         {
             throw Failed(Moving);
@@ -169,13 +169,13 @@ sealed class SwitchoverSteps(
 
     void Close()
     {
-        if (Current.Gate.Close(_rights, reporter.Number) is [_, ..] taken)
+        if (Current.Gate.Close(_permissions, reporter.Number) is [_, ..] taken)
         {
             reporter.Save(report => report with { ClosedServers = [.. report.ClosedServers!.Except(taken)] });
             throw Failed("the source was made read-only by another switchover just now");
         }
 
-        EndLateRequests(Current.Gate, _leftClosed, _mayOpenLate);
+        KillLateRequests(Current.Gate, _leftClosed, _mayOpenLate);
 
         // A slot migration that started since the last check must not complete.
         if (Current.Gate.FindMovingSlots() is [_, ..] moving)
@@ -189,13 +189,13 @@ sealed class SwitchoverSteps(
 
     SourceWrites Watch(bool hasSeenWriters, Action check)
     {
-        var end = context.Now + (hasSeenWriters ? QuietAfterWriters : WriteCounters.QuietFor);
+        var end = context.Now + (hasSeenWriters ? QuietAfterWriters : WriteCounters.QuietPeriod);
         SourceWrites writes;
         do
         {
             context.Sleep(TimeSpan.FromMilliseconds(500));
             check();
-            writes = _writers!.Glance();
+            writes = _writers!.QuickCheck();
         }
         while (writes != SourceWrites.Seen && context.Now < end);
 
@@ -214,7 +214,7 @@ sealed class SwitchoverSteps(
     /// </summary>
     void AssertSameSource(bool isReadOnly)
     {
-        var feeds = _board.Feeds.Where(feed => !feed.IsRetired).ToList();
+        var feeds = _status.Feeds.Where(feed => !feed.IsRetired).ToList();
         var closed =
             isReadOnly ? Current.Gate.AssertClosedAsync([.. feeds.Select(feed => feed.RunId)]) : Task.CompletedTask;
         var masters = source.Find().Select(shard => shard.Id).ToHashSet();
@@ -229,13 +229,13 @@ sealed class SwitchoverSteps(
 
     void Reopen()
     {
-        if (_board.Report is { ClosedServers: { } closed } report)
+        if (_status.Report is { ClosedServers: { } closed } report)
         {
-            using var gate = new SourceGate(source.Find(), Name, context.Ports, context.Token);
+            using var gate = new SourceGate(source.Find(), Name, context.Platform, context.Token);
             var isUncertain = _mayOpenLate;
             _mayOpenLate = true;
             gate.Open(report, reporter.Number, source.IsSentinel);
-            EndLateRequests(gate, closed, isUncertain);
+            KillLateRequests(gate, closed, isUncertain);
             string[] left = [.. closed.Except(gate.RunIds.Except(gate.FindClosedBy(reporter.Number)))];
             reporter.Save(old => old with { Phase = FollowPhase.Streaming, ClosedServers = left });
         }
@@ -245,49 +245,49 @@ sealed class SwitchoverSteps(
     /// Kills earlier connections, whose delayed requests could unblock the source. Call this after changing
     /// <c>min-replicas-to-write</c>, because later connections read the new value.
     /// </summary>
-    void EndLateRequests(SourceGate gate, IEnumerable<string> processes, bool isUncertain)
+    void KillLateRequests(SourceGate gate, IEnumerable<string> processes, bool isUncertain)
     {
         var servers = gate.Servers.IntersectBy(processes, server => server.Info.RunId);
-        var ended = Task.WhenAll(servers.Select(server => Name.TryEndEarlierAsync(server, context.Token))).Await();
-        if (isUncertain && ended.Contains(false))
+        var killed = Task.WhenAll(servers.Select(server => Name.TryKillEarlierAsync(server, context.Token))).Await();
+        if (isUncertain && killed.Contains(false))
         {
-            _board.RecordHazard(Hazard.LateOpening);
+            _status.RecordHazard(Hazard.LateReopening);
         }
     }
 
     void Decide(SwitchoverState state)
     {
-        foreach (var feed in _board.Feeds)
+        foreach (var feed in _status.Feeds)
         {
             feed.Retire(TimeSpan.Zero);
         }
 
-        int? token = state.Closes ? _board.Report.Token ?? Random.Shared.Next(ReadOnlyMarker.FirstToken, int.MaxValue) : null;
+        int? token = state.Closes ? _status.Report.Token ?? Random.Shared.Next(ReadOnlyMarker.FirstToken, int.MaxValue) : null;
         reporter.Save(report => report with { Phase = FollowPhase.Decided, Token = token, LastWrites = state.Writes });
 
         // A receipt lets the source follow this cluster without approval, which would delete its unselected keys.
-        var givesReceipt = token is not null && _board.Report is { SourceUid: not null, Choice: null };
+        var givesReceipt = token is not null && _status.Report is { SourceUid: not null, Choice: null };
         foreach (var master in givesReceipt ? Current.Cluster.Masters : [])
         {
             // A master at maxmemory refuses the receipt. Switching back then needs the user's approval.
             master.Send([Libraries.WriteReceipt(token!.Value)], context.Token);
         }
 
-        _arrival.AwaitReplicas(Current.Cluster);
+        _catchUp.AwaitReplicas(Current.Cluster);
     }
 
     void Seal()
     {
-        if (_board.Report.Token is { } token)
+        if (_status.Report.Token is { } token)
         {
             var unsaved = Current.Gate.Seal(token);
-            _board.Change(report => report with { Unsaved = unsaved });
+            _status.Change(report => report with { UnsavedConfigWarning = unsaved });
         }
     }
 
     void Promote()
     {
-        PromotedReading = _writers?.Reading;
+        PromotedDigest = _writers?.Digest;
         reporter.SaveOn(Current.Lineup, report => report with { Phase = FollowPhase.Promoted });
     }
 
@@ -296,10 +296,10 @@ sealed class SwitchoverSteps(
     {
         var (_, cluster, gate, _) = Current;
         reporter.Save(same => same);
-        _arrival.AwaitReplicas(cluster);
-        if (_board.Report is { Token: { } token } report)
+        _catchUp.AwaitReplicas(cluster);
+        if (_status.Report is { Token: { } token } report)
         {
-            gate.CloseForGood(token, wasClosed: _ => false, report.SourceUid);
+            gate.ClosePermanently(token, wasClosed: _ => false, report.SourceUid);
             gate.AssertComplete();
         }
     }
@@ -307,7 +307,7 @@ sealed class SwitchoverSteps(
     /// <summary>Waits for all writes again: the source may have restarted writable, or the target lost some.</summary>
     SourceWrites? Redrain(SwitchoverState state)
     {
-        if (!_arrival.KeepsUp)
+        if (!_catchUp.KeepsUp)
         {
             throw Failed("the cluster has to catch up with the source again");
         }
@@ -318,7 +318,7 @@ sealed class SwitchoverSteps(
         }
 
         SourceWrites? writes = state.Closes ? null : Watch(state.HasSeenWriters, check: () => { });
-        _arrival.AwaitWrites(Current.Cluster, check: () => { });
+        _catchUp.AwaitWrites(Current.Cluster, check: () => { });
         AssertSameSource(isReadOnly: state.Closes && !Current.Gate.IsKeptClosed());
         return writes is null or SourceWrites.Seen ? writes : _writers!.Conclude();
     }
@@ -327,7 +327,7 @@ sealed class SwitchoverSteps(
     {
         if (!orders().Promotes)
         {
-            throw SwitchoverMachine.TakenBack;
+            throw SwitchoverMachine.Withdrawn;
         }
     }
 }

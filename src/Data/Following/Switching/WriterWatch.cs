@@ -9,7 +9,7 @@ namespace Slotwise.Data.Following.Switching;
 /// </summary>
 sealed class WriterWatch
 {
-    readonly FollowBoard _board;
+    readonly FollowerStatus _status;
     readonly WriteCounters _counters;
     readonly IReadOnlyList<SourceShard> _shards;
     readonly Action _check;
@@ -20,29 +20,29 @@ sealed class WriterWatch
     /// <param name="check">Called during a long scan. It can abort the scan by throwing.</param>
     public WriterWatch(FollowContext context, WriteCounters counters, IReadOnlyList<SourceShard> shards, Action check)
     {
-        _board = context.Board;
+        _status = context.Status;
         _counters = counters;
         _shards = shards;
         _check = check;
         _token = context.Token;
         _since = context.Now;
-        counters.Look(shards);
-        Reading = IsShared && !HasStream ? new(shards, check, context.Ports, context.Token) : null;
+        counters.Poll(shards);
+        Digest = IsShared && !HasStream ? new(shards, check, context.Platform, context.Token) : null;
     }
 
     /// <summary>The baseline scan of the selected keys. Null unless the source is shared and has no stream.</summary>
-    public ChosenReading? Reading { get; }
+    public KeyDigest? Digest { get; }
 
-    bool IsShared => _board.Report.IsShared;
+    bool IsShared => _status.Report.IsShared;
 
-    bool HasStream => _board.Feeds.All(feed => feed.Round is null);
+    bool HasStream => _status.Feeds.All(feed => feed.ScanDuration is null);
 
     /// <summary>Checks for writes by the counters and the replication stream alone, without reading keys.</summary>
-    public SourceWrites Glance()
+    public SourceWrites QuickCheck()
     {
-        var counted = _counters.Look(_shards);
+        var counted = _counters.Poll(_shards);
         _mayHaveCounted |= counted != SourceWrites.None;
-        if (_board.WrittenAt > _since)
+        if (_status.WrittenAt > _since)
         {
             return SourceWrites.Seen;
         }
@@ -59,15 +59,15 @@ sealed class WriterWatch
     /// <summary>Returns the final verdict on writers. Call this after the last write has reached the target.</summary>
     public SourceWrites Conclude()
     {
-        var writes = Glance();
+        var writes = QuickCheck();
         if (writes != SourceWrites.Unknown || !IsShared)
         {
             return writes;
         }
 
-        return Reading is not null ? Reading.Compare(_shards, _check, _token)
+        return Digest is not null ? Digest.Compare(_shards, _check, _token)
             : !HasStream ? SourceWrites.Unknown
-            : _board.ChangedAt > _since ? SourceWrites.LikeExpiry
+            : _status.ChangedAt > _since ? SourceWrites.LikeExpiry
             : SourceWrites.NoneChosen;
     }
 }

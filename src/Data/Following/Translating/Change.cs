@@ -26,7 +26,7 @@ abstract record Change(long Offset, byte[][] Keys)
         : Change(Offset, [Key]);
 
     /// <summary>A key whose command cannot be replayed, so the key must be re-read from the source.</summary>
-    public sealed record Owed(long Offset, byte[] Key) : Change(Offset, [Key]);
+    public sealed record Reread(long Offset, byte[] Key) : Change(Offset, [Key]);
 
     /// <summary>A command that sets a key to the value that was re-read from the source at the offset.</summary>
     public sealed record Copied(long Offset, byte[] Key, RedisArgument[] Command, Effects Effects)

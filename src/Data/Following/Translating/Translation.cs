@@ -8,7 +8,7 @@ sealed record Translation(
     /// <summary>Whether a key outside the selected database or patterns has changed.</summary>
     public bool WritesElsewhere { get; init; }
 
-    /// <summary>Whether the source has started an exact restore, by writing a <see cref="HalfMark"/>.</summary>
+    /// <summary>Whether the source has started an exact restore, by writing a <see cref="PartialRestoreMarker"/>.</summary>
     public bool BeginsRestore { get; init; }
 
     public bool ChangesKeys => Batches.Any(batch => batch.Sweep is not null || batch.Changes.Count > 0);
@@ -22,4 +22,4 @@ sealed record Translation(
 /// <param name="Offset">The offset at which the first entry begins.</param>
 /// <param name="Database">The database that the stream has selected at that offset.</param>
 /// <param name="HasLateTtls">Whether TTLs are relative and lag would make keys expire noticeably late.</param>
-readonly record struct LogContext(long Offset, int Database, bool IsOfCluster, bool HasLateTtls);
+readonly record struct LogContext(long Offset, int Database, bool IsClusterSource, bool HasLateTtls);

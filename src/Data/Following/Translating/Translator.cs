@@ -11,7 +11,7 @@ sealed class Translator
     readonly LogContext _context;
     readonly KeyChoice _choice;
     readonly List<Batch> _batches = [];
-    readonly AcrossSlots _acrossSlots = new();
+    readonly CrossSlotDetector _crossSlot = new();
     List<Change> _changes = [];
     long _offset;
     int _database;
@@ -41,7 +41,7 @@ sealed class Translator
         }
 
         EndBatch(sweep: null);
-        return new Translation(_batches, [.. _acrossSlots.Hazards], _writes, _changesFunctions)
+        return new Translation(_batches, [.. _crossSlot.Hazards], _writes, _changesFunctions)
         {
             WritesElsewhere = _writesElsewhere,
             BeginsRestore = _beginsRestore,
@@ -62,14 +62,14 @@ sealed class Translator
         {
             case "MULTI" or "EXEC":
                 _isInTransaction = command.Name == "MULTI";
-                _acrossSlots.BeginTransaction();
+                _crossSlot.BeginTransaction();
                 break;
             case "SELECT":
                 _database = command.Number(1) ?? 0;
                 break;
             case "FUNCTION":
                 _changesFunctions = true;
-                _beginsRestore |= HalfMark.IsCode(command.Arguments[^1]);
+                _beginsRestore |= PartialRestoreMarker.IsLibraryCode(command.Arguments[^1]);
                 break;
             case "PING" or "REPLCONF" or "PUBLISH" or "SPUBLISH" or "SCRIPT" or "CLUSTER":
 
@@ -115,10 +115,10 @@ sealed class Translator
             return;
         }
 
-        if (_isInTransaction && !_context.IsOfCluster)
+        if (_isInTransaction && !_context.IsClusterSource)
         {
             // A transaction that writes no selected key belongs to an application that stays on the source.
-            _acrossSlots.AddToTransaction(command.Name, SlotHash.Of(first), isProof: isChosen && !mayBeExpiry);
+            _crossSlot.AddToTransaction(command.Name, SlotHash.Of(first), isClientWrite: isChosen && !mayBeExpiry);
         }
 
         if (!isChosen)
@@ -130,11 +130,11 @@ sealed class Translator
         var spansSlots = keys.Length > 1 && keys.Any(key => SlotHash.Of(key) != SlotHash.Of(first));
         if (spansSlots)
         {
-            _acrossSlots.AddCommand(command.Name);
+            _crossSlot.AddCommand(command.Name);
         }
 
-        var isApart = spansSlots || (keys.Length > 1 && !keys.All(IsCopied));
-        foreach (var change in ChangesOf(entry, keys, isApart))
+        var needsSplit = spansSlots || (keys.Length > 1 && !keys.All(IsCopied));
+        foreach (var change in ChangesOf(entry, keys, needsSplit))
         {
             if (IsCopied(change.Keys[0]))
             {
@@ -146,8 +146,8 @@ sealed class Translator
     /// <summary>Whether to copy the key. A source that is a standby has follower keys, which are skipped.</summary>
     bool IsCopied(byte[] key) => !FollowKeys.IsOwn(key) && _choice.Matches(key);
 
-    /// <param name="isApart">Whether the command's keys span slots, or some of them are not copied.</param>
-    IEnumerable<Change> ChangesOf(LogEntry entry, byte[][] keys, bool isApart)
+    /// <param name="needsSplit">Whether the command's keys span slots, or some of them are not copied.</param>
+    IEnumerable<Change> ChangesOf(LogEntry entry, byte[][] keys, bool needsSplit)
     {
         var command = entry.Command;
         if (command.Name is "DEL" or "UNLINK")
@@ -155,25 +155,25 @@ sealed class Translator
             return keys.Select(key => new Change.Deleted(command.Offset, key));
         }
 
-        if (command is { Name: "MSET" or "MSETNX", IsWhole: true })
+        if (command is { Name: "MSET" or "MSETNX", IsComplete: true })
         {
             return command.Arguments.Skip(1).Chunk(2).Select(pair =>
                 new Change.Replayed(command.Offset, [pair[0]!], ["SET", pair[0]!, pair[1]!], Effects.Replaces));
         }
 
-        if (isApart && command is { Name: "SMOVE" or "LMOVE" or "RPOPLPUSH", IsWhole: true })
+        if (needsSplit && command is { Name: "SMOVE" or "LMOVE" or "RPOPLPUSH", IsComplete: true })
         {
             return SplitMove(command, keys[0], keys[1]);
         }
 
-        if (isApart || WriteCommands.EffectsOf(entry) is not { } effects
+        if (needsSplit || WriteCommands.EffectsOf(entry) is not { } effects
             || (_context.HasLateTtls && effects.HasFlag(Effects.SetsTtl) && !WriteCommands.HasAbsoluteTtl(command)))
         {
-            return WriteCommands.WrittenKeys(command, keys).Select(key => new Change.Owed(command.Offset, key));
+            return WriteCommands.WrittenKeys(command, keys).Select(key => new Change.Reread(command.Offset, key));
         }
 
         var sent = WriteCommands.AsFromClient(command);
-        var parts = sent.Arguments.Skip(2).OfType<byte[]>().Chunk(WriteCommands.MostArguments).DefaultIfEmpty([]);
+        var parts = sent.Arguments.Skip(2).OfType<byte[]>().Chunk(WriteCommands.MaxArguments).DefaultIfEmpty([]);
         return parts.Select(part =>
             new Change.Replayed(sent.Offset, keys, [sent.Name, sent.Arguments[1]!, .. part], effects));
     }

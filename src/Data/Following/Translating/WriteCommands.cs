@@ -8,7 +8,7 @@ namespace Slotwise.Data.Following.Translating;
 static class WriteCommands
 {
     /// <summary>The most arguments per replayed command, since Lua can pass at most 8,000.</summary>
-    public const int MostArguments = 4000;
+    public const int MaxArguments = 4000;
 
     static readonly FrozenSet<string> SettingFieldTtls =
         ["HEXPIRE", "HEXPIREAT", "HPEXPIRE", "HPEXPIREAT", "HPERSIST", "HGETEX", "HSETEX"];
@@ -38,8 +38,8 @@ static class WriteCommands
     /// <returns>Null for a command that cannot be replayed.</returns>
     public static Effects? EffectsOf(LogEntry entry) => entry.Command switch
     {
-        { IsWhole: false } => null,
-        { Count: > MostArguments } command when !IsSameInParts(command) => null,
+        { IsComplete: false } => null,
+        { Count: > MaxArguments } command when !CanBeSplit(command) => null,
 
         // These commands depend on other databases, on keys that they do not name, or on the server's locale.
         { Name: "MOVE" or "SORT" } => null,
@@ -127,7 +127,7 @@ static class WriteCommands
     static int? FindCopyDatabase(StreamCommand copy) =>
         Enumerable.Range(3, copy.Arguments.Count - 3).Select(copy.Number).LastOrDefault(number => number is not null);
 
-    static bool IsSameInParts(StreamCommand command) =>
+    static bool CanBeSplit(StreamCommand command) =>
         command.Name is "RPUSH" or "LPUSH" or "SADD" or "SREM" or "HSET" or "HMSET" or "HDEL" or "ZREM"
         || (command.Name == "ZADD" && double.TryParse(command.Arguments[2], out _));
 }

@@ -11,10 +11,10 @@ sealed record ArchiveContext(
     BackupOwner Owner,
     EncryptionKey? Key,
     Func<ArchiveOrders> Orders,
-    IPorts Ports,
+    IPlatform Platform,
     ArchiveLimits Limits,
     ClusterSampler Sampler,
-    ArchiveTroubles Troubles)
+    ArchiveProblems Problems)
 {
     public long Second => Sampler.Clock.Second;
 }
@@ -29,9 +29,9 @@ sealed record ArchiveLimits
     /// <summary>The minimum stream length for a new base. Less replays in seconds, and is not worth a fork.</summary>
     public long StreamBytes { get; init; } = 256L << 20;
 
-    public TimeSpan RetriesAfter { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(3);
 
-    public TimeSpan SweepsEvery { get; init; } = TimeSpan.FromHours(1);
+    public TimeSpan SweepInterval { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>
     /// The pause before each cleanup request. Files are deleted slightly faster than they are written, and requests

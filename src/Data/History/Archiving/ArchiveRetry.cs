@@ -4,7 +4,7 @@ using Polly.Retry;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>Retries blocking work until it succeeds, because an archiver must survive any outage.</summary>
-sealed class ArchiveRetry(IPorts ports, TimeSpan delay, CancellationToken token)
+sealed class ArchiveRetry(IPlatform platform, TimeSpan delay, CancellationToken token)
 {
     readonly ResiliencePipeline<bool> _pipeline = new ResiliencePipelineBuilder<bool>()
         .AddRetry(new RetryStrategyOptions<bool>
@@ -17,7 +17,7 @@ sealed class ArchiveRetry(IPorts ports, TimeSpan delay, CancellationToken token)
             Delay = TimeSpan.Zero,
             OnRetry = _ =>
             {
-                ports.Rest(delay, token);
+                platform.Wait(delay, token);
                 return ValueTask.CompletedTask;
             },
         })

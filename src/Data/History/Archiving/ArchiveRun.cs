@@ -10,20 +10,20 @@ namespace Slotwise.Data.History.Archiving;
 sealed class ArchiveRun : IDisposable
 {
     /// <summary>If the clock goes back by fewer seconds than this, the run waits for it to catch up.</summary>
-    public const int LongestStepBack = 30;
+    public const int MaxClockStepBack = 30;
 
-    const int MostLastTries = 3;
+    const int MaxFinalTries = 3;
 
-    static readonly TimeSpan ArrivesWithin = TimeSpan.FromMilliseconds(300);
-    static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(20);
+    static readonly TimeSpan ArrivalTimeout = TimeSpan.FromMilliseconds(300);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    static readonly ArchiveTrouble Untimed = new(
+    static readonly ArchiveProblem Untimed = new(
         "UnreplayableCommands",
         "TS.INCRBY or TS.DECRBY is replicated without its time, so a restore of a second gives such series wrong "
         + "samples");
 
     readonly ArchiveContext _context;
-    readonly IndexKeeper _keeper;
+    readonly IndexWriter _writer;
     readonly ChainLedger _chains;
     readonly SecondLedger _seconds;
     readonly SegmentSpool _spool;
@@ -36,46 +36,46 @@ sealed class ArchiveRun : IDisposable
     /// <summary>When the streams last had a command whose result depends on the time of its replay.</summary>
     long _untimedAt;
 
-    public ArchiveRun(ArchiveContext context, IndexKeeper keeper, ForkPace forks)
+    public ArchiveRun(ArchiveContext context, IndexWriter writer, ForkBackoff forks)
     {
-        var index = keeper.Index;
+        var index = writer.Index;
         _context = context;
-        _keeper = keeper;
+        _writer = writer;
         _second = Math.Max(context.Second, index.Last.Stamp);
         _chains = new ChainLedger(index.Chains);
-        _seconds = new SecondLedger(index, _chains, stream => _taps.Find(tap => tap.Stream == stream)?.Recorder.Joint);
+        _seconds = new SecondLedger(index, _chains, stream => _taps.Find(tap => tap.Stream == stream)?.Recorder.MultiKey);
         _spool = new SegmentSpool(context, index.Run, index.Last);
         _bases = new BaseLoop(context, _chains, _spool, new BaseCopy(context, _chains, index.Run), forks);
     }
 
-    public HistoryOutline Outline => _keeper.Index.Outline(_context.Owner);
+    public HistorySummary Outline => _writer.Index.Outline(_context.Owner);
 
     public long SpooledBytes => _spool.Bytes;
 
     public DateTimeOffset? OldestBaseAt =>
-        _keeper.Index.Newest?.Shards.Min(shard => shard.Base.At) is { } at ? HistoryTime.Of(at) : null;
+        _writer.Index.Newest?.Shards.Min(shard => shard.Base.At) is { } at ? HistoryTime.Of(at) : null;
 
-    /// <param name="whyAway">The cause of the gap before this run.</param>
+    /// <param name="gapCause">The cause of the gap before this run.</param>
     /// <returns>The cause of the gap after this run.</returns>
-    public string Run(string whyAway, CancellationToken stop, CancellationToken end)
+    public string Run(string gapCause, CancellationToken stop, CancellationToken abort)
     {
-        using var reading = CancellationTokenSource.CreateLinkedTokenSource(end);
-        var sweep = new HistorySweep(_context, _keeper, _chains, reading.Token);
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(abort);
+        var sweep = new HistorySweep(_context, _writer, _chains, reading.Token);
         Task[] workers =
         [
-            Workers.Start(() => Upload(end)), Workers.Start(() => _bases.Run(reading.Token)), Workers.Start(sweep.Run),
+            Workers.Start(() => Upload(abort)), Workers.Start(() => _bases.Run(reading.Token)), Workers.Start(sweep.Run),
         ];
-        _context.Troubles.Set(ArchivePart.Spool, null);
-        if (_keeper.WhyAnew is not null)
+        _context.Problems.Set(ArchivePart.Spool, null);
+        if (_writer.WhyNewBases is not null)
         {
-            _context.Troubles.Log($"taking new bases, as {_keeper.WhyAnew}");
+            _context.Problems.Log($"taking new bases, as {_writer.WhyNewBases}");
         }
 
-        _seconds.Miss(_second, _keeper.WhyAnew ?? whyAway);
+        _seconds.RecordMissed(_second, _writer.WhyNewBases ?? gapCause);
         try
         {
-            TransferException.Catch(() => whyAway = SampleUntilEnd(workers, stop, reading.Token));
-            return whyAway;
+            TransferException.Catch(() => gapCause = SampleUntilStopped(workers, stop, reading.Token));
+            return gapCause;
         }
         finally
         {
@@ -88,12 +88,12 @@ sealed class ArchiveRun : IDisposable
 
     public void Dispose() => _spool.Dispose();
 
-    string SampleUntilEnd(Task[] workers, CancellationToken stop, CancellationToken token)
+    string SampleUntilStopped(Task[] workers, CancellationToken stop, CancellationToken token)
     {
         FollowMasters(token);
-        string? whyOver = null;
+        string? stopCause = null;
         var lastTries = 0;
-        while (whyOver is null)
+        while (stopCause is null)
         {
             AwaitNextSecond(token);
 
@@ -105,32 +105,32 @@ sealed class ArchiveRun : IDisposable
                 Sample(token);
             }
 
-            var isLast = isStopped && (_seconds.Settle() || ++lastTries == MostLastTries);
+            var isLast = isStopped && (_seconds.Settle() || ++lastTries == MaxFinalTries);
             Array.Find(workers, worker => worker.IsFaulted)?.Await();
             var obstacle = _spool.FindObstacle();
             if (obstacle is not null)
             {
                 var message = $"archiving has stopped for now, as {obstacle}: check the store and the node's disk";
-                _context.Troubles.Set(ArchivePart.Spool, new($"{Failure.StoreUnavailable}", message));
+                _context.Problems.Set(ArchivePart.Spool, new($"{Failure.StoreUnavailable}", message));
             }
 
-            whyOver = isLast ? "the archiver was stopped" : hasGoneBack ? "the clock went back" : obstacle;
-            if (whyOver is not null || _second - _spool.Last.Stamp >= _context.Limits.SegmentSeconds)
+            stopCause = isLast ? "the archiver was stopped" : hasGoneBack ? "the clock went back" : obstacle;
+            if (stopCause is not null || _second - _spool.Last.Stamp >= _context.Limits.SegmentSeconds)
             {
                 CloseSegment();
             }
         }
 
-        return whyOver;
+        return stopCause;
     }
 
     void AwaitNextSecond(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         while (HistoryTime.Of(_second + 1) - _context.Sampler.Clock.Now is var left
-            && left.TotalSeconds is > 0 and <= LongestStepBack + 1)
+            && left.TotalSeconds is > 0 and <= MaxClockStepBack + 1)
         {
-            _context.Ports.Sleep(left + TimeSpan.FromMilliseconds(1), token);
+            _context.Platform.Sleep(left + TimeSpan.FromMilliseconds(1), token);
         }
     }
 
@@ -139,10 +139,10 @@ sealed class ArchiveRun : IDisposable
         var second = _context.Second;
         if (second > _second + 1)
         {
-            _seconds.Miss(_second + 1, "the archiver was held up, or the clock jumped");
+            _seconds.RecordMissed(_second + 1, "the archiver was held up, or the clock jumped");
         }
 
-        if (second > _second + LongestStepBack)
+        if (second > _second + MaxClockStepBack)
         {
             // Readers search for a second only in the segments that closely follow it.
             CloseSegment();
@@ -155,24 +155,24 @@ sealed class ArchiveRun : IDisposable
         _chains.Observe(round.Samples);
         _seconds.Add(round);
         FollowMasters(token);
-        while (!_seconds.Settle() && (_context.Sampler.Clock.Now - HistoryTime.Of(second)).Duration() < ArrivesWithin)
+        while (!_seconds.Settle() && (_context.Sampler.Clock.Now - HistoryTime.Of(second)).Duration() < ArrivalTimeout)
         {
-            _context.Ports.Sleep(Glance, token);
+            _context.Platform.Sleep(PollInterval, token);
         }
 
-        _chains.Age(round);
-        ReportTrouble(round);
+        _chains.DropAbsent(round);
+        ReportProblems(round);
     }
 
-    void ReportTrouble(SampleRound round)
+    void ReportProblems(SampleRound round)
     {
-        var trouble = _seconds.Trouble;
-        var silence = round.Unowned.IsEmpty ? null : ArchiveTrouble.Of(_context.Sampler.Silence);
+        var problem = _seconds.Problem;
+        var unreachable = round.Unowned.IsEmpty ? null : ArchiveProblem.Of(_context.Sampler.PollError);
         var broken = _taps.Where(tap => round.Masters.Any(master => master.Stream == tap.Stream))
             .Select(tap => tap.Failure).FirstOrDefault(failure => failure is not null);
-        _context.Troubles.Set(ArchivePart.Samples, trouble is null ? null : silence ?? trouble);
-        _context.Troubles.Set(ArchivePart.Streams, trouble is null ? null : ArchiveTrouble.Of(broken));
-        _context.Troubles.Set(ArchivePart.Commands, _second - _untimedAt < HistoryRetention.Day ? Untimed : null);
+        _context.Problems.Set(ArchivePart.Samples, problem is null ? null : unreachable ?? problem);
+        _context.Problems.Set(ArchivePart.Streams, problem is null ? null : ArchiveProblem.Of(broken));
+        _context.Problems.Set(ArchivePart.Commands, _second - _untimedAt < HistoryRetention.Day ? Untimed : null);
     }
 
     void FollowMasters(CancellationToken token)
@@ -216,22 +216,22 @@ sealed class ArchiveRun : IDisposable
         _spool.Close(metadata, _second);
     }
 
-    void Upload(CancellationToken end)
+    void Upload(CancellationToken abort)
     {
-        var retry = new ArchiveRetry(_context.Ports, _context.Limits.RetriesAfter, end);
-        while (_spool.AwaitOldest(end) is { } segment
-            && retry.Run(() => _context.Troubles.Try(ArchivePart.Store, () => _keeper.Store(segment, end))))
+        var retry = new ArchiveRetry(_context.Platform, _context.Limits.RetryDelay, abort);
+        while (_spool.AwaitOldest(abort) is { } segment
+            && retry.Run(() => _context.Problems.Try(ArchivePart.Store, () => _writer.Store(segment, abort))))
         {
             _spool.RemoveOldest();
         }
 
-        if (!end.IsCancellationRequested)
+        if (!abort.IsCancellationRequested)
         {
-            _context.Troubles.Try(ArchivePart.Store, () => _keeper.Absorb([], end));
+            _context.Problems.Try(ArchivePart.Store, () => _writer.MergeRuns([], abort));
         }
         else if (_spool.Waiting > 0)
         {
-            _context.Troubles.Log($"exiting with {Plural.Of(_spool.Waiting, "segment")} not uploaded to the store");
+            _context.Problems.Log($"exiting with {Plural.Of(_spool.Waiting, "segment")} not uploaded to the store");
         }
     }
 }

@@ -8,15 +8,15 @@ namespace Slotwise.Data.History.Archiving;
 /// <summary>Archives the replication streams of a cluster. docs/contributing/archiver.md explains how.</summary>
 public sealed class Archiver(ServerList servers, IStore store, string ns, BackupOwner owner)
 {
-    static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The pause after a run that stored nothing. A full disk aborts each run immediately, and each run leaves an index
     /// that all later runs must read.
     /// </summary>
-    static readonly TimeSpan RestsAfterEmptyRun = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan EmptyRunDelay = TimeSpan.FromSeconds(30);
 
-    readonly ArchiveTroubles _troubles = new();
+    readonly ArchiveProblems _problems = new();
     ArchiveRun? _run;
 
     public EncryptionKey? Key { get; init; }
@@ -24,71 +24,71 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
     /// <summary>Returns the operator's current instructions. It is called every second.</summary>
     public Func<ArchiveOrders> Orders { get; init; } = () => new();
 
-    public Action<string> Log { get => _troubles.Log; init => _troubles = new() { Log = value }; }
+    public Action<string> Log { get => _problems.Log; init => _problems = new() { Log = value }; }
 
     /// <summary>The current status. Safe to read from any thread.</summary>
     public ArchiveReport Report
     {
         get
         {
-            var trouble = _troubles.Worst;
-            return new ArchiveReport(Ports.Now, _run?.Outline ?? HistoryOutline.Empty)
+            var problem = _problems.Worst;
+            return new ArchiveReport(Platform.Now, _run?.Outline ?? HistorySummary.Empty)
             {
-                Reason = trouble?.Reason,
-                Problem = trouble?.Message,
+                Reason = problem?.Reason,
+                Problem = problem?.Message,
                 SpooledBytes = _run?.SpooledBytes ?? 0,
                 OldestBaseAt = _run?.OldestBaseAt,
-                FailingBases = _troubles.FindLasting(ArchivePart.Bases),
-                MissingFiles = _troubles.FindLasting(ArchivePart.Files),
-                UnreplayableCommands = _troubles.FindLasting(ArchivePart.Commands),
+                FailingBases = _problems.FindPersistent(ArchivePart.Bases),
+                MissingFiles = _problems.FindPersistent(ArchivePart.Files),
+                UnreplayableCommands = _problems.FindPersistent(ArchivePart.Commands),
             };
         }
     }
 
-    internal IPorts Ports { get; init; } = SystemPorts.Instance;
+    internal IPlatform Platform { get; init; } = SystemPlatform.Instance;
 
     internal ArchiveLimits Limits { get; init; } = new();
 
     /// <summary>Archives through any server or store failure until stopped, then uploads what it has.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var end = new CancellationTokenSource();
-        await using var ending = stop.Register(() => Ports.CancelAfter(EndsWithin, end));
-        await RunAsync(stop, end.Token);
+        using var abort = new CancellationTokenSource();
+        await using var ending = stop.Register(() => Platform.CancelAfter(ShutdownTimeout, abort));
+        await RunAsync(stop, abort.Token);
     }
 
-    /// <param name="end">Aborts all work immediately, as if the process were killed.</param>
-    internal Task RunAsync(CancellationToken stop, CancellationToken end) => Workers.Start(() =>
+    /// <param name="abort">Aborts all work immediately, as if the process were killed.</param>
+    internal Task RunAsync(CancellationToken stop, CancellationToken abort) => Workers.Start(() =>
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, end);
-        using var sampler = new ClusterSampler(servers, Ports, end);
-        var context = new ArchiveContext(store, ns, owner, Key, Orders, Ports, Limits, sampler, _troubles);
-        var forks = new ForkPace();
-        var whyAway = "no archiver was running";
-        while (Begin(context, either.Token) is { } keeper)
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, abort);
+        using var sampler = new ClusterSampler(servers, Platform, abort);
+        var context = new ArchiveContext(store, ns, owner, Key, Orders, Platform, Limits, sampler, _problems);
+        var forks = new ForkBackoff();
+        var gapCause = "no archiver was running";
+        while (Begin(context, either.Token) is { } writer)
         {
-            using var run = new ArchiveRun(context, keeper, forks);
+            using var run = new ArchiveRun(context, writer, forks);
             _run = run;
-            var last = keeper.Index.Last;
-            whyAway = run.Run(whyAway, stop, end);
-            var hasStored = keeper.Index.Last != last;
-            Ports.Rest(hasStored ? Limits.RetriesAfter : RestsAfterEmptyRun, either.Token);
+            var last = writer.Index.Last;
+            gapCause = run.Run(gapCause, stop, abort);
+            var hasStored = writer.Index.Last != last;
+            Platform.Wait(hasStored ? Limits.RetryDelay : EmptyRunDelay, either.Token);
         }
     });
 
     /// <summary>Writes the first index, before any stream is read. Returns null if stopped before that.</summary>
-    IndexKeeper? Begin(ArchiveContext context, CancellationToken token)
+    IndexWriter? Begin(ArchiveContext context, CancellationToken token)
     {
-        IndexKeeper? keeper = null;
-        var hasBegun = new ArchiveRetry(Ports, Limits.RetriesAfter, token).Run(() =>
-            _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare)
-            && _troubles.Try(ArchivePart.Store, () => keeper = IndexKeeper.Open(context, token)));
+        IndexWriter? writer = null;
+        var hasBegun = new ArchiveRetry(Platform, Limits.RetryDelay, token).Run(() =>
+            _problems.Try(ArchivePart.Samples, context.Sampler.Prepare)
+            && _problems.Try(ArchivePart.Store, () => writer = IndexWriter.Open(context, token)));
         if (hasBegun)
         {
             // Set the clock again: a previous archiver that still runs may have stored a later sample meanwhile.
-            _troubles.Try(ArchivePart.Samples, context.Sampler.Prepare);
+            _problems.Try(ArchivePart.Samples, context.Sampler.Prepare);
         }
 
-        return keeper;
+        return writer;
     }
 }

@@ -11,7 +11,7 @@ namespace Slotwise.Data.History.Archiving;
 /// <summary>Copies a shard's RDB file to the store as a backup does, on a connection of its own.</summary>
 sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 {
-    static readonly TimeSpan CleansUpWithin = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
 
     int _number;
 
@@ -20,7 +20,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
     {
         chains.Change(one => one.Stream == sample.Stream ? one with { NewlyStale = SlotSet.Empty } : one);
         var chain = chains.Find(sample.Stream);
-        using var master = context.Ports.Connect(sample.Address, token);
+        using var master = context.Platform.Connect(sample.Address, token);
         if (!master.Info.IsMaster || master.Info.ReplicationId != sample.Stream)
         {
             return;
@@ -32,27 +32,27 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             var others = context.Sampler.Latest.Where(one => one.Info.IsReplica && one.Stream == sample.Stream);
             foreach (var other in others)
             {
-                TransferException.Catch(() => replicas.Add(context.Ports.Connect(other.Address, token)));
+                TransferException.Catch(() => replicas.Add(context.Platform.Connect(other.Address, token)));
             }
 
             ReplicaDivergence? divergence = null;
             var shard = new Shard(master, sample.Node, replicas);
 
             // A replica's dump can carry keys that Redis 7.0 dropped on the master into a later version.
-            if (sample.DropsSilently || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
+            if (sample.MayDropKeysSilently || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
             {
-                (var faithful, divergence) = new FaithfulReplicas(shard, token).Find(sample, chain);
-                shard = shard with { Replicas = faithful };
+                (var safe, divergence) = new SafeReplicas(shard, token).Find(sample, chain);
+                shard = shard with { Replicas = safe };
             }
 
-            var source = CopySources.Choose(shard);
+            var source = SnapshotSources.Choose(shard);
 
             // After this wait, the source has every write that is in a closed segment.
-            CopySources.AwaitAsync(shard, source, token).Await();
+            SnapshotSources.AwaitAsync(shard, source, token).Await();
             onFork();
             var made = Store(source, sample, since, token);
             chains.Change(one => one.WithBase(made, divergence));
-            context.Troubles.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}");
+            context.Problems.Log($"took a base of {ByteText.Of(made.Bytes)} from {source}");
         }
         finally
         {
@@ -78,7 +78,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
     void Remove(string name)
     {
         using var limit = new CancellationTokenSource();
-        context.Ports.CancelAfter(CleansUpWithin, limit);
+        context.Platform.CancelAfter(CleanupTimeout, limit);
         context.Store.List(name, limit.Token).ToList().ForEach(file => context.Store.Delete(file.Name, limit.Token));
     }
 
@@ -102,14 +102,14 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             copy.Request();
             copy.AwaitFork();
             var at = context.Second;
-            var (stream, offset) = copy.Place;
+            var (stream, offset) = copy.Position;
             if (!master.HasBacklog)
             {
                 chains.Begin(stream!, offset, master);
             }
 
             var (size, sha256) = SnapshotUpload.Write(copy, context.Store, name, context.Key, progress: null, stop);
-            return new ShardBase(name, size, sha256, stream!, offset, since, at, CopySources.NameVersion(master.Info));
+            return new ShardBase(name, size, sha256, stream!, offset, since, at, SnapshotSources.FormatVersion(master.Info));
         }
     }
 
@@ -122,7 +122,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
         ShardBase Measure(Stream plain)
         {
             var length = 0L;
-            using var counted = new Source(buffer =>
+            using var counted = new SourceStream(buffer =>
             {
                 var count = plain.Read(buffer);
                 length += count;

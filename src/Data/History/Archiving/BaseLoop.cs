@@ -4,12 +4,12 @@ using Slotwise.Data.History.Sampling;
 namespace Slotwise.Data.History.Archiving;
 
 /// <summary>Takes the bases that are due, one at a time, but not while segment uploads are behind.</summary>
-sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool spool, BaseCopy copy, ForkPace forks)
+sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool spool, BaseCopy copy, ForkBackoff forks)
 {
-    const int MostWaitingSegments = 2;
+    const int MaxWaitingSegments = 2;
 
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
-    static readonly TimeSpan RestsAfterMove = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan DelayAfterMove = TimeSpan.FromSeconds(10);
     static readonly TimeSpan TransientGrace = TimeSpan.FromMinutes(5);
 
     readonly Dictionary<NodeId, (DateTimeOffset At, TransferException? Failure)> _attempts = [];
@@ -20,7 +20,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     /// <inheritdoc cref="ArchiveOrders.BasesAfter"/>
     public DateTimeOffset? BasesAfter { get; set; }
 
-    DateTimeOffset Now => context.Ports.Now;
+    DateTimeOffset Now => context.Platform.Now;
 
     public void Run(CancellationToken token)
     {
@@ -29,14 +29,14 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
             var due = ListDue();
             var failures = due.Select(one => _attempts.GetValueOrDefault(one.Master.Node.Id).Failure);
             Report(failures.FirstOrDefault(one => one is not null));
-            var isStoreWell = spool.Waiting <= MostWaitingSegments && !context.Troubles.Has(ArchivePart.Store);
-            if (isStoreWell && context.Sampler.HasHeardAll && due.Find(MayBegin) is { } next)
+            var isStoreHealthy = spool.Waiting <= MaxWaitingSegments && !context.Problems.Has(ArchivePart.Store);
+            if (isStoreHealthy && context.Sampler.HasPolledAll && due.Find(MayBegin) is { } next)
             {
                 Take(next, token);
             }
             else
             {
-                context.Ports.Rest(LooksEvery, token);
+                context.Platform.Wait(PollInterval, token);
             }
         }
     }
@@ -44,28 +44,28 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     void Report(TransferException? failure)
     {
         _failsSince = failure is null ? null : _failsSince ?? Now;
-        var trouble = ArchiveTrouble.Of(failure);
+        var problem = ArchiveProblem.Of(failure);
         var isTransient = failure is { IsTransient: true } && Now - _failsSince < TransientGrace;
-        context.Troubles.Set(ArchivePart.Bases, isTransient ? trouble! with { IsTransient = true } : trouble);
+        context.Problems.Set(ArchivePart.Bases, isTransient ? problem! with { IsTransient = true } : problem);
     }
 
     /// <summary>Throttles forks. The pause also lets the samples reflect what the last fork changed.</summary>
     bool MayBegin(DueBase due) => forks.Allows(due.Master.Node.Id, Now)
-        && Now - _attempts.GetValueOrDefault(due.Master.Node.Id).At > context.Limits.RetriesAfter;
+        && Now - _attempts.GetValueOrDefault(due.Master.Node.Id).At > context.Limits.RetryDelay;
 
     List<DueBase> ListDue()
     {
-        var masters = context.Sampler.Latest.Where(sample => sample.LeadsShard).ToList();
+        var masters = context.Sampler.Latest.Where(sample => sample.IsShardMaster).ToList();
         var layout = masters.Select(master => master.AllSlots).ToHashSet();
         _movedAt = _layout?.SetEquals(layout) == false ? Now : _movedAt;
         _layout = layout;
-        var isMoving = Now - _movedAt < RestsAfterMove;
+        var isMoving = Now - _movedAt < DelayAfterMove;
         return
         [
             .. from master in masters
                let chain = chains.Find(master.Stream)
                let usual = BaseNeeds.Of(master, chain, context.Second, isMoving, context.Limits)
-               let need = usual == BaseNeed.None && IsOrdered(chain) ? BaseNeed.Routine : usual
+               let need = usual == BaseNeed.None && IsRequested(chain) ? BaseNeed.Routine : usual
                where need != BaseNeed.None
                orderby need descending, _attempts.GetValueOrDefault(master.Node.Id).At
                select new DueBase(master, need),
@@ -73,26 +73,26 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     }
 
     /// <summary>Whether the user requested a newer base. A future time waits, as earlier bases are too old.</summary>
-    bool IsOrdered(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
+    bool IsRequested(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
         && after <= context.Second && chain?.Bases is [.., var last] && last.At < after;
 
     void Take(DueBase due, CancellationToken token)
     {
-        using var givingWay = CancellationTokenSource.CreateLinkedTokenSource(token);
+        using var preemption = CancellationTokenSource.CreateLinkedTokenSource(token);
         var id = due.Master.Node.Id;
         var hasForked = false;
         var since = spool.Last.Stamp;
-        var taking = Workers.Start(() => copy.Take(due.Master, since, () => hasForked = true, givingWay.Token));
-        while (Task.WaitAny([taking], LooksEvery) < 0)
+        var taking = Workers.Start(() => copy.Take(due.Master, since, () => hasForked = true, preemption.Token));
+        while (Task.WaitAny([taking], PollInterval) < 0)
         {
             if (due.Need == BaseNeed.Routine && ListDue().Exists(IsMoreUrgent))
             {
-                givingWay.Cancel();
+                preemption.Cancel();
             }
         }
 
         var failure = TransferException.Catch(taking.Await);
-        _attempts[id] = (Now, givingWay.IsCancellationRequested ? null : failure?.In($"the base of {due.Master}"));
+        _attempts[id] = (Now, preemption.IsCancellationRequested ? null : failure?.WithLocation($"the base of {due.Master}"));
         if (hasForked && (due.Need == BaseNeed.Urgent || !taking.IsCompletedSuccessfully))
         {
             forks.Record(id, Now);

@@ -17,7 +17,7 @@ enum BaseNeed
 
 static class BaseNeeds
 {
-    const int QuietFor = 2;
+    const int QuietSeconds = 2;
 
     /// <param name="isMoving">Whether slots have moved recently. A fork would delay the next migration.</param>
     public static BaseNeed Of(ServerSample master, StreamChain? chain, long second, bool isMoving, ArchiveLimits limits)
@@ -28,7 +28,7 @@ static class BaseNeeds
             return master.HasBacklog ? BaseNeed.None : BaseNeed.Urgent;
         }
 
-        if (master.Second - chain.UnexplainedAt is >= 0 and < QuietFor)
+        if (master.Second - chain.UnexplainedAt is >= 0 and < QuietSeconds)
         {
             // During a reshard by redis-cli, the next command would invalidate the base and delay the next fork.
             return BaseNeed.None;
@@ -42,7 +42,7 @@ static class BaseNeeds
         var lengths = (double)(chain.End - last.Offset) / Math.Max(limits.StreamBytes, 2 * last.PlainBytes);
         var days = (double)(second - last.At) / HistoryRetention.Day;
         var isDue = Math.Max(lengths, days) >= (isMoving ? 2 : 1)
-            || (!isMoving && (!chain.Stale.IsEmpty || last.Server != CopySources.NameVersion(master.Info)));
+            || (!isMoving && (!chain.Stale.IsEmpty || last.Server != SnapshotSources.FormatVersion(master.Info)));
         return isDue ? BaseNeed.Routine : BaseNeed.None;
     }
 }

@@ -11,7 +11,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
 
     /// <summary>
     /// A CONFIG RESETSTAT forces a new base at most once in this many seconds. With scheduled resets, each base would
-    /// otherwise wait for <see cref="ForkPace"/> and cause a gap.
+    /// otherwise wait for <see cref="ForkBackoff"/> and cause a gap.
     /// </summary>
     const int ResetCountsAfter = 3600;
 
@@ -44,7 +44,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         lock (_lock)
         {
             var activities = new List<(string Stream, long At, SlotActivity Activity)>();
-            foreach (var master in samples.Where(sample => sample.Leads && sample.HasBacklog))
+            foreach (var master in samples.Where(sample => sample.IsActiveMaster && sample.HasBacklog))
             {
                 if ((Find(master.Stream) ?? MakeChain(master)) is { } chain)
                 {
@@ -64,13 +64,13 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     }
 
     /// <summary>Drops former masters and removed shards, but not while a shard is down, as it may return.</summary>
-    public void Age(SampleRound round)
+    public void DropAbsent(SampleRound round)
     {
         lock (_lock)
         {
             foreach (var stream in round.Unowned.IsEmpty ? _chains.Keys.ToList() : [])
             {
-                var isLed = round.Masters.Any(master => master.Stream == stream && master.LeadsShard);
+                var isLed = round.Masters.Any(master => master.Stream == stream && master.IsShardMaster);
                 _absences[stream] = isLed ? 0 : _absences.GetValueOrDefault(stream) + 1;
                 if (_absences[stream] > ForgottenAfter)
                 {
@@ -125,11 +125,11 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
     {
         if (master.Parent is var (parent, offset) && Find(parent)?.Branch(master.Stream, offset) is { } branch)
         {
-            var mayDiffer = branch.Doubt?.Concerns(master.Node.Id, master.Info) == true;
+            var mayDiffer = branch.Doubt?.MayDiffer(master.Node.Id, master.Info) == true;
             return mayDiffer ? branch.WithStale(SlotSet.Full, master.Second) : branch;
         }
 
-        return master.LeadsShard ? new StreamChain(master.Stream, master.Offset, master.Offset) : null;
+        return master.IsShardMaster ? new StreamChain(master.Stream, master.Offset, master.Offset) : null;
     }
 
     SlotActivity RecordSlots(StreamChain chain, ServerSample master, IReadOnlyList<ServerSample> samples)
@@ -137,10 +137,10 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         var before = chain.SlotAccount;
         var replicas = samples.Where(one => one.Info.IsReplica && one.Stream == master.Stream);
         var account = master.Account?.WithReplicas([.. replicas.Select(replica => replica.Commands)], before);
-        chain = chain.WithSlots(master.AllSlots, master.DropsSilently, master.Second)
+        chain = chain.WithSlots(master.AllSlots, master.MayDropKeysSilently, master.Second)
             .WithSettings(master.Settings, master.Offset);
-        _chains[master.Stream] = chain with { SlotAccount = master.DropsSilently ? account ?? before : null };
-        var leaders = samples.Where(one => one.Leads).Select(one => $"{one.Node.Id}");
+        _chains[master.Stream] = chain with { SlotAccount = master.MayDropKeysSilently ? account ?? before : null };
+        var leaders = samples.Where(one => one.IsActiveMaster).Select(one => $"{one.Node.Id}");
         return account is null || before is null ? SlotActivity.None
             : before.Owned.Overlaps(master.Importing) ? SlotActivity.Unexplained
             : account.CompareWith(before, leaders);

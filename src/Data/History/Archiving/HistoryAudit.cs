@@ -10,18 +10,18 @@ namespace Slotwise.Data.History.Archiving;
 /// </summary>
 /// <param name="store">The throttled store for routine checks. A search after a missing file bypasses it.</param>
 sealed class HistoryAudit(
-    ArchiveContext context, IStore store, IndexKeeper keeper, ChainLedger chains, CancellationToken token)
+    ArchiveContext context, IStore store, IndexWriter writer, ChainLedger chains, CancellationToken token)
 {
-    readonly HistoryFiles _paced = new(store, context.Owner, token) { ListsAtOnce = 1 };
-    readonly HistoryFiles _unpaced = new(context.Store, context.Owner, token);
+    readonly HistoryFiles _throttled = new(store, context.Owner, token) { ParallelListings = 1 };
+    readonly HistoryFiles _unthrottled = new(context.Store, context.Owner, token);
 
     /// <summary>Checks both ends of the history, and throws if it finds new damage.</summary>
     public void Check()
     {
-        var mended = keeper.Index.Broken.Where(IsMended).ToList();
-        if (mended is not [])
+        var repaired = writer.Index.Broken.Where(IsRepaired).ToList();
+        if (repaired is not [])
         {
-            keeper.SetBroken(keeper.Index.Broken.Except(mended), token);
+            writer.SetBroken(writer.Index.Broken.Except(repaired), token);
         }
 
         var ofNewest = CheckNewest();
@@ -34,11 +34,11 @@ sealed class HistoryAudit(
         }
     }
 
-    static TransferException? FindDamage(Action look)
+    static TransferException? FindDamage(Action check)
     {
         try
         {
-            look();
+            check();
             return null;
         }
         catch (TransferException error) when (error.Reason == Failure.BadFile || error.IsArchived)
@@ -50,15 +50,15 @@ sealed class HistoryAudit(
     static TransferException? FindDamage(HistoryFiles files, long second) => FindDamage(() =>
     {
         var (segment, found) = files.FindSecond(second, run: null);
-        files.Trace([.. found.Shards.Select(shard => shard.Base)], segment);
+        files.ListRequiredSegments([.. found.Shards.Select(shard => shard.Base)], segment);
     });
 
     /// <summary>Checks the newest files. A lost one forces new bases, or future seconds would be broken too.</summary>
     TransferException? CheckNewest()
     {
-        var index = keeper.Index;
+        var index = writer.Index;
         var bases = index.Chains.SelectMany(chain => chain.Bases.TakeLast(1)).ToList();
-        if (bases is [] || FindDamage(() => _paced.Trace(bases, index.Last)) is not { } damage)
+        if (bases is [] || FindDamage(() => _throttled.ListRequiredSegments(bases, index.Last)) is not { } damage)
         {
             return null;
         }
@@ -66,25 +66,25 @@ sealed class HistoryAudit(
         chains.Change(chain => chain with { Bases = [] });
         var now = context.Second;
         var newestFirst =
-            from range in keeper.Index.ListUnbroken().AsEnumerable().Reverse()
+            from range in writer.Index.ListUnbroken().AsEnumerable().Reverse()
             where range.From <= now
             from second in Enumerable.Sequence(range.To, range.From, -1)
             select second;
-        Withdraw(FindLastBroken(newestFirst) ?? now, now);
+        MarkBroken(FindLastBroken(newestFirst) ?? now, now);
         return damage;
     }
 
     /// <summary>Checks the oldest second, whose files a bucket's lifecycle rule would delete first.</summary>
     TransferException? CheckOldest()
     {
-        var ranges = keeper.Index.Unpack(second: 0).ListUnbroken();
-        if (ranges is not [var oldest, ..] || FindDamage(_paced, oldest.From) is not { } damage)
+        var ranges = writer.Index.Expand(second: 0).ListUnbroken();
+        if (ranges is not [var oldest, ..] || FindDamage(_throttled, oldest.From) is not { } damage)
         {
             return null;
         }
 
         var oldestFirst = ranges.SelectMany(range => Enumerable.Sequence(range.From, range.To, 1));
-        Withdraw(oldest.From, FindLastBroken(oldestFirst) ?? oldest.From);
+        MarkBroken(oldest.From, FindLastBroken(oldestFirst) ?? oldest.From);
         return damage;
     }
 
@@ -92,13 +92,13 @@ sealed class HistoryAudit(
     long? FindLastBroken(IEnumerable<long> seconds)
     {
         var broken = -1;
-        var whole = seconds.Count();
-        while (broken + 1 < whole)
+        var intact = seconds.Count();
+        while (broken + 1 < intact)
         {
-            var next = Math.Min(2 * (broken + 1), (broken + whole) / 2);
-            if (FindDamage(_unpaced, seconds.ElementAt(next)) is null)
+            var next = Math.Min(2 * (broken + 1), (broken + intact) / 2);
+            if (FindDamage(_unthrottled, seconds.ElementAt(next)) is null)
             {
-                whole = next;
+                intact = next;
             }
             else
             {
@@ -109,10 +109,10 @@ sealed class HistoryAudit(
         return broken < 0 ? null : seconds.ElementAt(broken);
     }
 
-    void Withdraw(long from, long to) => keeper.SetBroken([.. keeper.Index.Broken, new(from, to, Since: 0)], token);
+    void MarkBroken(long from, long to) => writer.SetBroken([.. writer.Index.Broken, new(from, to, Since: 0)], token);
 
-    bool IsMended(OfferedSpan broken) =>
-        keeper.Index.Unpack(second: 0).ListRanges().FindAll(broken.Overlaps) is [var first, ..] and [.., var last]
-        && FindDamage(_paced, Math.Max(broken.From, first.From)) is null
-        && FindDamage(_paced, Math.Min(broken.To, last.To)) is null;
+    bool IsRepaired(RestorableSpan broken) =>
+        writer.Index.Expand(second: 0).ListRanges().FindAll(broken.Overlaps) is [var first, ..] and [.., var last]
+        && FindDamage(_throttled, Math.Max(broken.From, first.From)) is null
+        && FindDamage(_throttled, Math.Min(broken.To, last.To)) is null;
 }

@@ -8,15 +8,15 @@ namespace Slotwise.Data.History.Archiving;
 /// dropped once a later second is restorable, or after a minute.
 /// </summary>
 /// <param name="earlier">The index at the start of the run.</param>
-sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string, JointWrites?> jointWritesOf)
+sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string, MultiKeyWrites?> multiKeyWritesOf)
 {
-    const int WaitsFor = 60;
-    const int TroubleAfter = 3;
+    const int MaxWaitSeconds = 60;
+    const int ProblemAfter = 3;
 
     const string WhyStale = " (Redis 7.0 may drop keys unseen around a forced slot move or a CONFIG RESETSTAT)";
 
     readonly List<WaitingRound> _waiting = [];
-    readonly List<ArchivedSecond> _offered = [];
+    readonly List<ArchivedSecond> _restorable = [];
     readonly List<MissedSecond> _missed = [];
     readonly List<SeenFlush> _flushes = [];
     readonly Lock _lock = new();
@@ -30,25 +30,25 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     long _sawRestoreAt;
 
     /// <summary>Why no second has become restorable for a while, or null.</summary>
-    public ArchiveTrouble? Trouble => _waiting.Count >= TroubleAfter && _waiting[^1].Why is { } why
+    public ArchiveProblem? Problem => _waiting.Count >= ProblemAfter && _waiting[^1].Why is { } why
         ? why with { Message = $"the last seconds are not archived, as {why.Message}" }
         : null;
 
     public void Add(SampleRound round)
     {
-        if (round.HasHalfRestore)
+        if (round.HasPartialRestore)
         {
             RecordRestore(round.Second);
         }
 
-        GiveUp(_waiting.Count(one => round.Second - one.Round.Second > WaitsFor));
+        DropOldest(_waiting.Count(one => round.Second - one.Round.Second > MaxWaitSeconds));
         foreach (var (index, one) in _waiting.Index().Where(one => one.Item.Cuts is null).ToList())
         {
-            _waiting[index] = Judge(one.Round.WithPromoted(round.Samples));
+            _waiting[index] = Evaluate(one.Round.WithPromoted(round.Samples));
         }
 
-        var isTaken = round.Second < earlier.KeptFrom || earlier.Offers(round.Second);
-        _waiting.Add(Judge(isTaken ? round with { Veto = "the clock went back" } : round));
+        var isTaken = round.Second < earlier.KeptFrom || earlier.IsRestorable(round.Second);
+        _waiting.Add(Evaluate(isTaken ? round with { Veto = "the clock went back" } : round));
     }
 
     /// <returns>Whether no second is left waiting.</returns>
@@ -56,9 +56,9 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     {
         foreach (var one in _waiting.FindAll(one => one.Cuts is not null))
         {
-            if (TryOffer(one))
+            if (TryMakeRestorable(one))
             {
-                GiveUp(_waiting.IndexOf(one));
+                DropOldest(_waiting.IndexOf(one));
                 _waiting.Remove(one);
                 _lastCause = null;
             }
@@ -67,7 +67,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         return _waiting is [];
     }
 
-    public void Miss(long second, string cause) => _missed.Add(new MissedSecond(second, cause));
+    public void RecordMissed(long second, string cause) => _missed.Add(new MissedSecond(second, cause));
 
     /// <summary>Records a flush. Called before the chain passes it, so no restorable second includes it yet.</summary>
     public void RecordFlush(long second)
@@ -97,11 +97,11 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         lock (_lock)
         {
             _parts = newer.Aggregate(_parts, MixedMoment.Advance);
-            var metadata = new SegmentMetadata([.. _offered], [.. _missed], [.. _flushes], chains.All)
+            var metadata = new SegmentMetadata([.. _restorable], [.. _missed], [.. _flushes], chains.All)
             {
-                Parts = _offered is [.., var last] && _parts.SequenceEqual(MixedMoment.Split(last)) ? null : _parts,
+                Parts = _restorable is [.., var last] && _parts.SequenceEqual(MixedMoment.Split(last)) ? null : _parts,
             };
-            _offered.Clear();
+            _restorable.Clear();
             _missed.Clear();
             _flushes.Clear();
             return metadata;
@@ -122,7 +122,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         return [.. parts.DistinctBy(part => part.Shard.Cut.Stream)];
     }
 
-    WaitingRound Judge(SampleRound round)
+    WaitingRound Evaluate(SampleRound round)
     {
         if (round.FindFlaw() is { } flaw)
         {
@@ -139,11 +139,11 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     /// Whether a restore could contain part of a transaction. A key that both sides of a migrating slot have is taken
     /// from the source, so it lacks any transaction that the target ran after the source was sampled.
     /// </summary>
-    bool MayTear(ShardCut cut, ServerSample target) => !cut.Arriving.IsEmpty
+    bool MaySplitTransaction(ShardCut cut, ServerSample target) => !cut.Arriving.IsEmpty
         && (target.OffsetBeforeRound is not { } before
-            || jointWritesOf(cut.Stream)?.HasNone(cut.Arriving, before, cut.Offset) != true);
+            || multiKeyWritesOf(cut.Stream)?.HasNone(cut.Arriving, before, cut.Offset) != true);
 
-    bool TryOffer(WaitingRound one)
+    bool TryMakeRestorable(WaitingRound one)
     {
         var recipes = new List<ShardRecipe>();
         foreach (var cut in one.Cuts!)
@@ -160,7 +160,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
                 return false;
             }
 
-            if (MayTear(cut, master))
+            if (MaySplitTransaction(cut, master))
             {
                 one.Why = new($"{Failure.ClusterIncomplete}", "a transaction may have met keys that were moving");
                 return false;
@@ -171,21 +171,21 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
 
         lock (_lock)
         {
-            _offered.Add(new ArchivedSecond(one.Round.Second, earlier.Run, recipes) { Writes = one.Round.Writes });
+            _restorable.Add(new ArchivedSecond(one.Round.Second, earlier.Run, recipes) { Writes = one.Round.Writes });
             _newest = one.Round.Second;
-            _parts = _newest > _sawRestoreAt ? MixedMoment.Split(_offered[^1]) : [];
+            _parts = _newest > _sawRestoreAt ? MixedMoment.Split(_restorable[^1]) : [];
             return true;
         }
     }
 
-    void GiveUp(int count)
+    void DropOldest(int count)
     {
         foreach (var one in _waiting.Take(count))
         {
             if (one.Why!.Message != _lastCause)
             {
                 _lastCause = one.Why.Message;
-                Miss(one.Round.Second, _lastCause);
+                RecordMissed(one.Round.Second, _lastCause);
             }
         }
 
@@ -202,6 +202,6 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         /// <summary>The cuts that had a stale slot when sampled. A slot that is lost afterwards does no harm.</summary>
         public List<ShardCut> StaleCuts { get; init; } = [];
 
-        public ArchiveTrouble? Why { get; set; }
+        public ArchiveProblem? Why { get; set; }
     }
 }

@@ -10,15 +10,15 @@ namespace Slotwise.Data.History.Archiving;
 sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : IDisposable
 {
     /// <summary>The limit on queued segments, each of which is an open file. It covers four hours.</summary>
-    const int MostSegments = 2880;
+    const int MaxSegments = 2880;
 
     /// <summary>The number of blocks that can be compressed in parallel. Each needs a few megabytes.</summary>
-    const int Packers = 3;
+    const int Compressors = 3;
 
     readonly ConcurrentQueue<SpooledSegment> _closed = [];
-    readonly AutoResetEvent _news = new(initialState: false);
+    readonly AutoResetEvent _signal = new(initialState: false);
     readonly BlockingCollection<MemoryStream> _buffers =
-        [.. Enumerable.Range(0, Packers).Select(_ => new MemoryStream())];
+        [.. Enumerable.Range(0, Compressors).Select(_ => new MemoryStream())];
     readonly Lock _lock = new();
     FileStream? _open;
     long _openBytes;
@@ -38,7 +38,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
     /// <summary>Returns why no more data may be added, or null while there is space.</summary>
     public string? FindObstacle() =>
         _diskError is not null ? $"the archiver could not write to its disk ({_diskError})"
-        : Bytes > context.Limits.SpoolBytes || Waiting >= MostSegments
+        : Bytes > context.Limits.SpoolBytes || Waiting >= MaxSegments
             ? "the store was away or too slow, and the archiver's spool was full"
         : null;
 
@@ -47,7 +47,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
         var block = _buffers.Take();
         try
         {
-            SegmentFile.PackBlock(stream, from, plain, context.Key, block);
+            SegmentFile.EncodeBlock(stream, from, plain, context.Key, block);
             lock (_lock)
             {
                 Append(block.Written());
@@ -64,7 +64,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
         lock (_lock)
         {
             var blocks = _openBytes;
-            Append(SegmentFile.PackHead(metadata, blocks));
+            Append(SegmentFile.EncodeHeader(metadata, blocks));
             if (_diskError is not null)
             {
                 return;
@@ -75,7 +75,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
             Last = id;
             _open = null;
             _openBytes = 0;
-            _news.Set();
+            _signal.Set();
         }
     }
 
@@ -83,7 +83,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
     public void Complete()
     {
         _isComplete = true;
-        _news.Set();
+        _signal.Set();
     }
 
     /// <summary>Waits for the oldest closed segment. Returns null after the last one, or if cancelled.</summary>
@@ -91,7 +91,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
     {
         while (!_isComplete && _closed.IsEmpty)
         {
-            _news.WaitOne();
+            _signal.WaitOne();
         }
 
         return !token.IsCancellationRequested && _closed.TryPeek(out var oldest) ? oldest : null;
@@ -115,7 +115,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
 
         _open?.Dispose();
         _bytes = 0;
-        _news.Dispose();
+        _signal.Dispose();
         _buffers.Dispose();
     }
 
@@ -142,7 +142,7 @@ sealed record SpooledSegment(SegmentId Id, SegmentId Previous, FileStream File, 
     public Stream Open()
     {
         var done = 0L;
-        return new Source(buffer =>
+        return new SourceStream(buffer =>
         {
             var wanted = buffer[..(int)Math.Min(buffer.Length, Size - done)];
             var count = RandomAccess.Read(File.SafeFileHandle, wanted, (BytesOfBlocks + done) % Size);

@@ -13,7 +13,7 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
 
     public string Stream => stream;
 
-    public JointWrites Joint { get; } = new();
+    public MultiKeyWrites MultiKey { get; } = new();
 
     /// <summary>The offset up to which bytes have arrived, which may be in the middle of a command.</summary>
     public long Received { get; private set; }
@@ -28,18 +28,18 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
             Received = start;
         }
 
-        var whole = start;
-        Joint.BeginAt(start);
-        var scanner = new StreamScanner(new RespInput(Receive, BufferSize), start, Joint, onEvent);
+        var commandEnd = start;
+        MultiKey.BeginAt(start);
+        var scanner = new StreamScanner(new RespInput(Receive, BufferSize), start, MultiKey, onEvent);
         while (true)
         {
             scanner.ReadCommand();
-            whole = scanner.Offset;
+            commandEnd = scanner.Offset;
         }
 
         int Receive(Span<byte> buffer)
         {
-            var count = chains.TryExtend(stream, start, whole)
+            var count = chains.TryExtend(stream, start, commandEnd)
                 ? receive(buffer)
                 : throw new TransferException(Failure.Interrupted, $"the stream {stream} is no longer archived");
             Add(buffer[..count]);
@@ -65,7 +65,7 @@ sealed class StreamRecorder(string stream, ChainLedger chains, SegmentSpool spoo
     {
         lock (_lock)
         {
-            if (_block.Length + bytes.Length > SegmentFile.LargestBlock)
+            if (_block.Length + bytes.Length > SegmentFile.MaxBlockSize)
             {
                 EndBlock();
             }

@@ -13,7 +13,7 @@ enum StreamEvent
 
 /// <summary>Scans a replication stream for events, and for writes that may change several keys atomically.</summary>
 /// <param name="start">The offset at which the input begins.</param>
-sealed class StreamScanner(RespInput input, long start, JointWrites joint, Action<StreamEvent> onEvent)
+sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey, Action<StreamEvent> onEvent)
 {
     /// <summary>Only this many bytes of an argument are examined.</summary>
     const int LongestKey = 4096;
@@ -32,22 +32,22 @@ sealed class StreamScanner(RespInput input, long start, JointWrites joint, Actio
         _isInTransaction = name is "MULTI" || (_isInTransaction && name is not "EXEC");
 
         // Unless the command is known to have one key, any argument may be a key.
-        var jointKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
+        var possibleKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
         var lacksTime = name is "TS.INCRBY" or "TS.DECRBY";
         var isTimeNext = false;
-        for (var index = 0; index < jointKeys; index++)
+        for (var index = 0; index < possibleKeys; index++)
         {
             var word = ReadWord(LongestKey);
             lacksTime &= !isTimeNext || word is [(byte)'*'];
             isTimeNext = lacksTime && index > 1 && AofCommands.Is(word, "TIMESTAMP");
-            joint.Add(Offset, SlotHash.Of(word));
-            if (name is "FUNCTION" && HalfMark.IsCode(word))
+            multiKey.Add(Offset, SlotHash.Of(word));
+            if (name is "FUNCTION" && PartialRestoreMarker.IsLibraryCode(word))
             {
                 onEvent(StreamEvent.Restore);
             }
         }
 
-        for (var index = jointKeys; index < arguments; index++)
+        for (var index = possibleKeys; index < arguments; index++)
         {
             ReadWord(longest: 0);
         }

@@ -8,11 +8,11 @@ namespace Slotwise.Data.History.Archiving;
 sealed class StreamTap : IDisposable
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(250);
-    static readonly TimeSpan CatchesUpWithin = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The stall timeout. A replica that has lost its master may still reply, but send no stream.</summary>
-    static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(2);
     static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(5);
 
     readonly ArchiveContext _context;
@@ -40,9 +40,9 @@ sealed class StreamTap : IDisposable
     /// <summary>Why the stream is not being received, or null.</summary>
     public TransferException? Failure { get; private set; }
 
-    IPorts Ports => _context.Ports;
+    IPlatform Platform => _context.Platform;
 
-    ServerSample? Master => _context.Sampler.Latest.FirstOrDefault(one => one.Leads && one.Stream == Stream);
+    ServerSample? Master => _context.Sampler.Latest.FirstOrDefault(one => one.IsActiveMaster && one.Stream == Stream);
 
     public void Dispose() => Recorder.Dispose();
 
@@ -53,13 +53,13 @@ sealed class StreamTap : IDisposable
         while (!_token.IsCancellationRequested && _chains.Find(Stream) is { } chain)
         {
             TryEachSource(chain.End);
-            Ports.Rest(LooksEvery / 2, _token);
+            Platform.Wait(PollInterval / 2, _token);
         }
 
         Recorder.EndBlock();
     }
 
-    bool IsAvoided(ServerSample sample) => _avoidedUntil.GetValueOrDefault(sample.Address.Name) > Ports.Now;
+    bool IsAvoided(ServerSample sample) => _avoidedUntil.GetValueOrDefault(sample.Address.Name) > Platform.Now;
 
     List<ServerSample> ListSources() =>
     [
@@ -78,12 +78,12 @@ sealed class StreamTap : IDisposable
                 Interrupted($"{master} has min-replicas-to-write, and no replica to read from: see slotwise doctor");
         }
 
-        if (sources.Find(source => !TapSources.HasPassed(source.Info, end)) is { } chosen)
+        if (sources.Find(source => !TapSources.HasLeftBacklog(source.Info, end)) is { } chosen)
         {
             Failure = TransferException.Catch(() => Follow(chosen.Address, end));
             if (Failure is not null)
             {
-                _avoidedUntil[chosen.Address.Name] = Ports.Now + AvoidedFor;
+                _avoidedUntil[chosen.Address.Name] = Platform.Now + AvoidedFor;
             }
         }
         else if (sources is [var first, ..] && Master is not null)
@@ -95,12 +95,12 @@ sealed class StreamTap : IDisposable
     /// <param name="end">The offset to resume at, or null to leave a gap and start at the server's offset.</param>
     void Follow(ServerAddress address, long? end)
     {
-        using var watched = Ports.Connect(address, _token);
+        using var watched = Platform.Connect(address, _token);
         using var reading = watched.ConnectAgainAsync(_token).Await();
         using var link = Snapshot.PrepareToContinue(reading, _token);
         var info = AwaitOffset(watched, end ?? 0);
         var start = end ?? info.MasterOffset;
-        if (!TapSources.MayServe(info, Stream) || TapSources.HasPassed(info, start) || info.MasterOffset < start)
+        if (!TapSources.MayServe(info, Stream) || TapSources.HasLeftBacklog(info, start) || info.MasterOffset < start)
         {
             throw Interrupted($"{watched} cannot continue its stream at offset {start}");
         }
@@ -109,18 +109,18 @@ sealed class StreamTap : IDisposable
         {
             // The offset has just left the backlog, so the server is forking. Back off to avoid a fork loop.
             link.Dispose();
-            Ports.Sleep(ForkPace.DelayAfter(++_refusals), _token);
+            Platform.Sleep(ForkBackoff.DelayAfter(++_refusals), _token);
             return;
         }
 
-        if (link.Place.ReplicationId != Stream)
+        if (link.Position.ReplicationId != Stream)
         {
             return;
         }
 
         if (end is null)
         {
-            _context.Troubles.Log($"the backlog of {watched} has overflowed, so its shard needs a new base");
+            _context.Problems.Log($"the backlog of {watched} has overflowed, so its shard needs a new base");
             _chains.Change(chain => chain.Stream == Stream ? chain.SkipTo(start) : chain);
         }
 
@@ -130,11 +130,11 @@ sealed class StreamTap : IDisposable
 
     RedisInfo AwaitOffset(Server server, long offset)
     {
-        var info = server.Ask(Info, _token);
-        for (var end = Ports.Now + CatchesUpWithin; info.MasterOffset < offset && Ports.Now < end;)
+        var info = server.Query(Info, _token);
+        for (var end = Platform.Now + CatchUpTimeout; info.MasterOffset < offset && Platform.Now < end;)
         {
-            Ports.Sleep(LooksEvery / 10, _token);
-            info = server.Ask(Info, _token);
+            Platform.Sleep(PollInterval / 10, _token);
+            info = server.Query(Info, _token);
         }
 
         return info;
@@ -157,29 +157,29 @@ sealed class StreamTap : IDisposable
     /// <summary>Keeps the link alive, and returns when the archiver should disconnect from this server.</summary>
     void Watch(Snapshot link, Server watched, Task recording)
     {
-        var began = Ports.Now;
-        var heard = (At: began, Offset: 0L);
-        while (Task.WaitAny([recording], (int)LooksEvery.TotalMilliseconds, _token) < 0)
+        var began = Platform.Now;
+        var progress = (At: began, Offset: 0L);
+        while (Task.WaitAny([recording], (int)PollInterval.TotalMilliseconds, _token) < 0)
         {
-            var info = Info.Read(watched.Check("INFO", watched.SendAsync([Info], SilentFor, _token).Await()[0]));
+            var info = Info.Read(watched.Check("INFO", watched.SendAsync([Info], StallTimeout, _token).Await()[0]));
             var received = Recorder.Received;
             var hasReplica = info.IsMaster && _chains.Find(Stream) is { } chain && ListSources().Exists(
-                one => !one.Info.IsMaster && !IsAvoided(one) && !TapSources.HasPassed(one.Info, chain.End));
+                one => !one.Info.IsMaster && !IsAvoided(one) && !TapSources.HasLeftBacklog(one.Info, chain.End));
             if (hasReplica || !TapSources.MayServe(info, Stream) || _chains.Find(Stream) is null)
             {
                 return;
             }
 
-            if (received != heard.Offset || !(Master?.Offset > received))
+            if (received != progress.Offset || !(Master?.Offset > received))
             {
-                heard = (Ports.Now, received);
+                progress = (Platform.Now, received);
             }
-            else if (Ports.Now - heard.At > SilentFor)
+            else if (Platform.Now - progress.At > StallTimeout)
             {
                 throw Interrupted($"the stream of {watched} has stalled: see slotwise doctor");
             }
 
-            _refusals = Ports.Now - began > TimeSpan.FromMinutes(10) ? 0 : _refusals;
+            _refusals = Platform.Now - began > TimeSpan.FromMinutes(10) ? 0 : _refusals;
             link.Acknowledge();
         }
 

@@ -14,6 +14,6 @@ static class TapSources
         && (info.IsMaster ? info.GoodReplicas is null : info.IsMasterLinkUp);
 
     /// <summary>Whether the data after an offset has left the backlog, so that PSYNC would cause a fork.</summary>
-    public static bool HasPassed(RedisInfo info, long offset) =>
+    public static bool HasLeftBacklog(RedisInfo info, long offset) =>
         info.Number("repl_backlog_first_byte_offset") > offset + 1;
 }

@@ -8,23 +8,23 @@ namespace Slotwise.Data.History.Format;
 static class HistoryDocument
 {
     public const int CurrentFormat = 1;
-    public const int Largest = 64 << 20;
+    public const int MaxSize = 64 << 20;
 
-    public static byte[] Pack<T>(T value, JsonTypeInfo<T> type)
+    public static byte[] Serialize<T>(T value, JsonTypeInfo<T> type)
     {
-        using var packed = new MemoryStream();
-        Packing.Pack(new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(value, type)), packed, key: null);
-        return packed.ToArray();
+        using var compressed = new MemoryStream();
+        FileCodec.Encode(new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(value, type)), compressed, key: null);
+        return compressed.ToArray();
     }
 
-    public static T Read<T>(Stream packed, JsonTypeInfo<T> type, string name)
+    public static T Read<T>(Stream compressed, JsonTypeInfo<T> type, string name)
     {
-        using var plain = Packing.Unpack(packed, key: null);
-        var left = Largest;
+        using var plain = FileCodec.Decode(compressed, key: null);
+        var left = MaxSize;
         int format;
         try
         {
-            using var json = JsonDocument.Parse(new Source(buffer =>
+            using var json = JsonDocument.Parse(new SourceStream(buffer =>
                 plain.Read(buffer) is var count && (left -= count) > 0 ? count : throw new JsonException()));
             format = json.RootElement.GetProperty("format").GetInt32();
             if (format == CurrentFormat)
@@ -45,7 +45,7 @@ static class HistoryDocument
         new(Failure.BadFile, $"{name} {how}: bring the file back, or restore another time or a backup");
 }
 
-sealed class SlotSetText : JsonConverter<SlotSet>
+sealed class SlotSetConverter : JsonConverter<SlotSet>
 {
     public override SlotSet Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         SlotSet.Parse(reader.GetString()!);
@@ -58,7 +58,7 @@ sealed class SlotSetText : JsonConverter<SlotSet>
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
-    Converters = [typeof(SlotSetText)])]
+    Converters = [typeof(SlotSetConverter)])]
 [JsonSerializable(typeof(HistoryIndex))]
 [JsonSerializable(typeof(SegmentMetadata), TypeInfoPropertyName = "Segment")]
 sealed partial class HistoryFormatJson : JsonSerializerContext;

@@ -18,13 +18,13 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public int Format { get; init; } = HistoryDocument.CurrentFormat;
 
-    public IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
+    public IReadOnlyList<RestorableSpan> Spans { get; init; } = [];
 
     /// <summary>Hourly bitmaps, oldest first, of the seconds that do not fit into <see cref="Spans"/>.</summary>
-    public IReadOnlyList<PackedHour> Packed { get => field ?? []; init; }
+    public IReadOnlyList<HourBitmap> Packed { get => field ?? []; init; }
 
     /// <summary>Seconds that lack a file. They are unlisted, but keep their other files in case it returns.</summary>
-    public IReadOnlyList<OfferedSpan> Broken { get => field ?? []; init; }
+    public IReadOnlyList<RestorableSpan> Broken { get => field ?? []; init; }
 
     public IReadOnlyList<MissedSecond> Missed { get; init; } = [];
 
@@ -51,17 +51,17 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         return Parts is not [] && Newest is not null && mixed.IsBetterThan(Newest.Second) ? mixed : null;
     }
 
-    public bool Offers(long second) =>
+    public bool IsRestorable(long second) =>
         Spans.Any(span => span.Contains(second)) || Packed.Any(hour => hour.Contains(second));
 
     /// <summary>Expands the oldest hourly bitmap, and those nearest to a given second, into spans.</summary>
-    public HistoryIndex Unpack(long second)
+    public HistoryIndex Expand(long second)
     {
         var hours = Packed.Take(1)
             .Union(Packed.Where(hour => hour.Start <= second).TakeLast(2))
             .Union(Packed.Where(hour => hour.Start > second).Take(1))
             .ToList();
-        var spans = OfferedSpan.Join(Spans.Concat(hours.SelectMany(hour => hour.Unpack())));
+        var spans = RestorableSpan.Join(Spans.Concat(hours.SelectMany(hour => hour.ToSpans())));
         return this with { Spans = spans, Packed = [.. Packed.Except(hours)] };
     }
 
@@ -70,19 +70,19 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         Last = segment,
         Chains = metadata.Chains,
         Parts = metadata.Parts ?? (metadata.Seconds is [.., var last] ? MixedMoment.Split(last) : []),
-        Spans = OfferedSpan.Join(Spans.Concat(metadata.Seconds.Select(OfferedSpan.Of))),
+        Spans = RestorableSpan.Join(Spans.Concat(metadata.Seconds.Select(RestorableSpan.Of))),
         Missed = [.. Missed.Concat(metadata.Missed).TakeLast(MaxEvents)],
         Flushes = JoinFlushes(metadata.Flushes),
-        Held = HistoryRetention.HoldBeforeFalls(Held, Newest, metadata.Seconds),
+        Held = HistoryRetention.HoldBeforeLosses(Held, Newest, metadata.Seconds),
         Newest = metadata.Seconds is [.., var newest] ? newest : Newest,
     };
 
     /// <summary>Returns this index with the restorable seconds of another archiver run added.</summary>
     public HistoryIndex Merge(HistoryIndex other) => HistoryRetention.DropExpired(this with
     {
-        Spans = OfferedSpan.Join(Spans.Concat(other.Spans)),
-        Packed = PackedHour.Pack(Packed.Concat(other.Packed), added: [], listed: []),
-        Broken = OfferedSpan.Join(Broken.Concat(other.Broken)),
+        Spans = RestorableSpan.Join(Spans.Concat(other.Spans)),
+        Packed = HourBitmap.Build(Packed.Concat(other.Packed), added: [], listed: []),
+        Broken = RestorableSpan.Join(Broken.Concat(other.Broken)),
         Missed = [.. Missed.Union(other.Missed).OrderBy(missed => missed.Second).TakeLast(MaxEvents)],
         Flushes = JoinFlushes(other.Flushes),
         Held = HistoryRetention.Limit(Held.Concat(other.Held)),
@@ -92,17 +92,17 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     });
 
     /// <summary>Returns the restorable ranges, joining adjacent spans even if they need different files.</summary>
-    public List<OfferedSpan> ListRanges() => OfferedSpan.Join(Spans.Select(span => span with { Since = 0 }));
+    public List<RestorableSpan> ListRanges() => RestorableSpan.Join(Spans.Select(span => span with { Since = 0 }));
 
-    public List<OfferedSpan> ListUnbroken() =>
+    public List<RestorableSpan> ListUnbroken() =>
         Broken.Aggregate(ListRanges(), (ranges, broken) => [.. ranges.SelectMany(range => range.Without(broken))]);
 
-    public HistoryOutline Outline(BackupOwner owner)
+    public HistorySummary Outline(BackupOwner owner)
     {
         var ranges = ListUnbroken();
         var packed = Packed.ToDictionary(hour => hour.Start);
         var holds = Held.Where(held => !IsBroken(held.Second));
-        return new HistoryOutline(
+        return new HistorySummary(
             [.. ranges.Select(range => new HistoryRange(HistoryTime.Of(range.From), HistoryTime.Of(range.To)))],
             [.. ranges.Zip(ranges.Skip(1), (before, after) => DescribeGap(before.To + 1, after.From - 1, packed))],
             [.. Flushes.Select(DescribeFlush)],
@@ -117,16 +117,16 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     HistoryFlush DescribeFlush(SeenFlush flush) => new(
         HistoryTime.Of(flush.At),
-        flush.Before is { } before && Offers(before) && !IsBroken(before) ? HistoryTime.Of(before) : null);
+        flush.Before is { } before && IsRestorable(before) && !IsBroken(before) ? HistoryTime.Of(before) : null);
 
-    HistoryGap DescribeGap(long from, long to, Dictionary<long, PackedHour> packed)
+    HistoryGap DescribeGap(long from, long to, Dictionary<long, HourBitmap> packed)
     {
         var hasUnlisted = packed.Count > 0 && Enumerable.Sequence(from / Hour * Hour, to, Hour)
             .Any(start => packed.GetValueOrDefault(start)?.HasAny(from, to) == true);
         var causes = Missed.Where(missed => missed.Second >= from && missed.Second <= to).Select(missed => missed.Cause)
             .Distinct().Take(2).DefaultIfEmpty("the cause is not on record");
         var cause = to < KeptFrom ? "retention has removed it"
-            : Broken.Any(new OfferedSpan(from, to, Since: 0).Overlaps) ? "files were missing from the store"
+            : Broken.Any(new RestorableSpan(from, to, Since: 0).Overlaps) ? "files were missing from the store"
             : hasUnlisted ? "it has restorable ranges, which are too many to list: try a time"
             : string.Join("; then ", causes);
         return new HistoryGap(HistoryTime.Of(from), HistoryTime.Of(to), cause);

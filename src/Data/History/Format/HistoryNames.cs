@@ -7,8 +7,8 @@ namespace Slotwise.Data.History.Format;
 /// <summary>Names history files. No name is a <see cref="BackupId"/> or starts with a cluster name.</summary>
 static partial class HistoryNames
 {
-    public const string Start = "_history";
-    public const string Indexes = $"{Start}/";
+    public const string Prefix = "_history";
+    public const string Indexes = $"{Prefix}/";
     public const int Hour = 3600;
 
     const string OwnerPattern = "(?<name>[a-z0-9-]+)-(?<lineage>[0-9a-f]{10})(?<created>[0-9a-f]{8})";
@@ -28,7 +28,7 @@ static partial class HistoryNames
         $"{Indexes}{IdOf(owner)}.{run}.{number}.json.zst";
 
     /// <summary>Returns the common prefix of the names of all segments and bases.</summary>
-    public static string OfData(BackupOwner owner) => $"{Start}.{IdOf(owner)}.";
+    public static string OfData(BackupOwner owner) => $"{Prefix}.{IdOf(owner)}.";
 
     public static string OfHour(BackupOwner owner, long stamp) =>
         $"{OfData(owner)}{HistoryTime.Of(stamp):yyyyMMdd-HH}/";
@@ -77,7 +77,7 @@ static partial class HistoryNames
     static long NumberIn(Match match, string group) =>
         long.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
 
-    [GeneratedRegex($@"(^|/){Start}[./]{OwnerPattern}\.")]
+    [GeneratedRegex($@"(^|/){Prefix}[./]{OwnerPattern}\.")]
     private static partial Regex AnyFile();
 
     [GeneratedRegex($@"^{Indexes}{OwnerPattern}\.{RunPattern}\." + @"(?<number>[0-9]{1,11})\.json\.zst\z")]

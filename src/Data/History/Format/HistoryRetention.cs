@@ -8,15 +8,15 @@ static class HistoryRetention
     public const int Day = 24 * HistoryNames.Hour;
 
     /// <summary>Limits the index, which must fit into the memory of archivers and Jobs. Each gap adds a span.</summary>
-    public const int MostSpans = 50_000;
+    public const int MaxSpans = 50_000;
 
     /// <summary>Losses within this many seconds count as one, and the second before them is held.</summary>
-    const int OneFallWithin = 60;
+    const int OneLossWithin = 60;
 
     public static HistoryIndex Apply(HistoryIndex index, BackupOwner owner, ArchiveOrders orders)
     {
         var held = index.Held.ExceptBy(orders.Released ?? [], one => one.IdIn(owner));
-        var packed = PackSurplus(index with { Held = [.. held] });
+        var packed = MoveSurplusToBitmaps(index with { Held = [.. held] });
         var oldest = FindOldestHour(packed, Math.Max(1L, orders.Days ?? ArchiveOrders.DefaultDays) * Day);
         return DropExpired(packed with { KeptFrom = Math.Max(index.KeptFrom, oldest) });
     }
@@ -32,7 +32,7 @@ static class HistoryRetention
             from span in index.Spans
             where span.Contains(one.Second)
             select span with { From = one.Second, To = one.Second };
-        var spans = OfferedSpan.Join(recent.Concat(held));
+        var spans = RestorableSpan.Join(recent.Concat(held));
         return index with
         {
             Spans = spans,
@@ -46,16 +46,16 @@ static class HistoryRetention
     /// <summary>Whether a restorable or future second may need the files with the given timestamp.</summary>
     public static bool Needs(HistoryIndex index, long stamp) =>
         stamp >= index.KeptFrom
-        || index.Spans.Any(span => stamp >= span.Since && stamp <= span.To + SegmentMetadata.LongestDelay)
+        || index.Spans.Any(span => stamp >= span.Since && stamp <= span.To + SegmentMetadata.MaxDelay)
         || index.Packed.Any(hour => stamp >= hour.Since)
         || index.Chains.Any(chain => chain.Bases.Any(one => stamp >= one.Since));
 
-    public static IReadOnlyList<HeldSecond> HoldBeforeFalls(
+    public static IReadOnlyList<HeldSecond> HoldBeforeLosses(
         IReadOnlyList<HeldSecond> held, ArchivedSecond? before, IEnumerable<ArchivedSecond> seconds)
     {
         foreach (var second in seconds)
         {
-            if (before is not null && IsFall(before, second))
+            if (before is not null && IsKeyLoss(before, second))
             {
                 held = Limit(held.Append(new HeldSecond(before.Second, before.Run, before.CountKeys())));
             }
@@ -71,7 +71,7 @@ static class HistoryRetention
     {
         var all = held.DistinctBy(one => one.Second).OrderByDescending(one => one.Second).ToList();
         var fullest = all.MaxBy(one => one.Keys);
-        var newest = all.Where(one => all[0].Second - one.Second <= OneFallWithin).MaxBy(one => one.Keys);
+        var newest = all.Where(one => all[0].Second - one.Second <= OneLossWithin).MaxBy(one => one.Keys);
         return [.. all.Where(one => one == fullest || one == newest).Reverse()];
     }
 
@@ -81,7 +81,7 @@ static class HistoryRetention
     /// </summary>
     static long FindOldestHour(HistoryIndex index, long seconds)
     {
-        var listed = OfferedSpan.SplitByHour(index.ListRanges().Where(range => range.To <= index.At))
+        var listed = RestorableSpan.SplitByHour(index.ListRanges().Where(range => range.To <= index.At))
             .Select(hour => (Start: hour.Key, Count: hour.Sum(span => span.To - span.From + 1)));
         var packed = index.Packed.Where(hour => hour.Start <= index.At)
             .Select(hour => (hour.Start, Count: (long)hour.CountSeconds()));
@@ -98,28 +98,28 @@ static class HistoryRetention
     }
 
     /// <summary>If there are too many spans, converts the shortest of the older half into hourly bitmaps.</summary>
-    static HistoryIndex PackSurplus(HistoryIndex index)
+    static HistoryIndex MoveSurplusToBitmaps(HistoryIndex index)
     {
-        var surplus = index.Spans.OrderBy(span => span.To).SkipLast(MostSpans / 2)
+        var surplus = index.Spans.OrderBy(span => span.To).SkipLast(MaxSpans / 2)
             .Where(span => !index.Held.Any(held => span.Contains(held.Second)))
             .OrderBy(span => span.To - span.From)
-            .Take(index.Spans.Count - MostSpans)
+            .Take(index.Spans.Count - MaxSpans)
             .ToList();
         var listed = index.Spans.Except(surplus).ToList();
-        return index with { Spans = listed, Packed = PackedHour.Pack(index.Packed, surplus, listed) };
+        return index with { Spans = listed, Packed = HourBitmap.Build(index.Packed, surplus, listed) };
     }
 
-    static bool IsFall(ArchivedSecond before, ArchivedSecond after)
+    static bool IsKeyLoss(ArchivedSecond before, ArchivedSecond after)
     {
         // Keys that migrate to another shard are not lost.
         var emptied =
             from old in before.Shards
             join now in after.Shards on old.Cut.Slots equals now.Cut.Slots
-            where old.Cut.Keys >= Spared.LeastOfShard && !old.Cut.Slots.IsEmpty
-            where Spared.IsSharpFall(old.Cut.Keys, now.Cut.Keys)
+            where old.Cut.Keys >= ProtectedBackups.MinShardKeys && !old.Cut.Slots.IsEmpty
+            where ProtectedBackups.IsSharpDrop(old.Cut.Keys, now.Cut.Keys)
             where after.Shards.All(shard => !shard.Cut.Arriving.Overlaps(old.Cut.Slots))
             select old;
-        return Spared.IsSharpFall(before.CountKeys(), after.CountKeys()) || emptied.Any();
+        return ProtectedBackups.IsSharpDrop(before.CountKeys(), after.CountKeys()) || emptied.Any();
     }
 }
 

@@ -11,7 +11,7 @@ namespace Slotwise.Data.History.Format;
 sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
 {
     /// <summary>The minimum gain in seconds. Below it, a consistent point in time is preferred.</summary>
-    const int LeastGain = 3;
+    const int MinGain = 3;
 
     public long Newest => Parts.Max(part => part.Second);
 
@@ -23,8 +23,8 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
     /// <summary>Whether the shards that were archived until the end have no keys.</summary>
     public bool EndsEmpty => Parts.All(part => IsOlder(part) || part.Shard.Cut.Keys == 0);
 
-    public static List<MixedPart> Split(ArchivedSecond whole) =>
-        [.. whole.Shards.Select(shard => new MixedPart(whole.Second, shard))];
+    public static List<MixedPart> Split(ArchivedSecond complete) =>
+        [.. complete.Shards.Select(shard => new MixedPart(complete.Second, shard))];
 
     /// <summary>Adds a part, which takes over the slots for which it is newer. It must have no open slots.</summary>
     public static IReadOnlyList<MixedPart> Advance(IReadOnlyList<MixedPart> parts, MixedPart next)
@@ -42,17 +42,17 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
     /// Whether this is preferable to a complete second. That second may come from another archiver, which could still
     /// reach the shard that is oldest here.
     /// </summary>
-    public bool IsBetterThan(long wholeSecond) => Newest - wholeSecond >= LeastGain + (wholeSecond - Oldest);
+    public bool IsBetterThan(long completeSecond) => Newest - completeSecond >= MinGain + (completeSecond - Oldest);
 
     public ArchivedSecond Join() => new(Newest, Segment.Run, [.. Parts.Select(part => part.Shard)]);
 
-    public HistoryMix Describe(BackupOwner owner) => new(
+    public MixedRestorePoint Describe(BackupOwner owner) => new(
         HistoryNames.OfMixedMoment(owner, Segment),
         HistoryTime.Of(Newest),
         $"{SlotSet.UnionOf(Parts.Where(IsOlder).Select(part => part.Shard.Cut.Slots))}",
         HistoryTime.Of(Oldest));
 
-    bool IsOlder(MixedPart part) => Newest - part.Second >= LeastGain;
+    bool IsOlder(MixedPart part) => Newest - part.Second >= MinGain;
 }
 
 /// <summary>The state of some slots of one shard at one second.</summary>

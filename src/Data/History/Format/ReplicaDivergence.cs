@@ -14,6 +14,6 @@ sealed record ReplicaDivergence(IReadOnlyList<string> Trusted, long At, IReadOnl
     public ReplicaDivergence WithServer(NodeId nodeId, bool isAlike) =>
         this with { Unlike = [.. isAlike ? Unlike.Except([$"{nodeId}"]) : Unlike.Union([$"{nodeId}"])] };
 
-    public bool Concerns(NodeId nodeId, RedisInfo info) => Unlike.Contains($"{nodeId}")
+    public bool MayDiffer(NodeId nodeId, RedisInfo info) => Unlike.Contains($"{nodeId}")
         || (!Trusted.Contains(info.RunId) && (info.ClockMilliseconds / 1000) - info.Uptime.TotalSeconds <= At);
 }

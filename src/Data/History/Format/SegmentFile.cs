@@ -7,11 +7,11 @@ namespace Slotwise.Data.History.Format;
 static class SegmentFile
 {
     /// <summary>The maximum size of a block before compression.</summary>
-    public const int LargestBlock = 512 << 10;
+    public const int MaxBlockSize = 512 << 10;
 
-    const int HeadLength = 20;
+    const int HeaderLength = 20;
     const int StreamIdLength = 40;
-    const int BlockHeadLength = StreamIdLength + 16;
+    const int BlockHeaderLength = StreamIdLength + 16;
     const int ChecksumLength = 8;
 
     /// <summary>Metadata up to this size is read with one request.</summary>
@@ -19,80 +19,80 @@ static class SegmentFile
 
     static ReadOnlySpan<byte> Magic => "SLOTHIST"u8;
 
-    public static byte[] PackHead(SegmentMetadata metadata, long bytesOfBlocks)
+    public static byte[] EncodeHeader(SegmentMetadata metadata, long bytesOfBlocks)
     {
-        var packed = HistoryDocument.Pack(metadata, HistoryFormatJson.Default.Segment);
+        var compressed = HistoryDocument.Serialize(metadata, HistoryFormatJson.Default.Segment);
         using var head = new MemoryStream();
         using var writer = new BinaryWriter(head);
         writer.Write(Magic);
-        writer.Write(packed.Length);
+        writer.Write(compressed.Length);
         writer.Write(bytesOfBlocks);
-        writer.Write(packed);
+        writer.Write(compressed);
         return head.ToArray();
     }
 
     /// <param name="block">Receives the encoded block, replacing its previous content.</param>
-    public static void PackBlock(string stream, long from, MemoryStream plain, EncryptionKey? key, MemoryStream block)
+    public static void EncodeBlock(string stream, long from, MemoryStream plain, EncryptionKey? key, MemoryStream block)
     {
-        block.SetLength(BlockHeadLength);
-        block.Position = BlockHeadLength;
+        block.SetLength(BlockHeaderLength);
+        block.Position = BlockHeaderLength;
         plain.Position = 0;
-        Packing.Pack(plain, block, key);
+        FileCodec.Encode(plain, block, key);
 
         using var writer = new BinaryWriter(block, Encoding.ASCII, leaveOpen: true);
         block.Position = 0;
         writer.Write(Encoding.ASCII.GetBytes(stream));
         writer.Write(from);
         writer.Write((int)plain.Length);
-        writer.Write((int)block.Length - BlockHeadLength);
+        writer.Write((int)block.Length - BlockHeaderLength);
         block.Position = block.Length;
         writer.Write(XxHash3.HashToUInt64(block.Written()));
     }
 
     public static SegmentMetadata ReadMetadata(IStore store, StoredFile file, CancellationToken token)
     {
-        using var start = store.Read(file with { Size = Math.Min(file.Size, HeadLength + TypicalMetadataSize) }, token);
-        var length = ReadHead(start, file);
+        using var start = store.Read(file with { Size = Math.Min(file.Size, HeaderLength + TypicalMetadataSize) }, token);
+        var length = ReadHeader(start, file);
         if (length <= TypicalMetadataSize)
         {
             return Parse(Take(start, length, file), file);
         }
 
-        using var longer = store.Read(file with { Size = HeadLength + length }, token);
+        using var longer = store.Read(file with { Size = HeaderLength + length }, token);
         return ReadMetadata(longer, file);
     }
 
     public static SegmentMetadata ReadMetadata(Stream stored, StoredFile file) =>
-        Parse(Take(stored, ReadHead(stored, file), file), file);
+        Parse(Take(stored, ReadHeader(stored, file), file), file);
 
     /// <summary>Reads the blocks and verifies the entire file. Each block is valid until the next is read.</summary>
     public static IEnumerable<StreamBlock> ReadBlocks(IStore store, StoredFile file, CancellationToken token)
     {
         using var stored = store.Read(file, token);
-        var metadata = Take(stored, ReadHead(stored, file), file);
-        AssertSound(metadata, file);
-        var left = file.Size - HeadLength - metadata.Length;
-        var buffer = new byte[Math.Clamp(left, BlockHeadLength, 2 * LargestBlock)];
+        var metadata = Take(stored, ReadHeader(stored, file), file);
+        AssertIntact(metadata, file);
+        var left = file.Size - HeaderLength - metadata.Length;
+        var buffer = new byte[Math.Clamp(left, BlockHeaderLength, 2 * MaxBlockSize)];
         while (left > 0)
         {
             var block = ReadBlock(stored, buffer, file);
-            left -= BlockHeadLength + block.Packed.Length + ChecksumLength;
+            left -= BlockHeaderLength + block.Compressed.Length + ChecksumLength;
             yield return block;
         }
     }
 
     static StreamBlock ReadBlock(Stream stored, byte[] buffer, StoredFile file)
     {
-        Fill(stored, buffer.AsSpan(0, BlockHeadLength), file);
+        Fill(stored, buffer.AsSpan(0, BlockHeaderLength), file);
         var numbers = buffer.AsSpan(StreamIdLength);
         var size = BinaryPrimitives.ReadInt32LittleEndian(numbers[12..]);
-        if (size < 0 || size > buffer.Length - BlockHeadLength - ChecksumLength)
+        if (size < 0 || size > buffer.Length - BlockHeaderLength - ChecksumLength)
         {
             throw Damaged(file);
         }
 
-        Fill(stored, buffer.AsSpan(BlockHeadLength, size + ChecksumLength), file);
-        var end = BlockHeadLength + size;
+        Fill(stored, buffer.AsSpan(BlockHeaderLength, size + ChecksumLength), file);
+        var end = BlockHeaderLength + size;
         if (XxHash3.HashToUInt64(buffer.AsSpan(0, end)) != BinaryPrimitives.ReadUInt64LittleEndian(buffer.AsSpan(end)))
         {
             throw Damaged(file);
@@ -102,25 +102,25 @@ static class SegmentFile
             Encoding.ASCII.GetString(buffer, 0, StreamIdLength),
             BinaryPrimitives.ReadInt64LittleEndian(numbers),
             BinaryPrimitives.ReadInt32LittleEndian(numbers[8..]),
-            buffer.AsMemory(BlockHeadLength, size));
+            buffer.AsMemory(BlockHeaderLength, size));
     }
 
     /// <returns>The length of the metadata.</returns>
-    static int ReadHead(Stream stored, StoredFile file)
+    static int ReadHeader(Stream stored, StoredFile file)
     {
-        var head = Take(stored, HeadLength, file).AsSpan();
+        var head = Take(stored, HeaderLength, file).AsSpan();
         var metadata = BinaryPrimitives.ReadInt32LittleEndian(head[8..]);
         var blocks = BinaryPrimitives.ReadInt64LittleEndian(head[12..]);
-        var fits = metadata is > 0 and < HistoryDocument.Largest && HeadLength + metadata + blocks == file.Size;
+        var fits = metadata is > 0 and < HistoryDocument.MaxSize && HeaderLength + metadata + blocks == file.Size;
         return head.StartsWith(Magic) && fits ? metadata : throw Damaged(file);
     }
 
     static SegmentMetadata Parse(byte[] metadata, StoredFile file) =>
         HistoryDocument.Read(new MemoryStream(metadata), HistoryFormatJson.Default.Segment, file.Name);
 
-    static void AssertSound(byte[] metadata, StoredFile file)
+    static void AssertIntact(byte[] metadata, StoredFile file)
     {
-        using var plain = Packing.Unpack(new MemoryStream(metadata), key: null);
+        using var plain = FileCodec.Decode(new MemoryStream(metadata), key: null);
         if (TransferException.Catch(() => plain.CopyTo(Stream.Null)) is not null)
         {
             throw Damaged(file);
@@ -146,4 +146,4 @@ static class SegmentFile
 }
 
 /// <summary>Replication stream bytes that follow an offset. Blocks may overlap, and may end mid-command.</summary>
-readonly record struct StreamBlock(string Stream, long From, int Length, ReadOnlyMemory<byte> Packed);
+readonly record struct StreamBlock(string Stream, long From, int Length, ReadOnlyMemory<byte> Compressed);

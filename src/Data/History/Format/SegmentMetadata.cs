@@ -10,7 +10,7 @@ sealed record SegmentMetadata(
     IReadOnlyList<StreamChain> Chains)
 {
     /// <summary>The maximum delay in seconds between a second and the timestamp of the segment that lists it.</summary>
-    public const int LongestDelay = 180;
+    public const int MaxDelay = 180;
 
     public int Format { get; init; } = HistoryDocument.CurrentFormat;
 
@@ -34,8 +34,8 @@ sealed record ShardCut(string Stream, long Offset, SlotSet Slots, SlotSet Arrivi
 {
     public SlotSet AllSlots() => Slots.Union(Arriving);
 
-    /// <summary>See <see cref="Sampling.ServerSample.DropsSilently"/>.</summary>
-    public bool DropsSilently() => Server.StartsWith("redis 7.0.", StringComparison.Ordinal);
+    /// <summary>See <see cref="Sampling.ServerSample.MayDropKeysSilently"/>.</summary>
+    public bool MayDropKeysSilently() => Server.StartsWith("redis 7.0.", StringComparison.Ordinal);
 }
 
 /// <summary>The inputs to rebuild a shard: its base, former masters' streams, and the cut's own stream.</summary>

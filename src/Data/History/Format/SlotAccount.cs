@@ -11,10 +11,10 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
     /// The longest tolerated gap between samples, in seconds. A server that started during a longer gap may have
     /// replicated a loss of keys.
     /// </summary>
-    const int WatchedWithin = 5;
+    const int MaxSampleGap = 5;
 
     /// <summary>The number of extra counts kept for replicas that miss a sample, as during their promotion.</summary>
-    const int MostAbsent = 2;
+    const int MaxAbsent = 2;
 
     /// <summary>The replicas' counts, which are the baseline if one of them is promoted.</summary>
     public IReadOnlyList<CommandCount> Replicas { get; init; } = [];
@@ -26,19 +26,19 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
         var known = present.Select(now => earlier.Find(one => one.Process == now.Process) ?? now)
             .Concat(earlier)
             .ExceptBy([Count.Process], one => one.Process);
-        return this with { Replicas = [.. known.Take(present.Count + MostAbsent)] };
+        return this with { Replicas = [.. known.Take(present.Count + MaxAbsent)] };
     }
 
-    /// <param name="leaders">The node IDs of the current masters.</param>
-    public SlotActivity CompareWith(SlotAccount before, IEnumerable<string> leaders)
+    /// <param name="masterIds">The node IDs of the current masters.</param>
+    public SlotActivity CompareWith(SlotAccount before, IEnumerable<string> masterIds)
     {
         var counted = before.ListCounts().FirstOrDefault(one => one.Process == Count.Process)
-            ?? (At - before.At <= WatchedWithin ? new CommandCount(Count.Process, Slots: 0, Infos: 0) : null);
+            ?? (At - before.At <= MaxSampleGap ? new CommandCount(Count.Process, Slots: 0, Infos: 0) : null);
         if (counted is null || Count.Reset != counted.Reset || Count.Infos < counted.Infos)
         {
-            var isCalm = Count.Process == before.Count.Process && At - before.At <= WatchedWithin
+            var isUnchanged = Count.Process == before.Count.Process && At - before.At <= MaxSampleGap
                 && Count.Slots == 0 && Epoch == before.Epoch && CountMoveCommands(before) == 0;
-            return isCalm ? SlotActivity.Reset : SlotActivity.Unexplained;
+            return isUnchanged ? SlotActivity.Reset : SlotActivity.Unexplained;
         }
 
         // A promoted replica has a new epoch, and no open slots.
@@ -47,7 +47,7 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
         var surplus = commands - CountMoveCommands(start);
 
         // After a peer's failover, its open slots may be reopened towards the new master before they are closed.
-        var reopened = SlotsOf(start.Open.ExceptBy(leaders, one => one.Peer)).Except(SlotsOf(Open)).Count;
+        var reopened = SlotsOf(start.Open.ExceptBy(masterIds, one => one.Peer)).Except(SlotsOf(Open)).Count;
         return commands == 0 ? SlotActivity.None
             : (surplus == 0 || surplus == reopened) && FitsEpoch(start) ? SlotActivity.Moves
             : SlotActivity.Unexplained;

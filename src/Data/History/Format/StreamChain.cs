@@ -7,7 +7,7 @@ namespace Slotwise.Data.History.Format;
 /// <param name="End">The offset after the last complete command.</param>
 sealed record StreamChain(string Stream, long Start, long End)
 {
-    public const int MostSettings = 32;
+    public const int MaxSettings = 32;
 
     /// <summary>The streams of former masters, oldest first. Offsets continue from one to the next.</summary>
     public IReadOnlyList<StreamLeg> Legs { get; init; } = [];
@@ -63,20 +63,20 @@ sealed record StreamChain(string Stream, long Start, long End)
     public StreamChain SkipTo(long offset) =>
         this with { Start = offset, End = offset, Legs = [], Bases = [.. Bases.Where(one => one.Offset >= offset)] };
 
-    /// <param name="dropsSilently">Whether the server deletes a lost slot's keys without replicating that.</param>
-    public StreamChain WithSlots(SlotSet slots, bool dropsSilently, long at) =>
-        (dropsSilently ? WithStale(Slots.Except(slots), at) : this) with { Slots = slots };
+    /// <param name="mayDropKeys">Whether the server deletes a lost slot's keys without replicating that.</param>
+    public StreamChain WithSlots(SlotSet slots, bool mayDropKeys, long at) =>
+        (mayDropKeys ? WithStale(Slots.Except(slots), at) : this) with { Slots = slots };
 
     /// <summary>Marks slots as stale: they may have gained or lost keys that the stream does not show.</summary>
     public StreamChain WithStale(SlotSet slots, long at) => slots.IsEmpty
         ? this
         : this with { Stale = Stale.Union(slots), NewlyStale = NewlyStale.Union(slots), StaleAt = at };
 
-    /// <summary>Records a change of settings. Beyond <see cref="MostSettings"/>, the oldest is dropped.</summary>
+    /// <summary>Records a change of settings. Beyond <see cref="MaxSettings"/>, the oldest is dropped.</summary>
     /// <param name="text">The current settings, or null if unknown.</param>
     public StreamChain WithSettings(string? text, long offset) => text is null || text == Settings?[^1].Text
         ? this
-        : this with { Settings = [.. (Settings ?? []).TakeLast(MostSettings - 1), new(offset, text)] };
+        : this with { Settings = [.. (Settings ?? []).TakeLast(MaxSettings - 1), new(offset, text)] };
 
     /// <summary>Adds a base, unless its stream and offset are not part of this chain.</summary>
     public StreamChain WithBase(ShardBase made, ReplicaDivergence? divergence)

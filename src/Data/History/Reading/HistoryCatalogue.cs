@@ -15,7 +15,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
     public IReadOnlyList<ClusterHistory> List(
         string? cluster, Action<TransferException> onBroken, DateTimeOffset? near = null)
     {
-        var runs = StoredRun.ReadAll(store, file => IsMeant(file.Owner), token);
+        var runs = StoredRun.ReadAll(store, file => IsRequested(file.Owner), token);
         runs.Select(run => run.Damage).OfType<TransferException>().ToList().ForEach(onBroken);
         return
         [
@@ -24,10 +24,10 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
                let index = StoredRun.Merge(own)
                where index is not null
                orderby own.Key.CreatedAt
-               select Describe(own.Key, index.Unpack(near?.ToUnixTimeSeconds() ?? 0)),
+               select Describe(own.Key, index.Expand(near?.ToUnixTimeSeconds() ?? 0)),
         ];
 
-        bool IsMeant(BackupOwner owner) =>
+        bool IsRequested(BackupOwner owner) =>
             cluster is null || cluster == owner.Name || cluster == HistoryNames.IdOf(owner);
     }
 
@@ -45,7 +45,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
         {
             throw damage ?? new TransferException(
                 Failure.NoSuchBackup,
-                $"{store.Place} has no history{(cluster is null ? "" : $" of {cluster}")}"
+                $"{store.Location} has no history{(cluster is null ? "" : $" of {cluster}")}"
                 + $"{(ns is null ? "" : $" in namespace {ns}")}: check the prefix and spec.backup.continuous, and see "
                 + "slotwise backup list");
         }
@@ -63,7 +63,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             || List(HistoryNames.IdOf(owner), error => damage ??= error) is not [var history])
         {
             throw damage ?? new TransferException(
-                Failure.NoSuchBackup, $"{store.Place} has no {id}: check the prefix, and see slotwise backup list");
+                Failure.NoSuchBackup, $"{store.Location} has no {id}: check the prefix, and see slotwise backup list");
         }
 
         return isMixed
@@ -75,12 +75,12 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
     /// Checks that the files of the oldest and the newest second exist, without downloading their data. Returns the
     /// problem, or null if there is none.
     /// </summary>
-    public string? FindLack(ClusterHistory history) => (
+    public string? FindMissingFiles(ClusterHistory history) => (
         from time in history.Outline.Ranges.TakeLast(1).Select(range => range.To)
             .Concat(history.Outline.Ranges.Take(1).Select(range => range.From))
-        let lack = TransferException.Catch(() => Trace(Open(history, time.ToUnixTimeSeconds(), run: null)))
-        where lack is { Reason: Failure.BadFile }
-        select $"{HistoryTime.Format(time)} cannot be restored, as {lack.Message}").FirstOrDefault();
+        let failure = TransferException.Catch(() => Trace(Open(history, time.ToUnixTimeSeconds(), run: null)))
+        where failure is { Reason: Failure.BadFile }
+        select $"{HistoryTime.Format(time)} cannot be restored, as {failure.Message}").FirstOrDefault();
 
     static ClusterHistory Describe(BackupOwner owner, HistoryIndex index) =>
         new(HistoryNames.IdOf(owner), index.Namespace, owner, index.KeyCheck is not null, index.Outline(owner))
@@ -93,10 +93,10 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
             Spans = index.Spans,
         };
 
-    void Trace(HistoryMoment moment) => moment.Trace(moment.Second.Shards, token);
+    void Trace(HistoryMoment moment) => moment.ListRequiredSegments(moment.Second.Shards, token);
 
     /// <summary>Finds a mixed moment to suggest in an error message. A failure to find it is ignored.</summary>
-    HistoryMix? FindMixed(ClusterHistory history, DateTimeOffset time)
+    MixedRestorePoint? FindMixed(ClusterHistory history, DateTimeOffset time)
     {
         MixedMoment? mixed = null;
         var files = new HistoryFiles(store, history.Owner, token);
@@ -117,7 +117,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 /// <param name="Id">The history ID, which distinguishes clusters of the same name.</param>
 /// <param name="Encrypted">Whether its newest part is encrypted.</param>
 public sealed record ClusterHistory(
-    string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistoryOutline Outline)
+    string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistorySummary Outline)
 {
     /// <summary>The number of keys at the last complete second.</summary>
     public long NewestKeys { get; init; }
@@ -131,5 +131,5 @@ public sealed record ClusterHistory(
     internal MixedMoment? Mixed { get; init; }
 
     /// <summary>All spans, including those that lacked a file. A restore checks again, as it may be back.</summary>
-    internal IReadOnlyList<OfferedSpan> Spans { get; init; } = [];
+    internal IReadOnlyList<RestorableSpan> Spans { get; init; } = [];
 }

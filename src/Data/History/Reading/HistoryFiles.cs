@@ -11,9 +11,9 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     public const int Readers = 12;
 
     /// <summary>The limit for listing hour by hour. After a long outage, most hours are empty.</summary>
-    const int MostHours = 72;
+    const int MaxHours = 72;
 
-    public int ListsAtOnce { get; init; } = Readers;
+    public int ParallelListings { get; init; } = Readers;
 
     /// <summary>Lists the files whose timestamps are in the given inclusive range.</summary>
     public List<StoredFile> List(long first, long last)
@@ -22,11 +22,11 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
             .TakeWhile(hour => hour <= last);
         string[] starts = ((last - first) / HistoryNames.Hour) switch
         {
-            < MostHours => [.. hours.Select(hour => HistoryNames.OfHour(owner, hour))],
-            < 24 * MostHours => [.. hours.Select(hour => HistoryNames.OfDay(owner, hour)).Distinct()],
+            < MaxHours => [.. hours.Select(hour => HistoryNames.OfHour(owner, hour))],
+            < 24 * MaxHours => [.. hours.Select(hour => HistoryNames.OfDay(owner, hour)).Distinct()],
             _ => [HistoryNames.OfData(owner)],
         };
-        var lists = Workers.RunAsync(starts, ListsAtOnce, ListWithin, token).Await();
+        var lists = Workers.RunAsync(starts, ParallelListings, ListWithin, token).Await();
         return [.. lists.SelectMany(files => files)];
 
         List<StoredFile> ListWithin(string start, CancellationToken stop) =>
@@ -48,7 +48,7 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     /// <param name="run">The ID of an archiver run, or null for any.</param>
     public (SegmentId Segment, ArchivedSecond Second) FindSecond(long second, string? run)
     {
-        var segments = ListSegments(second, second + SegmentMetadata.LongestDelay);
+        var segments = ListSegments(second, second + SegmentMetadata.MaxDelay);
         TransferException? damage = null;
         foreach (var segment in segments.Where(segment => segment.Id.Run == (run ?? segment.Id.Run)))
         {
@@ -78,7 +78,7 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         ReadMixed(ListSegments(second - HistoryIndex.ValidFor, second).LastOrDefault());
 
     /// <summary>Lists the segments from the bases up to the given one. Throws if any file is missing.</summary>
-    public List<StoredFile> Trace(IReadOnlyList<ShardBase> bases, SegmentId last)
+    public List<StoredFile> ListRequiredSegments(IReadOnlyList<ShardBase> bases, SegmentId last)
     {
         var since = bases.Min(one => one.Since);
         var files = List(since, last.Stamp);
@@ -90,15 +90,15 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         var segments = files.Select(HistoryNames.ParseSegment).OfType<ListedSegment>()
             .Where(segment => segment.Previous.Stamp < segment.Id.Stamp)
             .ToLookup(segment => segment.Id);
-        var traced = new List<StoredFile>();
+        var required = new List<StoredFile>();
         for (var id = last; id.Stamp > since;)
         {
             var segment = segments[id].FirstOrDefault() ?? throw Missing(id);
-            traced.Add(segment.File);
+            required.Add(segment.File);
             id = segment.Previous;
         }
 
-        return traced;
+        return required;
     }
 
     public TransferException Missing(SegmentId id) => HistoryDocument.Broken(

@@ -31,7 +31,7 @@ public sealed class HistoryMoment
     public long Keys => Second.CountKeys();
 
     /// <summary>Describes the mixed moment. Null if all shards are from the same second.</summary>
-    public HistoryMix? Mix { get; internal init; }
+    public MixedRestorePoint? Mix { get; internal init; }
 
     internal ClusterHistory History => _history;
 
@@ -43,8 +43,8 @@ public sealed class HistoryMoment
         Mix is null ? [] : [$"its shards are of different moments: {Mix.Describe()}"];
 
     /// <summary>Lists the segments from the shards' bases to this second. Throws if any file is missing.</summary>
-    internal List<StoredFile> Trace(IEnumerable<ShardRecipe> shards, CancellationToken token) =>
-        new HistoryFiles(Store, _history.Owner, token).Trace([.. shards.Select(shard => shard.Base)], _segment);
+    internal List<StoredFile> ListRequiredSegments(IEnumerable<ShardRecipe> shards, CancellationToken token) =>
+        new HistoryFiles(Store, _history.Owner, token).ListRequiredSegments([.. shards.Select(shard => shard.Base)], _segment);
 
     internal RdbFile OpenBase(ShardRecipe shard, EncryptionKey? key) =>
         new(Store, new StoredFile(shard.Base.File, shard.Base.Bytes), key) { Sha256 = shard.Base.Sha256 };

@@ -61,7 +61,7 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
             index = HistoryDocument.Read(stored, HistoryFormatJson.Default.HistoryIndex, file.Name);
             var later = history.ListSegments(index.At, index.At + HistoryIndex.ValidFor)
                 .FindAll(segment => segment.Id.Run == run && segment.Id.Stamp > index.Last.Stamp);
-            var read = Workers.RunAsync(later, Workers.Readers, TryReadMetadata, token).Await();
+            var read = Workers.RunAsync(later, Workers.MaxReaders, TryReadMetadata, token).Await();
             foreach (var (segment, (metadata, failure)) in later.Zip(read))
             {
                 index = segment.Previous == index.Last

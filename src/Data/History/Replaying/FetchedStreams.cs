@@ -5,19 +5,19 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.History.Replaying;
 
 /// <summary>Downloads the stream blocks of a group of shards to a temporary file, reading each segment once.</summary>
-sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? key, ScratchRoom room) : IDisposable
+sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? key, ScratchSpace scratch) : IDisposable
 {
     readonly FileStream _file = ScratchFile.Create();
     readonly ILookup<string, Stretch> _wanted = shards.SelectMany(ListStretches).ToLookup(stretch => stretch.Stream);
     readonly Dictionary<string, List<KeptBlock>> _blocks = [];
     readonly Lock _lock = new();
-    long _mostLength;
+    long _maxLength;
 
     public long Length { get; private set; }
 
     public void Fetch(IStore store, List<StoredFile> segments, TransferProgress progress, CancellationToken token)
     {
-        _mostLength = Math.Min(shards.Sum(shard => shard.MeasureStream()), segments.Sum(segment => segment.Size));
+        _maxLength = Math.Min(shards.Sum(shard => shard.MeasureStream()), segments.Sum(segment => segment.Size));
         progress.Begin("reading the history", segments.Sum(segment => segment.Size));
         Workers.RunAsync(segments, HistoryFiles.Readers, FetchOne, token).Await();
 
@@ -37,8 +37,8 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
     /// <summary>Reads a shard's replication stream between two offsets.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Read(ShardRecipe shard, long start, long stop, CancellationToken token)
     {
-        var packed = new byte[2 * SegmentFile.LargestBlock];
-        var plain = new byte[SegmentFile.LargestBlock];
+        var compressed = new byte[2 * SegmentFile.MaxBlockSize];
+        var plain = new byte[SegmentFile.MaxBlockSize];
         foreach (var (stream, from, until) in ListStretches(shard))
         {
             var at = Math.Max(from, start);
@@ -49,7 +49,7 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
                 var end = Math.Min(to, block.From + block.Length);
                 if (block.From <= at && at < end)
                 {
-                    Unpack(block, packed, plain);
+                    Decompress(block, compressed, plain);
                     yield return plain.AsMemory((int)(at - block.From), (int)(end - at));
                     at = end;
                 }
@@ -65,7 +65,7 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
     public void Dispose()
     {
         _file.Dispose();
-        room.Release(Length);
+        scratch.Release(Length);
     }
 
     static IEnumerable<Stretch> ListStretches(ShardRecipe shard)
@@ -89,19 +89,19 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
     {
         lock (_lock)
         {
-            room.Take(block.Packed.Length, _mostLength - Length);
-            RandomAccess.Write(_file.SafeFileHandle, block.Packed.Span, Length);
+            scratch.Reserve(block.Compressed.Length, _maxLength - Length);
+            RandomAccess.Write(_file.SafeFileHandle, block.Compressed.Span, Length);
             _blocks.TryAdd(block.Stream, []);
-            _blocks[block.Stream].Add(new KeptBlock(block.From, Length, block.Length, block.Packed.Length));
-            Length += block.Packed.Length;
+            _blocks[block.Stream].Add(new KeptBlock(block.From, Length, block.Length, block.Compressed.Length));
+            Length += block.Compressed.Length;
         }
     }
 
-    void Unpack(KeptBlock block, byte[] packed, byte[] plain)
+    void Decompress(KeptBlock block, byte[] compressed, byte[] plain)
     {
-        var size = RandomAccess.Read(_file.SafeFileHandle, packed.AsSpan(0, block.Size), block.Position);
-        using var unpacked = Packing.Unpack(new MemoryStream(packed, 0, size), key);
-        if (unpacked.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false) != block.Length)
+        var size = RandomAccess.Read(_file.SafeFileHandle, compressed.AsSpan(0, block.Size), block.Position);
+        using var decompressed = FileCodec.Decode(new MemoryStream(compressed, 0, size), key);
+        if (decompressed.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false) != block.Length)
         {
             throw HistoryDocument.Broken($"the segment with offset {block.From}", "is damaged");
         }

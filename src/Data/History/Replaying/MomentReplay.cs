@@ -22,21 +22,21 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
 
     public TransferProgress Progress { get; init; } = new();
 
-    internal ScratchRoom Room { get => field ??= new ScratchRoom(Limits); init; }
+    internal ScratchSpace Scratch { get => field ??= new ScratchSpace(Limits); init; }
 
     /// <summary>Replays the shards that may contain selected keys, unless an earlier pod already did.</summary>
     public ReplayedMoment Run(CancellationToken token)
     {
         var slots = Choice.FindPossibleSlots();
         var wanted = Moment.Second.Shards.Where(shard => shard.Cut.AllSlots().Overlaps(slots)).ToList();
-        var parked = Restore is null ? null : new ParkedShards(Moment.Store, Moment.History.Owner, Identify(), Key);
-        var done = new ConcurrentDictionary<int, ReplayedShard>(parked?.Find(token) ?? []);
-        var result = new ReplayedMoment(Moment, slots, parked, Room);
+        var cache = Restore is null ? null : new ReplayedShardCache(Moment.Store, Moment.History.Owner, Identify(), Key);
+        var done = new ConcurrentDictionary<int, ReplayedShard>(cache?.Find(token) ?? []);
+        var result = new ReplayedMoment(Moment, slots, cache, Scratch);
         try
         {
             if (wanted.FindAll(shard => !done.ContainsKey(Moment.IndexOf(shard))) is [_, ..] left)
             {
-                ReplayAll(left, parked, result, done, token);
+                ReplayAll(left, cache, result, done, token);
             }
 
             result.Finish([.. wanted.Select(shard => (shard, done[Moment.IndexOf(shard)]))], token);
@@ -44,7 +44,7 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw ScratchRoom.Lack(error.Message, error);
+            throw ScratchSpace.OutOfSpace(error.Message, error);
         }
         finally
         {
@@ -58,12 +58,12 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
         var all = new ConcurrentQueue<(long? Keys, ShardFindings Findings)>();
         try
         {
-            new ShardLanes(this, Room, token).Run(
+            new ParallelShardReplay(this, Scratch, token).Run(
                 [.. Moment.Second.Shards], CountKeys, (_, keys, findings) => all.Enqueue((keys, findings)));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw ScratchRoom.Lack(error.Message, error);
+            throw ScratchSpace.OutOfSpace(error.Message, error);
         }
 
         var keys = all.All(one => one.Keys is not null) ? all.Sum(one => one.Keys!.Value) : Moment.Keys;
@@ -90,48 +90,48 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
 
     void ReplayAll(
         List<ShardRecipe> shards,
-        ParkedShards? parked,
+        ReplayedShardCache? cache,
         ReplayedMoment result,
         ConcurrentDictionary<int, ReplayedShard> done,
         CancellationToken token)
     {
         var expected = Choice.Patterns.Count > 0 ? 0 : shards.Sum(shard => shard.Base.Bytes);
-        Room.WhyNoStore = parked?.FindObstacle(expected, token);
-        if (parked is null || Room.WhyNoStore is not null)
+        Scratch.WhyNoStore = cache?.FindObstacle(expected, token);
+        if (cache is null || Scratch.WhyNoStore is not null)
         {
-            Room.AssertFits(expected, expected);
+            Scratch.AssertFits(expected, expected);
         }
 
-        new ShardLanes(this, Room, token).Run(shards, Keep, (shard, file, findings) =>
+        new ParallelShardReplay(this, Scratch, token).Run(shards, Keep, (shard, file, findings) =>
         {
             var index = Moment.IndexOf(shard);
             done[index] = new ReplayedShard(file, findings);
             if (file.Store == Moment.Store)
             {
-                parked!.WriteMetadata(index, done[index], token);
+                cache!.WriteMetadata(index, done[index], token);
             }
         });
 
         RdbFile Keep(ShardRecipe shard, Func<Snapshot> copy, CancellationToken stop)
         {
-            if (parked is not null && Room.WhyNoStore is null)
+            if (cache is not null && Scratch.WhyNoStore is null)
             {
                 try
                 {
                     using var first = copy();
-                    return parked.Write(Moment.IndexOf(shard), first, stop);
+                    return cache.Write(Moment.IndexOf(shard), first, stop);
                 }
                 catch (TransferException error) when (error.Reason == Failure.StoreRefused)
                 {
                     // The store may be full by now.
-                    Room.WhyNoStore = error.Message;
+                    Scratch.WhyNoStore = error.Message;
                 }
             }
 
             using var snapshot = copy();
             using var plain = new ChunkReader(snapshot.Read());
             return result.KeepOnDisk(
-                Moment.NameOf(shard), shard.Base.Bytes, file => Packing.Pack(plain, file, key: null));
+                Moment.NameOf(shard), shard.Base.Bytes, file => FileCodec.Encode(plain, file, key: null));
         }
     }
 

@@ -9,7 +9,7 @@ public sealed record ReplayLimits
     public int Processors { get; init; } = Environment.ProcessorCount;
 
     /// <summary>The scratch space that the user configured. Shards that fit into it share one download.</summary>
-    public long? GivenScratch { get; init; }
+    public long? ConfiguredScratch { get; init; }
 
     /// <summary>The ephemeral storage that the pod requested, or null if the scratch disk is not the node's.</summary>
     public long? RequestedScratch { get; init; }

@@ -14,23 +14,23 @@ public sealed class ReplayedMoment : IDisposable
 {
     readonly HistoryMoment _moment;
     readonly SlotSet _slots;
-    readonly ParkedShards? _parked;
-    readonly ScratchRoom _room;
+    readonly ReplayedShardCache? _cache;
+    readonly ScratchSpace _scratch;
     readonly ConcurrentBag<FileStream> _opened = [];
 
-    internal ReplayedMoment(HistoryMoment moment, SlotSet slots, ParkedShards? parked, ScratchRoom room)
+    internal ReplayedMoment(HistoryMoment moment, SlotSet slots, ReplayedShardCache? cache, ScratchSpace scratch)
     {
         _moment = moment;
         _slots = slots;
-        _parked = parked;
-        _room = room;
+        _cache = cache;
+        _scratch = scratch;
     }
 
     /// <summary>The RDB files. Each requested slot is assigned to exactly one of them.</summary>
     public IReadOnlyList<RdbFile> Files { get; private set; } = [];
 
     /// <summary>Deletes the files from the store. Call it once no later pod will need them.</summary>
-    public void Discard() => _parked?.Remove();
+    public void Discard() => _cache?.Remove();
 
     public void Dispose()
     {
@@ -56,9 +56,9 @@ public sealed class ReplayedMoment : IDisposable
     {
         var file = ScratchFile.Create();
         _opened.Add(file);
-        using var counted = new Sink(bytes =>
+        using var counted = new SinkStream(bytes =>
         {
-            _room.Take(bytes.Length, expected - file.Position);
+            _scratch.Reserve(bytes.Length, expected - file.Position);
             file.Write(bytes);
         });
         write(counted);
@@ -74,7 +74,7 @@ public sealed class ReplayedMoment : IDisposable
         var files = dumps.ConvertAll(one => one.Dump with { Slots = one.Cut.Slots.Intersect(_slots).Except(open) });
         if (!open.IsEmpty)
         {
-            files.Add(JoinSides(dumps, open, token));
+            files.Add(MergeMigratingSlots(dumps, open, token));
         }
 
         var findings = shards.ConvertAll(one => one.Replayed.Findings);
@@ -86,14 +86,14 @@ public sealed class ReplayedMoment : IDisposable
             uncertain is [] ? null
                 : $"slotwise backup verify with --time {HistoryTime.Format(_moment.At)} lists those keys",
             .. findings.SelectMany(one => one.Warnings),
-            .. shards.Where(one => one.Recipe.Cut.DropsSilently())
+            .. shards.Where(one => one.Recipe.Cut.MayDropKeysSilently())
                 .Select(one => FindSurplus(one.Recipe, one.Replayed, token)),
         ];
         var ofAll = new Provenance { Checksum = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(_moment.Id)) };
         var ofFirst = ofAll with
         {
             Warnings = [.. warnings.OfType<string>().Distinct()],
-            LeftOut = findings.Sum(one => one.LeftOut) + Math.Max(0, _moment.Keys - dumps.Sum(one => one.Cut.Keys)),
+            OmittedKeys = findings.Sum(one => one.LeftOut) + Math.Max(0, _moment.Keys - dumps.Sum(one => one.Cut.Keys)),
         };
         Files = [.. files.Select((file, index) => file with { Provenance = index == 0 ? ofFirst : ofAll })];
     }
@@ -109,13 +109,13 @@ public sealed class ReplayedMoment : IDisposable
     {
         var keys = replayed.File.ReadKeys(reader => CountKeys(reader, shard.Cut.AllSlots()), progress: null, token);
         return keys + replayed.Findings.LeftOut - shard.Cut.Keys is > 0 and var surplus
-            ? $"{_moment.NameOf(shard)} has {Plural.Grouped(surplus, "key")} more than its master had: "
+            ? $"{_moment.NameOf(shard)} has {Plural.WithSeparators(surplus, "key")} more than its master had: "
                 + "Redis 7.0 does not replicate the deletion of a slot that another master takes by force"
             : null;
     }
 
     /// <summary>Merges both sides of migrating slots. If both have a key, the owner's wins: clients saw it.</summary>
-    RdbFile JoinSides(List<(RdbFile Dump, ShardCut Cut)> shards, SlotSet open, CancellationToken token)
+    RdbFile MergeMigratingSlots(List<(RdbFile Dump, ShardCut Cut)> shards, SlotSet open, CancellationToken token)
     {
         var sides = shards.Select(shard => shard.Dump with { Slots = shard.Cut.Slots.Intersect(open) })
             .Concat(shards.Select(shard => shard.Dump with { Slots = shard.Cut.Arriving.Intersect(open) }))

@@ -14,14 +14,14 @@ public static class SecondCheck
     {
         var finder = new RestoreFinder(source.Store, token);
         var request =
-            new LatestRequest { TakesSeconds = true, Cluster = source.Cluster, Namespace = ns, AcceptsEmpty = true };
+            new LatestRequest { AcceptsSeconds = true, Cluster = source.Cluster, Namespace = ns, AcceptsEmpty = true };
         var chosen = source switch
         {
             { Time: { } time } => finder.FindAt(time, source.Cluster, ns),
             { WantsNewestSecond: true } => finder.FindLatest(request),
             _ => finder.FindById(source.Id!),
         };
-        List<string> warnings = [.. chosen.PassedOver.Describe(request.SecondsRemedy)];
+        List<string> warnings = [.. chosen.Skipped.Describe(request.SecondsRemedy)];
         if (chosen.Moment is null)
         {
             var backup = BackupCheck.VerifyAsync(source.Store, chosen.Backup!, source.Key, progress, token).Await();

@@ -20,8 +20,8 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     /// <summary>The fallback settings for a history that has none recorded.</summary>
     public string Settings { get; init; } = "";
 
-    /// <inheritdoc cref="ReplicaProcess.MostMemory"/>
-    public long? MostMemory { get; init; }
+    /// <inheritdoc cref="ReplicaProcess.MemoryLimit"/>
+    public long? MaxMemory { get; init; }
 
     /// <summary>Called with the number of uncompressed base and stream bytes as they are replayed.</summary>
     public Action<long> OnBytes { get; init; } = _ => { };
@@ -35,14 +35,14 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     {
         var uncertain = new UncertainKeys(choice);
         var log = new ReplayLog();
-        var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MostMemory = MostMemory };
+        var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MemoryLimit = MaxMemory };
         List<string> failed = [];
         try
         {
             var (taken, findings) = process.Run(Replay, token);
             if (failed is not [])
             {
-                NameKeysOf(failed, host, uncertain, token);
+                FindKeysOf(failed, host, uncertain, token);
             }
 
             return (taken, findings with { Doubts = uncertain.All });
@@ -57,8 +57,8 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         {
             var warnings = Feed(replica, traced: [], uncertain, stop);
             process.ReadLog();
-            warnings.AddRange(log.Judge(replica.IsOfModule).Select(warning => $"{name}: {warning}"));
-            failed = [.. log.Failures.Keys.Where(replica.IsOfModule)];
+            warnings.AddRange(log.CheckFailures(replica.IsModuleCommand).Select(warning => $"{name}: {warning}"));
+            failed = [.. log.Failures.Keys.Where(replica.IsModuleCommand)];
             var leftOut = choice.HasPatterns ? replica.DeleteUnchosen(choice, shard.Cut.AllSlots()) : 0;
             return (take(replica.Copy, stop), new ShardFindings(warnings, [], leftOut));
         }
@@ -68,10 +68,10 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     /// Finds the keys of failed commands. A server does not log the key with an error, so the stream is replayed again
     /// with those commands wrapped in a script.
     /// </summary>
-    void NameKeysOf(List<string> failed, FolderHost host, UncertainKeys uncertain, CancellationToken token)
+    void FindKeysOf(List<string> failed, FolderHost host, UncertainKeys uncertain, CancellationToken token)
     {
         var log = new ReplayLog { OnTraced = (command, key) => uncertain.Add($"{command} has failed in the replay", key) };
-        var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MostMemory = MostMemory };
+        var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MemoryLimit = MaxMemory };
         try
         {
             process.Run(Trace, token);
@@ -95,7 +95,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         using var stream = replica.OpenStream();
         var commands = new CommandFilter(stream)
         {
-            IsStream = true,
+            IsReplicationStream = true,
             Traced = traced,
             OnUntimed = uncertain.AddUntimed,
             OnEmptiedSlots = _hasClusterMode ? () => { } : () => throw new ClusterModeException(),
@@ -134,7 +134,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         }
     }
 
-    Source Count(Stream stream) => new(buffer =>
+    SourceStream Count(Stream stream) => new(buffer =>
     {
         var count = stream.Read(buffer);
         OnBytes(count);

@@ -6,32 +6,32 @@ namespace Slotwise.Data.History.Sampling;
 /// Polls all servers for their offsets and slots. It pauses no client, and an unresponsive server does not delay the
 /// others.
 /// </summary>
-sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken token) : IDisposable
+sealed class ClusterSampler(ServerList list, IPlatform platform, CancellationToken token) : IDisposable
 {
-    static readonly TimeSpan EndsWithin = TimeSpan.FromMilliseconds(900);
-    static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
-    static readonly TimeSpan ListsWithin = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan SampleDeadline = TimeSpan.FromMilliseconds(900);
+    static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+    static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(10);
 
     Dictionary<(string, string), (ServerAddress Address, SampledServer Server)> _servers = [];
     IReadOnlyList<ServerAddress> _addresses = [];
     Task _listing = Task.CompletedTask;
-    TransferException? _unlisted;
+    TransferException? _listError;
 
     /// <summary>Remembers a promotion, since the follower may delete its report before the orders reflect it.</summary>
     bool _isPromoted;
 
-    public ServersClock Clock { get; } = new(ports);
+    public ServersClock Clock { get; } = new(platform);
 
     /// <summary>The last sample of each server that has not failed since. Safe to read from any thread.</summary>
     public IReadOnlyList<ServerSample> Latest =>
         [.. _servers.Values.Select(one => one.Server.Last).OfType<ServerSample>().DistinctBy(one => one.Node.Id)];
 
     /// <summary>Whether each server has replied or failed. Until then, a shard may seem to lack a replica.</summary>
-    public bool HasHeardAll => _servers.Values.All(one => one.Server is not { Last: null, Failure: null });
+    public bool HasPolledAll => _servers.Values.All(one => one.Server is not { Last: null, Failure: null });
 
     /// <summary>The error from listing the servers or from any unresponsive server, or null.</summary>
-    public TransferException? Silence =>
-        _unlisted ?? _servers.Values.Select(one => one.Server.Failure).FirstOrDefault(failure => failure is not null);
+    public TransferException? PollError =>
+        _listError ?? _servers.Values.Select(one => one.Server.Failure).FirstOrDefault(failure => failure is not null);
 
     /// <summary>Connects and sets the clock. Throws if no server replies.</summary>
     public void Prepare()
@@ -39,11 +39,11 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
         _listing = ListAsync();
         _listing.Await();
         UpdateServers();
-        var answers = AskAll(isOfStandby: false, ports.Now + EndsWithin);
+        var answers = SampleAll(isStandby: false, platform.Now + SampleDeadline);
         Clock.Correct(answers);
         if (answers is [])
         {
-            throw Silence ?? new(Failure.ClusterUnavailable, "no server answers: see slotwise doctor");
+            throw PollError ?? new(Failure.ClusterUnavailable, "no server answers: see slotwise doctor");
         }
     }
 
@@ -51,12 +51,12 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     public SampleRound Sample(long second, ArchiveOrders orders)
     {
         UpdateServers();
-        var end = ports.Now + (HistoryTime.Of(second) + EndsWithin - Clock.Now);
+        var end = platform.Now + (HistoryTime.Of(second) + SampleDeadline - Clock.Now);
         var round = Try(second, orders, end);
-        while (round is { Veto: null, HasHalfRestore: false } && round.FindFlaw() is not null
-            && ports.Now + (2 * Moment) < end)
+        while (round is { Veto: null, HasPartialRestore: false } && round.FindFlaw() is not null
+            && platform.Now + (2 * RetryDelay) < end)
         {
-            ports.Sleep(Moment, token);
+            platform.Sleep(RetryDelay, token);
             round = Try(second, orders, end);
         }
 
@@ -73,34 +73,34 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
 
     static (string, string) KeyOf(ServerAddress address) => (address.Name, $"{address.Endpoint}");
 
-    static List<ServerSample> Collect(IEnumerable<Task<ServerSample?>> questions) =>
+    static List<ServerSample> Collect(IEnumerable<Task<ServerSample?>> requests) =>
     [
-        .. questions.Where(one => one.IsCompleted).Select(one => one.Await()).OfType<ServerSample>()
+        .. requests.Where(one => one.IsCompleted).Select(one => one.Await()).OfType<ServerSample>()
             .DistinctBy(sample => sample.Node.Id),
     ];
 
     SampleRound Try(long second, ArchiveOrders orders, DateTimeOffset end)
     {
-        var round = new SampleRound(second, AskAll(orders.IsOfStandby, end));
+        var round = new SampleRound(second, SampleAll(orders.IsOfStandby, end));
         if (round.Masters.Any(master => Shard.HasOpenSlots(master.Node)))
         {
-            round = AskTargetsLast(round, orders.IsOfStandby, end);
+            round = SampleTargetsLast(round, orders.IsOfStandby, end);
         }
 
         return round with
         {
             Veto = Clock.Correct(Latest) ? "the clock jumped"
                 : Clock.Second != second ? "the archiver was held up"
-                : IsPartOfSource(round, orders) ? "the standby had only a part of its source's keys"
+                : IsIncompleteStandby(round, orders) ? "the standby had only a part of its source's keys"
                 : null,
         };
     }
 
-    SampleRound AskTargetsLast(SampleRound before, bool isOfStandby, DateTimeOffset end)
+    SampleRound SampleTargetsLast(SampleRound before, bool isStandby, DateTimeOffset end)
     {
-        var round = before with { Samples = AskAll(isOfStandby, end) };
+        var round = before with { Samples = SampleAll(isStandby, end) };
         var targets = round.Targets.ToList();
-        var again = targets.ConvertAll(one => _servers[KeyOf(one.Address)].Server.AskAsync(one.Address, isOfStandby));
+        var again = targets.ConvertAll(one => _servers[KeyOf(one.Address)].Server.PollAsync(one.Address, isStandby));
         Await(Task.WhenAll(again), end);
 
         // A target that has meanwhile become a migration source was sampled too late.
@@ -114,29 +114,29 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     }
 
     /// <summary>Samples all servers. Once every slot has a master, it waits only briefly for the rest.</summary>
-    List<ServerSample> AskAll(bool isOfStandby, DateTimeOffset end)
+    List<ServerSample> SampleAll(bool isStandby, DateTimeOffset end)
     {
-        var questions = _servers.Values.Select(one => one.Server.AskAsync(one.Address, isOfStandby)).ToList();
-        var all = Task.WhenAll(questions);
+        var requests = _servers.Values.Select(one => one.Server.PollAsync(one.Address, isStandby)).ToList();
+        var all = Task.WhenAll(requests);
         do
         {
-            Await(all, ports.Now + (Moment / 2));
+            Await(all, platform.Now + (RetryDelay / 2));
         }
-        while (!all.IsCompleted && ports.Now < end && !new SampleRound(0, Collect(questions)).Unowned.IsEmpty);
+        while (!all.IsCompleted && platform.Now < end && !new SampleRound(0, Collect(requests)).Unowned.IsEmpty);
 
-        return Collect(questions);
+        return Collect(requests);
     }
 
     void Await(Task work, DateTimeOffset end) =>
-        work.Wait((int)Math.Max(0, (end - ports.Now).TotalMilliseconds), token);
+        work.Wait((int)Math.Max(0, (end - platform.Now).TotalMilliseconds), token);
 
-    bool IsPartOfSource(SampleRound round, ArchiveOrders orders)
+    bool IsIncompleteStandby(SampleRound round, ArchiveOrders orders)
     {
         var report = round.Masters.Select(master => master.Follower).FirstOrDefault(one => one is not null);
         _isPromoted = orders.IsOfStandby && (report is null ? _isPromoted : report.Phase >= FollowPhase.Decided);
-        var isWhole = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at, LacksRestore: false }
+        var isComplete = report is { Phase: > FollowPhase.Copying, SyncedAt: { } at, LacksRestore: false }
             && !(at < orders.LostAt);
-        return orders.IsOfStandby && !isWhole && !_isPromoted;
+        return orders.IsOfStandby && !isComplete && !_isPromoted;
     }
 
     void UpdateServers()
@@ -144,7 +144,7 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
         var former = _servers;
         _servers = _addresses.DistinctBy(KeyOf).ToDictionary(
             KeyOf,
-            address => (address, former.GetValueOrDefault(KeyOf(address)).Server ?? new SampledServer(ports, token)));
+            address => (address, former.GetValueOrDefault(KeyOf(address)).Server ?? new SampledServer(platform, token)));
         foreach (var gone in former.Keys.Except(_servers.Keys))
         {
             former[gone].Server.Dispose();
@@ -157,13 +157,13 @@ sealed class ClusterSampler(ServerList list, IPorts ports, CancellationToken tok
     {
         try
         {
-            _addresses = await Task.Run(() => list(token), token).WaitAsync(ListsWithin, token);
-            _unlisted = null;
+            _addresses = await Task.Run(() => list(token), token).WaitAsync(ListTimeout, token);
+            _listError = null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // The callback that lists the servers may throw anything. The known servers are polled meanwhile.
-            _unlisted =
+            _listError =
                 new(Failure.ClusterUnavailable, $"cannot list the servers ({error.Message}): see slotwise doctor");
         }
     }

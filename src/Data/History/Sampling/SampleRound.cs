@@ -13,21 +13,21 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
     /// <summary>Why the second is not restorable regardless of the samples, or null.</summary>
     public string? Veto { get; init; }
 
-    public IEnumerable<ServerSample> Masters => Samples.Where(sample => sample.Leads);
+    public IEnumerable<ServerSample> Masters => Samples.Where(sample => sample.IsActiveMaster);
 
     public SlotSet Unowned => SlotSet.UnionOf(Masters.Select(master => master.Node.Slots)).Complement();
 
     /// <summary>The migration targets, which must be sampled again after their sources have replied.</summary>
     public IEnumerable<ServerSample> Targets => Masters.Where(master => !SentTo(master).IsEmpty);
 
-    public bool HasHalfRestore => Masters.Any(master => master.HasHalfRestore);
+    public bool HasPartialRestore => Masters.Any(master => master.HasPartialRestore);
 
     public string Writes => WriteDigest.Of(Masters.Where(one => !one.Node.Slots.IsEmpty).Select(one => one.Info));
 
     /// <summary>Returns why <see cref="ListCuts"/> may not cover every key, or null if it does.</summary>
     public string? FindFlaw() => Veto
-        ?? (HasHalfRestore ? "a restore was under way"
-            : Unowned is { IsEmpty: false } unowned ? $"no master answered for {Plural.Grouped(unowned.Count, "slot")}"
+        ?? (HasPartialRestore ? "a restore was under way"
+            : Unowned is { IsEmpty: false } unowned ? $"no master answered for {Plural.WithSeparators(unowned.Count, "slot")}"
             : !Masters.All(IsSettled) ? "slots moved in a way that left their keys uncertain"
             : !HasOneOwnerEach() ? "two masters claimed a slot"
             : null);
@@ -44,7 +44,7 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
                owned,
                master.AllSlots.Except(owned),
                master.Info.KeyCount,
-               CopySources.NameVersion(master.Info)),
+               SnapshotSources.FormatVersion(master.Info)),
     ];
 
     /// <summary>Lists the cuts that hold even in a flawed round: closed slots that only one master claims.</summary>
@@ -59,7 +59,7 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
         }
 
         return
-            from cut in Veto is null && !HasHalfRestore ? ListCuts() : []
+            from cut in Veto is null && !HasPartialRestore ? ListCuts() : []
             where !MasterOf(cut).IsChanging
             select cut with { Slots = cut.Slots.Except(uncertain), Arriving = SlotSet.Empty };
     }
@@ -79,10 +79,10 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
 
         ServerSample Promote(ServerSample sample) =>
             sample.Info.IsReplica
-            && later.FirstOrDefault(one => one.Leads && one.Info.RunId == sample.Info.RunId) is { } promoted
+            && later.FirstOrDefault(one => one.IsActiveMaster && one.Info.RunId == sample.Info.RunId) is { } promoted
             && promoted.Parent == (sample.Stream, sample.Offset)
             && promoted.Node.Slots.IsSubsetOf(unowned)
-                ? sample with { Leads = true, Node = promoted.Node, Stream = promoted.Stream }
+                ? sample with { IsActiveMaster = true, Node = promoted.Node, Stream = promoted.Stream }
                 : sample;
     }
 

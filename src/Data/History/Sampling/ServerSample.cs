@@ -11,12 +11,12 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public string Stream { get; init; } = Info.ReplicationId ?? "";
 
     /// <summary>Whether it is a master in state ok. An isolated or restarted one may have been replaced.</summary>
-    public bool Leads { get; init; }
+    public bool IsActiveMaster { get; init; }
 
     /// <summary>Whether its role or its slots changed during the sample.</summary>
     public bool IsChanging { get; init; }
 
-    public bool HasHalfRestore { get; init; }
+    public bool HasPartialRestore { get; init; }
 
     /// <summary>The <see cref="ReplaySettings"/>. Null for a replica, or until the ACL allows reading them.</summary>
     public string? Settings { get; init; }
@@ -24,8 +24,8 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>The follower's report. Only set on the master of a standby cluster that stores it.</summary>
     public FollowReport? Follower { get; init; }
 
-    /// <summary>The lower and upper bound of how far its clock is ahead of <see cref="IPorts.Now"/>.</summary>
-    public (TimeSpan Least, TimeSpan Most) Ahead { get; init; }
+    /// <summary>The lower and upper bound of how far its clock is ahead of <see cref="IPlatform.Now"/>.</summary>
+    public (TimeSpan Min, TimeSpan Max) ClockSkew { get; init; }
 
     /// <summary>Its offset before any sample of the round was requested. Only set while slots are open.</summary>
     public long? OffsetBeforeRound { get; init; }
@@ -48,16 +48,16 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public SlotSet AllSlots => Node.Slots.Union(Importing);
 
     /// <summary>Whether it is a shard's master. This includes new shards without slots, not future replicas.</summary>
-    public bool LeadsShard =>
-        Leads && (!AllSlots.IsEmpty || Info.Replicas.Any(replica => replica is { Port: > 0, State: "online" }));
+    public bool IsShardMaster =>
+        IsActiveMaster && (!AllSlots.IsEmpty || Info.Replicas.Any(replica => replica is { Port: > 0, State: "online" }));
 
     /// <summary>Whether it is Redis 7.0, which does not replicate deleting a slot lost to a higher epoch.</summary>
-    public bool DropsSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
+    public bool MayDropKeysSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
 
     /// <summary>
     /// Its slots and slot commands. Only set for Redis 7.0, and only if its role and slots did not change mid-sample.
     /// </summary>
-    public SlotAccount? Account => !DropsSilently || IsChanging
+    public SlotAccount? Account => !MayDropKeysSilently || IsChanging
         ? null
         : new SlotAccount(Commands, Second, Node.ConfigEpoch, Node.Slots, [.. Open]);
 

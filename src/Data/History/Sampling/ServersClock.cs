@@ -1,13 +1,13 @@
 namespace Slotwise.Data.History.Sampling;
 
 /// <summary>Follows the servers' median time, by which keys expire. One wrong clock cannot shift it.</summary>
-sealed class ServersClock(IPorts ports)
+sealed class ServersClock(IPlatform platform)
 {
     static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);
 
     TimeSpan _ahead;
 
-    public DateTimeOffset Now => ports.Now + _ahead;
+    public DateTimeOffset Now => platform.Now + _ahead;
 
     public long Second => Now.ToUnixTimeSeconds();
 
@@ -15,7 +15,7 @@ sealed class ServersClock(IPorts ports)
     public bool Correct(IReadOnlyList<ServerSample> samples)
     {
         var errors = samples
-            .Select(one => Math.Max(one.Ahead.Least.Ticks, Math.Min(_ahead.Ticks, one.Ahead.Most.Ticks)) - _ahead.Ticks)
+            .Select(one => Math.Max(one.ClockSkew.Min.Ticks, Math.Min(_ahead.Ticks, one.ClockSkew.Max.Ticks)) - _ahead.Ticks)
             .Order()
             .ToList();
         if (errors is [])

@@ -12,7 +12,7 @@ public sealed record ChosenSource
 
     public HistoryMoment? Moment { get; private init; }
 
-    public PassedOver PassedOver { get; private init; } = PassedOver.Nothing;
+    public SkippedPoints Skipped { get; private init; } = SkippedPoints.None;
 
     /// <summary>The restore point, or null for plain files.</summary>
     internal RestorePoint? Point { get; private init; }
@@ -22,7 +22,7 @@ public sealed record ChosenSource
     internal static ChosenSource Of(HistoryMoment moment) => new() { Moment = moment, Point = RestorePoint.Of(moment) };
 
     internal ChosenSource With(RestoreChoice choice) =>
-        this with { Point = choice.Point, PassedOver = choice.PassedOver };
+        this with { Point = choice.Point, Skipped = choice.Skipped };
 
     /// <summary>Returns the time of its last write, or null unless its cluster has this name and namespace.</summary>
     internal DateTimeOffset? FindWrittenAt(string ns, string name) =>

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Restores.Choosing;
 public sealed record LatestRequest
 {
     /// <summary>Whether an archived second is acceptable. Otherwise only a backup is.</summary>
-    public bool TakesSeconds { get; init; }
+    public bool AcceptsSeconds { get; init; }
 
     /// <summary>A cluster name or history ID, or null if the store has only one cluster.</summary>
     public string? Cluster { get; init; }
@@ -30,6 +30,6 @@ public sealed record LatestRequest
     /// <summary>How the user can ask for a second, if there is a history and no backup.</summary>
     public string SecondsRemedy { get; init; } = "slotwise restore --time restores a second of a history";
 
-    internal bool Means(BackupOwner owner) =>
+    internal bool Matches(BackupOwner owner) =>
         Cluster is null || Cluster == owner.Name || Cluster == HistoryNames.IdOf(owner);
 }

@@ -20,7 +20,7 @@ static class RestoreAdvice
     /// <summary>Returns a warning if the chosen data is what an earlier restore was meant to replace.</summary>
     public static string? DescribeChosen(RestorePoint chosen, Timeline timeline, StoreContents store)
     {
-        if (timeline.FindPinned(chosen) is not { } pinned || timeline.IsUndone(pinned.TakenAt) || WasTakenBack())
+        if (timeline.FindPinned(chosen) is not { } pinned || timeline.IsUndone(pinned.TakenAt) || WasRolledBack())
         {
             return null;
         }
@@ -43,7 +43,7 @@ static class RestoreAdvice
             + (earlier is null ? "id or a time" : $"id or a time, such as {earlier.Id}");
 
         // The user has returned to the pinned backup, so they no longer want that restore.
-        bool WasTakenBack() =>
+        bool WasRolledBack() =>
             timeline.IsUndone(pinned.TakenAt.AddTicks(1)) || pinned.ReplacedBy?.WrittenAt >= pinned.TakenAt;
     }
 }

@@ -1,10 +1,10 @@
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>Resolves <c>latest</c> for all commands and resources, and records what it skipped.</summary>
-sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
+sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
 {
     /// <summary>The precision of the time of a loss, which is derived from a server's uptime in seconds.</summary>
-    public static readonly TimeSpan LossKnownWithin = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan LossTimePrecision = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Chooses the point with the newest client write that no restore has undone, without any I/O. It throws rather
@@ -13,9 +13,9 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
     /// </summary>
     public static RestoreChoice Choose(LatestRequest request, StoreContents contents)
     {
-        var store = FindMeant(request, contents);
-        var takesSeconds = request.TakesSeconds && store.Histories.Count > 0;
-        if (request.TakesSeconds && store.HistoryDamage is { } damage)
+        var store = FilterByRequest(request, contents);
+        var acceptsSeconds = request.AcceptsSeconds && store.Histories.Count > 0;
+        if (request.AcceptsSeconds && store.HistoryError is { } damage)
         {
             var known = store.Histories.Max(history => history.Outline.ArchivedUntil) is { } end
                 ? $". The newest time that is known is {HistoryTime.Format(end)}"
@@ -23,19 +23,19 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
             throw new TransferException(damage.Reason, damage.Message + known, damage);
         }
 
-        if (takesSeconds)
+        if (acceptsSeconds)
         {
-            Namesakes.RefuseSeveralNames(store);
+            SameNameClusters.RefuseSeveralNames(store);
         }
         else
         {
-            Namesakes.RefuseRivalBackups(store);
-            store = store.Manifests.LastOrDefault() is { } one ? Only(store, one.Cluster, one.Namespace) : store;
+            SameNameClusters.RefuseAmbiguousBackups(store);
+            store = store.Manifests.LastOrDefault() is { } one ? FilterByCluster(store, one.Cluster, one.Namespace) : store;
         }
 
         var timeline = new Timeline(store, request.Choice);
         var points = ListPoints(request, timeline);
-        var chosen = points.Where(point => (takesSeconds || !point.IsSecond) && !timeline.IsUndone(point.At))
+        var chosen = points.Where(point => (acceptsSeconds || !point.IsSecond) && !timeline.IsUndone(point.At))
             .OrderByDescending(point => point.MeanWrittenAt)
             .ThenBy(point => point.IsPartialCopy)
             .ThenByDescending(point => point.At)
@@ -44,7 +44,7 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
         RefuseDamagedNewer(request, store, chosen);
         if (chosen is null)
         {
-            throw DescribeLack(request, store, points);
+            throw NotFound(request, store, points);
         }
 
         // The last complete second and the mixed moment after it count as one candidate.
@@ -52,14 +52,14 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
             && !timeline.IsUndone(one.At)) ?? chosen;
         if (chosen.IsSecond)
         {
-            Namesakes.RefuseRivalHistories(store);
+            SameNameClusters.RefuseAmbiguousHistories(store);
         }
         else
         {
-            Namesakes.RefuseRivalBackups(store);
+            SameNameClusters.RefuseAmbiguousBackups(store);
         }
 
-        var choice = new RestoreChoice(chosen, PassedOver.Of(chosen, points, timeline, store));
+        var choice = new RestoreChoice(chosen, SkippedPoints.Of(chosen, points, timeline, store));
         if (!request.AcceptsEmpty)
         {
             choice.RefuseEmpty(points);
@@ -74,29 +74,29 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
     /// </summary>
     public static RestoreChoice Review(RestorePoint point, LatestRequest request, StoreContents contents)
     {
-        var store = Only(FindMeant(request, contents), point.Owner.Name, point.Namespace);
+        var store = FilterByCluster(FilterByRequest(request, contents), point.Owner.Name, point.Namespace);
         var timeline = new Timeline(store, request.Choice);
         point = timeline.WithOrigin(point);
-        return new(point, PassedOver.Of(point, ListPoints(request, timeline), timeline, store));
+        return new(point, SkippedPoints.Of(point, ListPoints(request, timeline), timeline, store));
     }
 
-    static StoreContents Only(StoreContents store, string name, string ns) =>
-        store.Only(owner => owner.Name == name, ns);
+    static StoreContents FilterByCluster(StoreContents store, string name, string ns) =>
+        store.Filter(owner => owner.Name == name, ns);
 
-    static StoreContents FindMeant(LatestRequest request, StoreContents contents)
+    static StoreContents FilterByRequest(LatestRequest request, StoreContents contents)
     {
-        var store = contents.Only(request.Means, request.Namespace);
+        var store = contents.Filter(request.Matches, request.Namespace);
         if (request.LostAt is not null)
         {
             store = store with { Histories = [.. store.Histories.Where(history => history.Owner == request.Owner)] };
         }
 
-        return request is { TakesSeconds: true, Owner: { } own } ? Namesakes.WithoutRivalsOf(own, store) : store;
+        return request is { AcceptsSeconds: true, Owner: { } own } ? SameNameClusters.WithoutConcurrent(own, store) : store;
     }
 
     static List<RestorePoint> ListPoints(LatestRequest request, Timeline timeline) => timeline.ListPoints(
         backupsBefore: request.LostAt ?? DateTimeOffset.MaxValue,
-        secondsUntil: request.LostAt - LossKnownWithin ?? DateTimeOffset.MaxValue);
+        secondsUntil: request.LostAt - LossTimePrecision ?? DateTimeOffset.MaxValue);
 
     static void RefuseDamagedNewer(LatestRequest request, StoreContents store, RestorePoint? chosen)
     {
@@ -108,19 +108,19 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
         }
     }
 
-    static TransferException DescribeLack(LatestRequest request, StoreContents store, List<RestorePoint> points)
+    static TransferException NotFound(LatestRequest request, StoreContents store, List<RestorePoint> points)
     {
         var whose = request.Cluster is null ? "" : $" of {request.Cluster}";
         var where = request.Namespace is null ? "" : $" in namespace {request.Namespace}";
         var when = request.LostAt is { } loss ? $" from before the loss at {loss:yyyy-MM-dd HH:mm:ss} UTC" : "";
-        var lack = $"{store.Place} has no backup{whose}{where}{when}{(request.TakesSeconds ? ", and no history" : "")}";
+        var lack = $"{store.Location} has no backup{whose}{where}{when}{(request.AcceptsSeconds ? ", and no history" : "")}";
         var remedy = store.Backups is []
             ? ": check the prefix, and see slotwise backup list"
             : ", apart from any whose keys a restore has replaced: name an id that slotwise backup list shows";
-        var history = request.TakesSeconds ? null : points.Where(point => point.IsSecond).MaxBy(point => point.At);
+        var history = request.AcceptsSeconds ? null : points.Where(point => point.IsSecond).MaxBy(point => point.At);
         var besides = history is null
             ? ""
-            : $". Besides, the store has a history, {PassedOver.DescribeEnd(history)}: {request.SecondsRemedy}";
+            : $". Besides, the store has a history, {SkippedPoints.DescribeLastWrite(history)}: {request.SecondsRemedy}";
         return new TransferException(Failure.NoSuchBackup, lack + remedy + besides);
     }
 
@@ -128,22 +128,22 @@ sealed record RestoreChoice(RestorePoint Point, PassedOver PassedOver)
     void RefuseEmpty(List<RestorePoint> points)
     {
         if (Point.Mixed is { EndsEmpty: true }
-            && points.FindLast(one => one is { IsSecond: true, Mixed: null } && one.Owner == Point.Owner) is { } whole
-            && Point.Keys < whole.Keys)
+            && points.FindLast(one => one is { IsSecond: true, Mixed: null } && one.Owner == Point.Owner) is { } complete
+            && Point.Keys < complete.Keys)
         {
             throw new TransferException(
                 Failure.NoSuchBackup,
-                $"the shards that were archived after {HistoryTime.Format(whole.At)} have lost all keys since: "
+                $"the shards that were archived after {HistoryTime.Format(complete.At)} have lost all keys since: "
                 + "name a time");
         }
 
-        if (Point.Keys == 0 && PassedOver.Fuller is { } fuller)
+        if (Point.Keys == 0 && Skipped.WithMoreKeys is { } larger)
         {
             throw new TransferException(
                 Failure.NoSuchBackup,
                 Point.IsSecond
-                    ? $"the newest time, {HistoryTime.Format(Point.At)}, has no keys ({fuller}): name a time or an id"
-                    : $"the latest backup is empty ({fuller}): name an id");
+                    ? $"the newest time, {HistoryTime.Format(Point.At)}, has no keys ({larger}): name a time or an id"
+                    : $"the latest backup is empty ({larger}): name an id");
         }
     }
 }

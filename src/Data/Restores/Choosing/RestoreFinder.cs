@@ -48,7 +48,7 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {
             // The credentials may only grant access to this one backup.
-            return found.With(new(found.Point, PassedOver.OfRefusal(found.Point, error)));
+            return found.With(new(found.Point, SkippedPoints.OfRefusal(found.Point, error)));
         }
     }
 
@@ -56,14 +56,14 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
     {
         TransferException? damage = null;
         IReadOnlyList<ClusterHistory> histories = [];
-        var near = request.LostAt - RestoreChoice.LossKnownWithin;
+        var near = request.LostAt - RestoreChoice.LossTimePrecision;
         var refusal = TransferException.Catch(() =>
             histories = _histories.List(request.Cluster, error => damage ??= error, near));
         token.ThrowIfCancellationRequested();
         var name = histories.FirstOrDefault(one => one.Id == request.Cluster)?.Owner.Name ?? request.Cluster;
-        return new StoreContents(store.Place, _backups.Survey(name is null ? "" : $"{name}-"), histories)
+        return new StoreContents(store.Location, _backups.ListWithErrors(name is null ? "" : $"{name}-"), histories)
         {
-            HistoryDamage = refusal ?? damage,
+            HistoryError = refusal ?? damage,
         };
     }
 }

@@ -29,15 +29,15 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     public IReadOnlyList<string> Held { get; init; } = [];
 
     /// <summary>The time of its last client write. An unmodified restored cluster is as old as its source.</summary>
-    public DateTimeOffset WrittenAt => IsCopy ? Origin!.WrittenAt : At;
+    public DateTimeOffset WrittenAt => IsUnmodifiedCopy ? Origin!.WrittenAt : At;
 
     /// <summary>The time of the last write, averaged over all slots.</summary>
     public DateTimeOffset MeanWrittenAt => Mixed is null ? WrittenAt : HistoryTime.Of(Mixed.Mean);
 
-    public bool IsPartialCopy => IsCopy && Origin!.IsPartial;
+    public bool IsPartialCopy => IsUnmodifiedCopy && Origin!.IsPartial;
 
     /// <summary>Whether the cluster was restored, and no client had written to it by this point.</summary>
-    public bool IsCopy => Origin is not null && Origin.Writes == Writes;
+    public bool IsUnmodifiedCopy => Origin is not null && Origin.Writes == Writes;
 
     public static RestorePoint Of(Manifest backup) =>
         new(BackupId.Parse(backup.Id)!.Owner, backup.Namespace, backup.TakenAt)

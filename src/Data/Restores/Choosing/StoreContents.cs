@@ -4,27 +4,27 @@ using Slotwise.Data.History.Reading;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>The backups and histories in a store that a <see cref="LatestRequest"/> may refer to.</summary>
-/// <param name="Place">The store's location, for messages.</param>
+/// <param name="Location">The store's location, for messages.</param>
 /// <param name="Backups">The backups, oldest first.</param>
 /// <param name="Histories">The histories, ordered by their clusters' creation.</param>
-sealed record StoreContents(string Place, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
+sealed record StoreContents(string Location, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
 {
     /// <summary>The error from reading the histories. If set, some or their last seconds may be missing.</summary>
-    public TransferException? HistoryDamage { get; init; }
+    public TransferException? HistoryError { get; init; }
 
     public IEnumerable<Manifest> Manifests => Backups.Select(backup => backup.Manifest).OfType<Manifest>();
 
     /// <summary>Filters by cluster and namespace. An unreadable backup matches any namespace.</summary>
-    public StoreContents Only(Func<BackupOwner, bool> isMeant, string? ns) => this with
+    public StoreContents Filter(Func<BackupOwner, bool> matches, string? ns) => this with
     {
         Backups =
         [
-            .. Backups.Where(one => isMeant(one.Id.Owner)
+            .. Backups.Where(one => matches(one.Id.Owner)
                 && (ns is null || one.Manifest is null || one.Manifest.Namespace == ns)),
         ],
         Histories =
         [
-            .. Histories.Where(one => isMeant(one.Owner) && one.Namespace == (ns ?? one.Namespace)
+            .. Histories.Where(one => matches(one.Owner) && one.Namespace == (ns ?? one.Namespace)
                 && one.Outline.Ranges.Count > 0),
         ],
     };

@@ -10,7 +10,7 @@ public sealed record SuccessorWrites(string Id, string Warning, bool WasNamedBef
     /// <summary>Finds such writes, or returns null if there are none.</summary>
     internal static SuccessorWrites? Find(RestorePoint chosen, List<RestorePoint> points, Timeline timeline)
     {
-        var later = points.FindAll(point => point is { Id: not null, IsCopy: false }
+        var later = points.FindAll(point => point is { Id: not null, IsUnmodifiedCopy: false }
             && point.Owner.CreatedAt > chosen.Owner.CreatedAt && point.At > chosen.WrittenAt);
         return later.MaxBy(point => (!timeline.IsUndone(point.At), point.At)) is { } newest
             ? new(

@@ -12,7 +12,7 @@ sealed class ChangeCount
     public long Equal { get; set; }
 
     /// <summary>The number of keys that have expired in the source, but still exist in the cluster.</summary>
-    public long Renewed { get; set; }
+    public long TtlRenewed { get; set; }
 
     public void AddMissingMemory(int slot, double bytes) => _missingMemory[slot] += bytes;
 

@@ -6,20 +6,20 @@ namespace Slotwise.Data.Restores.Jobs;
 /// <summary>Counts, measures and deletes the keys on one running master that a restore has selected.</summary>
 sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 {
-    const int MastersAtOnce = 16;
+    const int MaxParallelMasters = 16;
 
-    static readonly TimeSpan FreesWithin = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan LazyFreeTimeout = TimeSpan.FromMinutes(5);
 
     public static bool AreAll(KeyChoice choice) => choice is { HasPatterns: false, Slots: null or { IsFull: true } };
 
-    public static bool AreAllButSpared(KeyChoice choice) => choice is { Patterns: [], Slots: null or { IsFull: true } };
+    public static bool AreAllButExcluded(KeyChoice choice) => choice is { Patterns: [], Slots: null or { IsFull: true } };
 
     /// <summary>Runs the same work on all masters, and sums the results.</summary>
     public static async Task<long> SumAsync(
         ConnectedCluster cluster, KeyChoice choice, Func<ChosenKeys, long> work, CancellationToken token)
     {
         var working =
-            Workers.RunAsync(cluster.Shards, MastersAtOnce, (one, stop) => work(new(one, choice, stop)), token);
+            Workers.RunAsync(cluster.Shards, MaxParallelMasters, (one, stop) => work(new(one, choice, stop)), token);
         await cluster.KeepAliveAsync(working, token);
         return (await working).Sum();
     }
@@ -31,11 +31,11 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 
     /// <summary>Throws unless the files fit into memory once the selected keys are deleted.</summary>
     /// <returns>The memory that the master needs for the files.</returns>
-    public long AssertRoomFor(CheckedFiles files)
+    public long AssertFits(CheckedFiles files)
     {
         var needed = files.MemoryOf(shard.Node.Slots);
-        var used = AreAll(choice) ? 0 : shard.Master.Info.UsedMemory - AskEach(Scan(), ServerCommands.MemoryUsage);
-        MemoryFit.AssertRoom(shard, files, needed, Math.Max(0, used));
+        var used = AreAll(choice) ? 0 : shard.Master.Info.UsedMemory - SumReplies(Scan(), ServerCommands.MemoryUsage);
+        MemoryFit.AssertFits(shard, files, needed, Math.Max(0, used));
         return needed;
     }
 
@@ -43,23 +43,23 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
     public long Delete()
     {
         // Also delete partial large values from earlier attempts. They match no pattern, but use needed memory.
-        var deleted = AskEach(Scan(withDrafts: true), key => new("UNLINK", key));
-        var ports = shard.Master.Ports;
-        var end = ports.Now + FreesWithin;
-        while (shard.Master.Ask(ServerCommands.Info("memory"), token)["lazyfree_pending_objects"] is not (null or "0"))
+        var deleted = SumReplies(Scan(withDrafts: true), key => new("UNLINK", key));
+        var platform = shard.Master.Platform;
+        var deadline = platform.Now + LazyFreeTimeout;
+        while (shard.Master.Query(ServerCommands.Info("memory"), token)["lazyfree_pending_objects"] is not (null or "0"))
         {
-            if (ports.Now > end)
+            if (platform.Now > deadline)
             {
                 throw new TransferException(Failure.Interrupted, $"{shard.Master} is still freeing deleted keys");
             }
 
-            ports.Sleep(TimeSpan.FromMilliseconds(10), token);
+            platform.Sleep(TimeSpan.FromMilliseconds(10), token);
         }
 
         return deleted;
     }
 
-    long AskEach(IEnumerable<byte[][]> portions, Func<byte[], RedisCommand> command) => portions
+    long SumReplies(IEnumerable<byte[][]> batches, Func<byte[], RedisCommand> command) => batches
         .SelectMany(keys => shard.Master.Send([.. keys.Select(command)], token))
         .Sum(reply => shard.Master.Check("a key", reply).TryGetInteger(out var number) ? number : 0);
 
@@ -71,5 +71,5 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 
     bool IsInOwnSlot(byte[] key) => shard.Node.Slots.Contains(SlotHash.Of(key));
 
-    bool IsSelected(byte[] key, bool withDrafts) => choice.Matches(key) || (withDrafts && ValueInParts.IsDraft(key));
+    bool IsSelected(byte[] key, bool withDrafts) => choice.Matches(key) || (withDrafts && ChunkedValueWriter.IsDraft(key));
 }

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Restores.Jobs;
 /// <summary>Previews what a restore would change in the running cluster, and checks that the keys fit.</summary>
 sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
 {
-    const int LongestWarning = 1000;
+    const int MaxWarningLength = 1000;
 
     readonly CheckedFiles _files = source.Files;
     readonly bool _isExact = import.FollowsDeletion;
@@ -18,33 +18,33 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         foreach (var shard in needsBackup ? cluster.Shards : [])
         {
             // Throws if no server has enough memory to fork.
-            CopySources.Choose(shard);
+            SnapshotSources.Choose(shard);
         }
 
         var count = await CountAsync(cluster);
-        await AssertRoomAsync(cluster, count);
+        await AssertFitsAsync(cluster, count);
         var live = _isExact ? await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Count(), token) : 0;
         await cluster.AssertUnchangedAsync(token);
         var kept = _isExact ? count.Equal : count.Present;
         var deleted = Math.Max(0, live - count.Present);
         return new(source.Name, Added: _files.Keys - count.Present, Changed: count.Present - kept, deleted, kept)
         {
-            Warning = Warn(cluster, count.Renewed),
+            Warning = BuildWarning(cluster, count.TtlRenewed),
         };
     }
 
     /// <summary>Checks the memory again before the first change, as clients have written since the preview.</summary>
-    public async Task AssertRoomAsync()
+    public async Task AssertFitsAsync()
     {
         await using var cluster = await link.ConnectAsync(token);
-        await AssertRoomAsync(cluster, count: null);
+        await AssertFitsAsync(cluster, count: null);
     }
 
     /// <summary>
     /// Checks that the keys fit. Only if not all of them fit does it count the missing ones. It checks every key,
     /// because a sample could miss the one large value that makes a master evict.
     /// </summary>
-    async Task AssertRoomAsync(ConnectedCluster cluster, ChangeCount? count)
+    async Task AssertFitsAsync(ConnectedCluster cluster, ChangeCount? count)
     {
         if (import.AllowsEviction)
         {
@@ -53,20 +53,20 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
 
         if (_isExact)
         {
-            await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.AssertRoomFor(_files), token);
+            await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.AssertFits(_files), token);
             return;
         }
 
-        foreach (var shard in cluster.Shards.Where(shard => !HasRoomForAll(shard)))
+        foreach (var shard in cluster.Shards.Where(shard => !AllKeysFit(shard)))
         {
             count ??= await CountAsync(cluster);
-            var used = (await shard.Master.AskAsync(ServerCommands.Info("memory"), token)).UsedMemory;
-            MemoryFit.AssertRoom(shard, _files, count.MissingMemoryOf(shard.Node.Slots), used);
+            var used = (await shard.Master.QueryAsync(ServerCommands.Info("memory"), token)).UsedMemory;
+            MemoryFit.AssertFits(shard, _files, count.MissingMemoryOf(shard.Node.Slots), used);
         }
     }
 
-    bool HasRoomForAll(Shard shard) => TransferException.Catch(() =>
-        MemoryFit.AssertRoom(shard, _files, _files.MemoryOf(shard.Node.Slots), shard.Master.Info.UsedMemory)) is null;
+    bool AllKeysFit(Shard shard) => TransferException.Catch(() =>
+        MemoryFit.AssertFits(shard, _files, _files.MemoryOf(shard.Node.Slots), shard.Master.Info.UsedMemory)) is null;
 
     async Task<ChangeCount> CountAsync(ConnectedCluster cluster)
     {
@@ -77,17 +77,17 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         await counting;
         return count;
 
-        void LookUp(Survey survey)
+        void LookUp(FileSurvey survey)
         {
             using var lookup = new KeyLookup(cluster, survey, _files.Target, count, token) { Compares = _isExact };
             lookup.Run(import.Loader, import.Progress);
         }
     }
 
-    string? Warn(ConnectedCluster cluster, long renewed)
+    string? BuildWarning(ConnectedCluster cluster, long renewed)
     {
         var expired = _files.Surveys.Sum(survey => survey.Expired) - renewed;
-        List<string> warnings = [.. _files.Gaps, .. source.Warnings];
+        List<string> warnings = [.. _files.GapWarnings, .. source.Warnings];
         if (_isExact && renewed > 0)
         {
             warnings.Add($"{renewed:N0} of the deleted keys are alive only by a TTL that was renewed since: to keep "
@@ -96,13 +96,13 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
 
         warnings.AddRange(
             from pattern in import.Choice.Patterns
-            where _files.Surveys.All(survey => survey.Tally.Lacks(pattern))
+            where _files.Surveys.All(survey => survey.Tally.HasNoMatchFor(pattern))
             select $"the pattern \"{pattern}\" matches no key of the source");
-        warnings.AddRange(expired > 0 ? [$"{Plural.Grouped(expired, "key has", "keys have")} expired since"] : []);
+        warnings.AddRange(expired > 0 ? [$"{Plural.WithSeparators(expired, "key has", "keys have")} expired since"] : []);
         warnings.AddRange(
             from name in cluster.Masters.SelectMany(master => source.Functions.FindSurplus(master, token)).Distinct()
             select $"the function library {name} would be replaced or deleted");
-        warnings.AddRange(_files.Warn(replaces: false));
-        return warnings is [] ? null : string.Concat(KeyText.Hide(string.Join("; ", warnings)).Take(LongestWarning));
+        warnings.AddRange(_files.ListWarnings(replaces: false));
+        return warnings is [] ? null : string.Concat(KeyText.Redact(string.Join("; ", warnings)).Take(MaxWarningLength));
     }
 }

@@ -12,7 +12,7 @@ namespace Slotwise.Data.Restores.Jobs;
 /// </summary>
 public sealed class InPlaceRestore(ServerList servers, RestoreSource source, string run)
 {
-    readonly OperatorLink _link = new(servers, run, SystemPorts.Instance);
+    readonly OperatorLink _link = new(servers, run, SystemPlatform.Instance);
     bool _mayWrite;
 
     public bool IsExact { get; init; }
@@ -43,7 +43,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
 
     public TransferProgress Progress { get; } = new();
 
-    bool IsOfAll => IsExact && ChosenKeys.AreAllButSpared(Choice);
+    bool RevertsAllKeys => IsExact && ChosenKeys.AreAllButExcluded(Choice);
 
     /// <param name="describe">Formats the progress for the status.</param>
     public async Task<ImportResult> RunAsync(Func<TransferProgress, string> describe, CancellationToken token)
@@ -72,7 +72,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             Choice = Choice,
         };
         var chosen = await RetryAsync(() => Task.FromResult(search.Find(grant.Source)), token);
-        using var found = new FoundSource(source, chosen);
+        using var found = new OpenedSource(source, chosen);
         try
         {
             var result = await RunStagesAsync(grant.Stage, search, found, token);
@@ -91,16 +91,16 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     }
 
     async Task<ImportResult> RunStagesAsync(
-        RestoreStage first, SourceSearch search, FoundSource found, CancellationToken token)
+        RestoreStage first, SourceSearch search, OpenedSource found, CancellationToken token)
     {
         var opened = await RetryAsync(() => Task.FromResult(found.Open(Choice, Progress, token)), token);
         var replacesAll = IsExact && ChosenKeys.AreAll(Choice);
         var files = await RetryAsync(() => NewImport().CheckAsync(opened, replacesAll, token), token);
-        var content = found.Complete(files, IsOfAll);
+        var content = found.ToCheckedSource(files, RevertsAllKeys);
         var check = new InPlaceCheck(_link, NewImport(), content, token);
         if (first == RestoreStage.Checking)
         {
-            await LogAsync(files.OfChoice);
+            await LogAsync(files.SelectionWarnings);
             var preview = await RetryAsync(() => check.PreviewAsync(needsBackup: Undo is not null), token);
             var hasPredecessor =
                 !IsExact && await RetryAsync(() => Task.FromResult(search.HasPredecessor(content.Name)), token);
@@ -114,7 +114,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
 
         if (await AwaitAsync(RestoreStage.BackingUp) == RestoreStage.BackingUp)
         {
-            await Workers.RetryAsync(check.AssertRoomAsync, Progress, token);
+            await Workers.RetryAsync(check.AssertFitsAsync, Progress, token);
             Progress.Begin("making the pinned backup");
             _link.Signal = _link.Signal with { UndoBackup = (await Undo!.RunAsync(token)).Id };
         }
@@ -144,7 +144,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             return await writer.ReplaceAsync(() => Undo is null ? null : UndoRecord.Write(Undo, chosen, Choice, token));
         }
 
-        await check.AssertRoomAsync();
+        await check.AssertFitsAsync();
         return await writer.AddAsync();
     }
 

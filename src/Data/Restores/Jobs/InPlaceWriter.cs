@@ -15,7 +15,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
 
         // The cluster may have renewed these keys' TTLs, so they are not reported as expired.
         string[] outdated = result.Expired > 0
-            ? [$"the source has {Plural.Grouped(result.Expired, "more key")} whose original TTL has expired"]
+            ? [$"the source has {Plural.WithSeparators(result.Expired, "more key")} whose original TTL has expired"]
             : [];
         return result with
         {
@@ -31,7 +31,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
     {
         await using var cluster = await link.ConnectAsync(token);
         await link.AwaitAsync(cluster, RestoreStage.Writing, onReplicas: true, token);
-        var guard = new ExactGuard(cluster, token);
+        var guard = new ExactRestoreGuard(cluster, token);
         await guard.BeginAsync();
         var recording = Task.Run(onBegun, token);
         await cluster.KeepAliveAsync(recording, token);
@@ -55,12 +55,12 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
     {
         import.Progress.Begin("checking the result");
         var mayEvict = import.AllowsEviction || cluster.Shards.Any(shard => MemoryFit.IsNewCache(shard, source.Files));
-        var least = mayEvict ? 0 : source.Files.Surveys.Sum(survey => survey.Lasting) - result.Kept;
+        var minimum = mayEvict ? 0 : source.Files.Surveys.Sum(survey => survey.PersistentKeys) - result.Kept;
         var present = await ChosenKeys.SumAsync(cluster, import.Choice, keys => keys.Count(), token);
-        if (present < least)
+        if (present < minimum)
         {
             throw new TransferException(
-                Failure.Interrupted, $"the masters have {present:N0} of at least {Plural.Grouped(least, "key")}");
+                Failure.Interrupted, $"the masters have {present:N0} of at least {Plural.WithSeparators(minimum, "key")}");
         }
     }
 }

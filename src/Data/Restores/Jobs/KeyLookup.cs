@@ -7,19 +7,19 @@ namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>Looks up one file's keys in a running cluster, in batches, and counts the results.</summary>
 sealed class KeyLookup(
-    ConnectedCluster cluster, Survey survey, Target target, ChangeCount count, CancellationToken token) : IDisposable
+    ConnectedCluster cluster, FileSurvey survey, ImportTarget target, ChangeCount count, CancellationToken token) : IDisposable
 {
-    const int Portion = 1000;
+    const int BatchSize = 1000;
 
     /// <summary>A larger value counts as different, because its DUMP would block the server's clients.</summary>
-    const int LargestCompared = 8 << 20;
+    const int MaxComparedBytes = 8 << 20;
 
     readonly List<(byte[] Name, int Slot, long Size, KeyState? State)> _pending = [];
     readonly List<byte[]> _expired = [];
     readonly (long All, long Missing)[] _sizes = new (long, long)[SlotSet.SlotCount];
 
     /// <summary>Reads live values. It only uses this file's masters, since each is queried for every batch.</summary>
-    readonly Side _live = new(
+    readonly ComparisonSide _live = new(
         () => from shard in cluster.Shards
               where survey.Memory.Keys.Any(shard.Node.Slots.Contains)
               select (shard.Master.Address, shard.Node.Slots),
@@ -61,12 +61,12 @@ sealed class KeyLookup(
             {
                 _expired.Add(reader.Key.ToArray());
                 reader.SkipValue();
-                CountRenewed(atLeast: Portion);
+                CountRenewed(atLeast: BatchSize);
             }
             else
             {
                 var state = ReadState(reader);
-                Add(reader.Key.ToArray(), Survey.Estimate(reader, payload: 0), state);
+                Add(reader.Key.ToArray(), FileSurvey.Estimate(reader, payload: 0), state);
             }
         }
 
@@ -81,7 +81,7 @@ sealed class KeyLookup(
             return null;
         }
 
-        var state = KeyState.Of(new([], reader.Times.Expiry, Place: null) { Value = reader.Value }, target.Now);
+        var state = KeyState.Of(new([], reader.Times.Expiry, Position: null) { Value = reader.Value }, target.Now);
         if (reader.Type is RdbType.Stream4 or RdbType.Stream5)
         {
             RdbStreams.SkipProducers(reader.Input);
@@ -93,7 +93,7 @@ sealed class KeyLookup(
     void Add(byte[] key, long size, KeyState? state)
     {
         _pending.Add((key, SlotHash.Of(key), size, state));
-        if (_pending.Count == Portion)
+        if (_pending.Count == BatchSize)
         {
             LookUp();
         }
@@ -105,14 +105,14 @@ sealed class KeyLookup(
         foreach (var shard in cluster.Shards)
         {
             var keys = _pending.FindAll(key => shard.Node.Slots.Contains(key.Slot));
-            RedisCommand[] questions = [.. keys.Select(key => ServerCommands.MemoryUsage(key.Name))];
-            foreach (var (key, reply) in keys.Zip(questions is [] ? [] : shard.Master.Send(questions, token)))
+            RedisCommand[] queries = [.. keys.Select(key => ServerCommands.MemoryUsage(key.Name))];
+            foreach (var (key, reply) in keys.Zip(queries is [] ? [] : shard.Master.Send(queries, token)))
             {
                 var exists = shard.Master.Check("a key", reply).TryGetInteger(out var size);
                 count.Present += exists ? 1 : 0;
                 _sizes[key.Slot].All += key.Size;
                 _sizes[key.Slot].Missing += exists ? 0 : key.Size;
-                if (exists && size <= LargestCompared && key.State is { } state)
+                if (exists && size <= MaxComparedBytes && key.State is { } state)
                 {
                     wanted[Encoding.Latin1.GetString(key.Name)] = state;
                 }
@@ -134,7 +134,7 @@ sealed class KeyLookup(
         foreach (var keys in byShard)
         {
             var replies = keys.Key.Master.Send([.. keys.Select(key => new RedisCommand("EXISTS", key))], token);
-            count.Renewed +=
+            count.TtlRenewed +=
                 replies.Count(one => keys.Key.Master.Check("a key", one).TryGetInteger(out var has) && has > 0);
         }
 

@@ -5,12 +5,12 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>Sends the <see cref="RestoreSignal"/>, and reads the <see cref="RestoreGrant"/>.</summary>
-sealed class OperatorLink(ServerList servers, string run, IPorts ports)
+sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
 {
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(100);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The timeout for a grant, which is longer than the operator waits for an approval.</summary>
-    static readonly TimeSpan GrantedWithin = TimeSpan.FromHours(2);
+    static readonly TimeSpan GrantTimeout = TimeSpan.FromHours(2);
 
     public RestoreSignal Signal { get; set; } = new(run);
 
@@ -26,14 +26,14 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
 
                 // The delay goes through the ports, because they own the clock.
                 Delay = TimeSpan.Zero,
-                OnRetry = _ => new(ports.DelayAsync(LooksEvery, token)),
+                OnRetry = _ => new(platform.DelayAsync(PollInterval, token)),
             })
             .Build();
         await pipeline.ExecuteAsync(_ => SignalAsync(describeProgress, token), token);
     }
 
     public Task<ConnectedCluster> ConnectAsync(CancellationToken token) =>
-        ConnectedCluster.OpenAsync(servers, ports, new TransferProgress(), token);
+        ConnectedCluster.OpenAsync(servers, platform, new TransferProgress(), token);
 
     /// <summary>Waits for a stage, using separate connections.</summary>
     public async Task<RestoreGrant> AwaitAsync(RestoreStage stage, bool onReplicas, CancellationToken token)
@@ -63,7 +63,7 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
     async ValueTask SignalAsync(Func<string> describeProgress, CancellationToken token)
     {
         await using var cluster = await ConnectAsync(token);
-        for (var first = cluster.Shards[0]; ; await ports.DelayAsync(LooksEvery, token))
+        for (var first = cluster.Shards[0]; ; await platform.DelayAsync(PollInterval, token))
         {
             var signal = Signal with { Progress = describeProgress() };
             await first.Master.RunAsync(new("CLIENT", "SETNAME", signal.ToName()), token);
@@ -73,9 +73,9 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
 
     async Task<RestoreGrant> AwaitAsync(Server server, RestoreStage stage, CancellationToken token)
     {
-        for (var end = ports.Now + GrantedWithin; ports.Now < end; await ports.DelayAsync(LooksEvery, token))
+        for (var deadline = platform.Now + GrantTimeout; platform.Now < deadline; await platform.DelayAsync(PollInterval, token))
         {
-            if (await server.AskAsync(RestoreGrant.Read, token) is { } grant && grant.Run == run
+            if (await server.QueryAsync(RestoreGrant.Read, token) is { } grant && grant.Run == run
                 && grant.Stage >= stage)
             {
                 return grant;
@@ -84,6 +84,6 @@ sealed class OperatorLink(ServerList servers, string run, IPorts ports)
 
         throw new TransferException(
             Failure.ClusterUnavailable,
-            $"the restore has waited {GrantedWithin.TotalHours} hours for its grant on {server}: check the operator");
+            $"the restore has waited {GrantTimeout.TotalHours} hours for its grant on {server}: check the operator");
     }
 }

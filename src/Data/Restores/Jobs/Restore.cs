@@ -10,21 +10,21 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Restores into a new cluster, once. Every master has a <see cref="RestoreMark"/> from before its first key until
+/// Restores into a new cluster, once. Every master has a <see cref="RestoreProgressMarker"/> from before its first key until
 /// after the last. So a cluster with keys but no marker is left alone, and an interrupted restore keeps its source.
 /// </summary>
-public sealed class Restore(Import import, RestoreSource origin)
+public sealed class Restore(Import import, RestoreSource restoreFrom)
 {
     /// <summary>The prefix of the source in a marker if the user named the backup or second explicitly.</summary>
-    const string ById = "id=";
+    const string ExplicitIdPrefix = "id=";
 
     /// <summary>Follows the source in a marker if only some of its keys are selected.</summary>
-    const string WithChoice = "+choice-";
+    const string ChoiceSeparator = "+choice-";
 
     const string StartEmpty = "spec.restoreFrom.startEmptyIfNoBackup";
 
     /// <summary>The source this process has started to write, in case a master fails during marker removal.</summary>
-    string? _begun;
+    string? _startedSource;
 
     /// <summary>The digest of the masters' write counters after the last key.</summary>
     string? _writes;
@@ -37,24 +37,24 @@ public sealed class Restore(Import import, RestoreSource origin)
 
     public bool HasStartedEmpty { get; private set; }
 
-    public bool IsNamed => origin.Time is not null || Id is not (null or BackupCatalogue.Latest);
+    public bool IsExplicit => restoreFrom.Time is not null || Id is not (null or BackupCatalogue.Latest);
 
-    IStore Store => origin.Store;
+    IStore Store => restoreFrom.Store;
 
-    string? Id => origin.Id;
+    string? Id => restoreFrom.Id;
 
-    string? Cluster => origin.Cluster;
+    string? Cluster => restoreFrom.Cluster;
 
     /// <summary>
     /// Whether the user deliberately discards later writes. A spec.restoreFrom left over from an earlier recovery does
     /// not imply that.
     /// </summary>
-    bool GivesUpLaterWrites => IsNamed && Chosen.PassedOver.Successor is not { WasNamedBefore: true };
+    bool DiscardsLaterWrites => IsExplicit && Chosen.Skipped.Successor is not { WasNamedBefore: true };
 
     /// <summary>Returns the data's origin if that is an earlier cluster of this name and namespace, or null.</summary>
     public DataOrigin? FindOrigin(string ns, string name) =>
         Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
-            ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, GivesUpLaterWrites, _writes)
+            ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, DiscardsLaterWrites, _writes)
             {
                 IsPartial = import.Choice.HasPatterns || Chosen.Point!.IsPartialCopy,
             }
@@ -66,13 +66,13 @@ public sealed class Restore(Import import, RestoreSource origin)
 
     async Task<ImportResult?> TryAsync(CancellationToken token)
     {
-        var (hasKeys, begun) = await LookAsync(token);
+        var (hasKeys, begun) = await ReadStateAsync(token);
         if (hasKeys && begun is null)
         {
             return null;
         }
 
-        var chosen = Choose(hasKeys ? begun?.Split(WithChoice)[0] : null, isUntouched: begun is null, token);
+        var chosen = Choose(hasKeys ? begun?.Split(ChoiceSeparator)[0] : null, isUntouched: begun is null, token);
         HasStartedEmpty = chosen is null;
         if (chosen is null)
         {
@@ -81,15 +81,15 @@ public sealed class Restore(Import import, RestoreSource origin)
 
         Chosen = chosen;
         var (backup, moment) = (chosen.Backup, chosen.Moment);
-        using var input = new InputFiles(origin.Key, import.Progress, token);
-        using var replayed = moment is null ? null : origin.Replay(moment, import.Choice, import.Progress, token);
-        var opened = replayed?.Files ?? origin.Open(input, backup, token);
+        using var input = new InputFiles(restoreFrom.Key, import.Progress, token);
+        using var replayed = moment is null ? null : restoreFrom.Replay(moment, import.Choice, import.Progress, token);
+        var opened = replayed?.Files ?? restoreFrom.Open(input, backup, token);
         var files = await import.CheckAsync(opened, isNewCluster: true, token);
         var source = (moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
 
         // Read the state again, because checking the files may have taken an hour.
-        (hasKeys, begun) = await LookAsync(token);
-        var resumesSameSource = begun == source || begun == ById + source;
+        (hasKeys, begun) = await ReadStateAsync(token);
+        var resumesSameSource = begun == source || begun == ExplicitIdPrefix + source;
         if (hasKeys && !resumesSameSource)
         {
             return begun is null ? null : throw new TransferException(
@@ -98,15 +98,15 @@ public sealed class Restore(Import import, RestoreSource origin)
                 + "restore into a cluster of another name");
         }
 
-        _begun = IsNamed ? ById + source : source;
-        var result = await WriteAsync(files, new RestoreMark(_begun, 0, files.Keys, 0, files.Bytes, 0), token);
+        _startedSource = IsExplicit ? ExplicitIdPrefix + source : source;
+        var result = await WriteAsync(files, new RestoreProgressMarker(_startedSource, 0, files.Keys, 0, files.Bytes, 0), token);
         replayed?.Discard();
         var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
         string?[] warnings =
         [
             backup is { Consistent: false } ? $"its shards are of different moments{why}" : null,
-            IsNamed ? null : chosen.PassedOver.Undone,
-            IsNamed ? null : chosen.PassedOver.LackedRestore,
+            IsExplicit ? null : chosen.Skipped.Undone,
+            IsExplicit ? null : chosen.Skipped.MissedRestore,
         ];
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
@@ -116,27 +116,27 @@ public sealed class Restore(Import import, RestoreSource origin)
     {
         var choice = import.Choice;
         var text = string.Join('\0', choice.Patterns.Order(StringComparer.Ordinal).Prepend($"{choice.Database ?? 0}"));
-        return text == "0" ? "" : $"{WithChoice}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
+        return text == "0" ? "" : $"{ChoiceSeparator}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
 
     /// <summary>Chooses the source. An interrupted restore keeps its own, unless the user asks for another.</summary>
-    /// <param name="half">The source in the marker of an interrupted restore that has written keys, or null.</param>
+    /// <param name="interrupted">The source in the marker of an interrupted restore that has written keys, or null.</param>
     /// <param name="isUntouched">Whether no restore has started on this cluster.</param>
     /// <returns>Null if the cluster starts empty.</returns>
-    ChosenSource? Choose(string? half, bool isUntouched, CancellationToken token)
+    ChosenSource? Choose(string? interrupted, bool isUntouched, CancellationToken token)
     {
         var finder = new RestoreFinder(Store, token);
         var request = new LatestRequest
         {
-            TakesSeconds = origin.WantsNewestSecond,
+            AcceptsSeconds = restoreFrom.WantsNewestSecond,
             Cluster = Cluster,
             Choice = import.Choice,
             SecondsRemedy = "write time: latest in place of the id",
         };
-        var begun = half?.Replace(ById, "", StringComparison.Ordinal) ?? "";
+        var begun = interrupted?.Replace(ExplicitIdPrefix, "", StringComparison.Ordinal) ?? "";
         var second = HistoryNames.ParseMoment(begun);
-        var isOfCluster = (second?.Owner ?? BackupId.Parse(begun)?.Owner) is { } owner && request.Means(owner);
-        if (origin.Time is { } time)
+        var isOfCluster = (second?.Owner ?? BackupId.Parse(begun)?.Owner) is { } owner && request.Matches(owner);
+        if (restoreFrom.Time is { } time)
         {
             return isOfCluster && second is { IsMixed: false } && second.Value.Second == time.ToUnixTimeSeconds()
                 ? finder.Review(begun)
@@ -147,7 +147,7 @@ public sealed class Restore(Import import, RestoreSource origin)
         {
             null => ChosenSource.Files,
             not BackupCatalogue.Latest => finder.Review(Id),
-            _ when isOfCluster && begun == half && (second is null || request.TakesSeconds) => finder.Review(begun),
+            _ when isOfCluster && begun == interrupted && (second is null || request.AcceptsSeconds) => finder.Review(begun),
             _ => FindLatest(finder, request, isUntouched, token),
         };
     }
@@ -179,26 +179,26 @@ public sealed class Restore(Import import, RestoreSource origin)
         var name = latest.Point!.Owner.Name;
         return Cluster is not null || name == (MayStartEmptyAs ?? name) ? latest : throw new TransferException(
             Failure.NoSuchBackup,
-            $"{Store.Place} has only {(latest.Moment is null ? "backups" : "the history")} of {name}: set "
+            $"{Store.Location} has only {(latest.Moment is null ? "backups" : "the history")} of {name}: set "
             + $"spec.restoreFrom.cluster to {name} to restore its keys, or to {MayStartEmptyAs} to start empty");
     }
 
     /// <summary>Returns whether the cluster has keys, and the source of any restore that has started.</summary>
-    async Task<(bool HasKeys, string? Source)> LookAsync(CancellationToken token)
+    async Task<(bool HasKeys, string? Source)> ReadStateAsync(CancellationToken token)
     {
         await using var cluster =
-            await ConnectedCluster.OpenAsync(import.Servers, SystemPorts.Instance, import.Progress, token);
-        var marks = await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.AskAsync(RestoreMark.Read, token)));
+            await ConnectedCluster.OpenAsync(import.Servers, SystemPlatform.Instance, import.Progress, token);
+        var marks = await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.QueryAsync(RestoreProgressMarker.Read, token)));
         var hasKeys = cluster.Shards.Any(shard => shard.Master.Info.KeyCount > 0);
-        return (hasKeys, marks.OfType<RestoreMark>().FirstOrDefault()?.Source ?? _begun);
+        return (hasKeys, marks.OfType<RestoreProgressMarker>().FirstOrDefault()?.Source ?? _startedSource);
     }
 
-    async Task<ImportResult> WriteAsync(CheckedFiles files, RestoreMark mark, CancellationToken token)
+    async Task<ImportResult> WriteAsync(CheckedFiles files, RestoreProgressMarker mark, CancellationToken token)
     {
         await using var cluster =
-            await ConnectedCluster.OpenAsync(import.Servers, SystemPorts.Instance, import.Progress, token);
+            await ConnectedCluster.OpenAsync(import.Servers, SystemPlatform.Instance, import.Progress, token);
         await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.RunAsync(mark.Write, token)));
-        await Task.WhenAll(cluster.Shards.Select(shard => ValueInParts.RemoveDraftsAsync(shard.Master, token)));
+        await Task.WhenAll(cluster.Shards.Select(shard => ChunkedValueWriter.RemoveDraftsAsync(shard.Master, token)));
         var writing = import.WriteAsync(cluster, files, token);
         var progress = import.Progress;
         while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
@@ -212,10 +212,10 @@ public sealed class Restore(Import import, RestoreSource origin)
         var result = await writing;
         foreach (var shard in cluster.Shards)
         {
-            await shard.Master.RunAsync(RestoreMark.Remove, token);
+            await shard.Master.RunAsync(RestoreProgressMarker.Remove, token);
         }
 
-        _writes = await WriteDigest.AskAsync(cluster, token);
+        _writes = await WriteDigest.QueryAsync(cluster, token);
         return result;
     }
 }

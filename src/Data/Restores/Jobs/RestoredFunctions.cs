@@ -5,11 +5,11 @@ namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>Restores a source's function libraries. A rejected one must not keep the cluster blocked.</summary>
 /// <param name="codes">The libraries' source code, decoded as Latin-1.</param>
-/// <param name="areAll">Whether all other libraries are deleted from the cluster.</param>
-sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
+/// <param name="deletesOthers">Whether all other libraries are deleted from the cluster.</param>
+sealed class RestoredFunctions(IReadOnlyList<string> codes, bool deletesOthers)
 {
     /// <summary>Takes the libraries from the files, so the import loads none. With key patterns, drops them.</summary>
-    public static RestoredFunctions TakeFrom(CheckedFiles files, bool areAll)
+    public static RestoredFunctions TakeFrom(CheckedFiles files, bool deletesOthers)
     {
         var found = files.Surveys.SelectMany(survey => survey.Functions)
             .Where(code => !FollowKeys.IsOwnLibrary(code))
@@ -17,7 +17,7 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
             .Distinct()
             .ToList();
         Array.ForEach(files.Surveys, survey => survey.Functions.Clear());
-        return new(files.Target.Choice.Patterns.Count > 0 ? [] : found, areAll);
+        return new(files.Target.Choice.Patterns.Count > 0 ? [] : found, deletesOthers);
     }
 
     /// <summary>Loads the libraries whose names do not exist on the master.</summary>
@@ -32,7 +32,7 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool areAll)
 
     /// <summary>Returns the names of the master's libraries that must be deleted.</summary>
     public IEnumerable<string> FindSurplus(Server master, CancellationToken token) =>
-        from library in areAll ? Libraries.Read(master, token).OfUsers : []
+        from library in deletesOthers ? Libraries.Read(master, token).UserLibraries : []
         where !codes.Contains(library.Value)
         select library.Key;
 

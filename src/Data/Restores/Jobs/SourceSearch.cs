@@ -31,7 +31,7 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
         { Id: not BackupCatalogue.Latest } => _finder.FindById(source.Id!),
         _ => _finder.FindLatest(new()
         {
-            TakesSeconds = source.WantsNewestSecond || LostAt is not null,
+            AcceptsSeconds = source.WantsNewestSecond || LostAt is not null,
             Cluster = source.Cluster,
             Namespace = Namespace,
             Owner = Owner,
@@ -44,15 +44,15 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
     /// <summary>Whether the store has an earlier cluster with the same name as the source's cluster.</summary>
     public bool HasPredecessor(string id)
     {
-        if ((BackupId.Parse(id)?.Owner ?? HistoryNames.ParseMoment(id)?.Owner) is not { } maker)
+        if ((BackupId.Parse(id)?.Owner ?? HistoryNames.ParseMoment(id)?.Owner) is not { } creator)
         {
             return false;
         }
 
-        var folders = new BackupCatalogue(source.Store, token).Folders($"{maker.Name}-");
+        var folders = new BackupCatalogue(source.Store, token).ListFolders($"{creator.Name}-");
         var ofBackups = folders.Select(folder => folder.Key.Owner);
         var indexes = source.Store.List(HistoryNames.Indexes, token);
         return ofBackups.Concat(indexes.Select(file => HistoryNames.FindOwner(file.Name)))
-            .Any(other => other?.Name == maker.Name && other.CreatedAt < maker.CreatedAt);
+            .Any(other => other?.Name == creator.Name && other.CreatedAt < creator.CreatedAt);
     }
 }

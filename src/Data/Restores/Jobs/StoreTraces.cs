@@ -16,11 +16,11 @@ static class StoreTraces
     public static string? Find(IStore store, string? cluster, CancellationToken token)
     {
         var traces =
-            from file in FileListing.Below(store, "", token)
+            from file in FileListing.ListRecursively(store, "", token)
             let owner = BackupId.Parse(Path.GetFileName(file.Folder.TrimEnd('/')))?.Owner
                 ?? HistoryNames.FindOwner(file.Name)
             where owner is null
-                ? file.OwnName == Manifest.FileName || FileNames.MayHoldKeys(file.OwnName)
+                ? file.BaseName == Manifest.FileName || FileNames.MayHoldKeys(file.BaseName)
                 : owner.Name == (cluster ?? owner.Name)
             select file.Name;
         return traces.FirstOrDefault();

@@ -20,7 +20,7 @@ static class UndoRecord
         var failure = TransferException.Catch(() =>
         {
             var catalogue = new BackupCatalogue(undo.Store, token);
-            var pinned = catalogue.Folders($"{undo.Owner.Name}-")
+            var pinned = catalogue.ListFolders($"{undo.Owner.Name}-")
                 .Where(folder => folder.Key.IsPinned && folder.Key.Owner == undo.Owner)
                 .Where(BackupCatalogue.HasManifest)
                 .Reverse()
@@ -40,12 +40,12 @@ static class UndoRecord
 
     static Manifest AddRecord(Manifest pinned, ChosenSource source, KeyChoice choice)
     {
-        var isOfAll = ChosenKeys.AreAllButSpared(choice);
+        var revertsAllKeys = ChosenKeys.AreAllButExcluded(choice);
         var replacement = new Replacement
         {
             Source = source.Point?.Id,
             WrittenAt = source.FindWrittenAt(pinned.Namespace, pinned.Cluster),
-            Choice = isOfAll ? null : Replacement.DigestOf(choice),
+            Choice = revertsAllKeys ? null : Replacement.DigestOf(choice),
             HasExcept = choice.Except is not [],
         };
 
@@ -53,7 +53,7 @@ static class UndoRecord
         return pinned with
         {
             ReplacedBy = replacement,
-            RestoresTo = isOfAll ? replacement.WrittenAt : pinned.RestoresTo,
+            RestoresTo = revertsAllKeys ? replacement.WrittenAt : pinned.RestoresTo,
         };
     }
 }

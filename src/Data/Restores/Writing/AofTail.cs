@@ -28,9 +28,9 @@ static class AofTail
     static int CountIn(ReadOnlySpan<byte> window, byte[] tail) =>
         window.IndexOf(tail) is >= 0 and var at ? window.LastIndexOf(tail) == at ? 1 : 2 : 0;
 
-    /// <param name="look">Called with windows that overlap by the tail length minus one.</param>
+    /// <param name="inspect">Called with windows that overlap by the tail length minus one.</param>
     /// <returns>The tail.</returns>
-    static byte[] Scan(IEnumerable<RdbFile> parts, Action<ReadOnlySpan<byte>> look, CancellationToken token)
+    static byte[] Scan(IEnumerable<RdbFile> parts, Action<ReadOnlySpan<byte>> inspect, CancellationToken token)
     {
         var window = new byte[64 << 10];
         var held = 0;
@@ -46,7 +46,7 @@ static class AofTail
             for (int count; (count = plain.Read(window.AsSpan(held))) > 0;)
             {
                 var filled = window.AsSpan(0, held + count);
-                look(held == Length ? filled[1..] : filled);
+                inspect(held == Length ? filled[1..] : filled);
                 held = Math.Min(Length, filled.Length);
                 filled[^held..].CopyTo(window);
             }

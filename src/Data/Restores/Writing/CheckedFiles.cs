@@ -1,13 +1,13 @@
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>The files of an import, after each was read and validated.</summary>
-sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
+sealed record CheckedFiles(ImportTarget Target, FileSurvey[] Surveys, bool FillNewCluster)
 {
-    /// <summary>See <see cref="FileChoice.Warnings"/>.</summary>
-    public IReadOnlyList<string> OfChoice { get; init; } = [];
+    /// <summary>See <see cref="FileSelection.Warnings"/>.</summary>
+    public IReadOnlyList<string> SelectionWarnings { get; init; } = [];
 
-    /// <summary>See <see cref="FileChoice.Gaps"/>.</summary>
-    public IReadOnlyList<string> Gaps { get; init; } = [];
+    /// <summary>See <see cref="FileSelection.GapWarnings"/>.</summary>
+    public IReadOnlyList<string> GapWarnings { get; init; } = [];
 
     public long Keys => Surveys.Sum(survey => survey.Keys);
 
@@ -25,7 +25,7 @@ sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
     public bool HaveKeysIn(SlotSet slots) => Surveys.Any(survey => survey.Memory.Keys.Any(slots.Contains));
 
     /// <summary>Lists the ways in which the cluster may differ from the servers that wrote the files.</summary>
-    public IEnumerable<string> Warn(bool replaces) =>
+    public IEnumerable<string> ListWarnings(bool replaces) =>
     [
         .. from later in Surveys
            let earlier = Surveys.TakeWhile(one => one != later).FirstOrDefault(one => one.Sketch.Overlaps(later.Sketch))
@@ -34,8 +34,8 @@ sealed record CheckedFiles(Target Target, Survey[] Surveys, bool FillNewCluster)
                + $"{(replaces ? "second" : "first")} has won: if both are of one server, deleted keys may be back",
         .. Surveys.SelectMany(survey => survey.ModuleData).Distinct().Select(DescribeModuleData),
         .. from survey in Surveys
-           where survey.LosesRules
+           where survey.LosesCompactionRules
            select $"the compaction rules in {survey.File.Stored.Name} are not restored: run TS.CREATERULE again",
-        .. OfChoice,
+        .. SelectionWarnings,
     ];
 }

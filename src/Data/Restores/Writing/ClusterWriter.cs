@@ -4,10 +4,10 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>Writes the keys of one file to the masters that own their slots.</summary>
-sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replaces, CancellationToken token)
+sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool replaces, CancellationToken token)
     : IDisposable
 {
-    const string Probe = "slotwise-probe:";
+    const string ProbePrefix = "slotwise-probe:";
 
     readonly KeyWriter?[] _bySlot = new KeyWriter?[SlotSet.SlotCount];
     readonly List<KeyWriter> _writers = [];
@@ -15,7 +15,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     long _pingedAt = Environment.TickCount64;
 
     /// <summary>Returns a slot's writer. It connects lazily, as most files have keys for only a few masters.</summary>
-    public KeyWriter For(int slot)
+    public KeyWriter WriterFor(int slot)
     {
         // A file in slot order leaves writers idle, and a server with the timeout setting would disconnect them.
         if (Environment.TickCount64 - _pingedAt > 1000)
@@ -28,13 +28,13 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     }
 
     /// <returns>How many keys the cluster had already.</returns>
-    public long WriteAll(Survey survey, RdbReader reader, TransferProgress progress)
+    public long WriteAll(FileSurvey survey, RdbReader reader, TransferProgress progress)
     {
         while (reader.NextKey())
         {
             if (survey.SlotOf(reader.Database, reader.Key, reader.Times.Expiry <= target.Now) is { } slot)
             {
-                Write(For(slot), reader.Key, reader.Times, survey, reader);
+                Write(WriterFor(slot), reader.Key, reader.Times, survey, reader);
                 progress.AddKey();
             }
             else
@@ -48,9 +48,9 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
 
     /// <summary>Test-loads one value of each module type. The expiry is in the past, so no key is created.</summary>
     /// <returns>The first type that the server rejects, or null if it accepts all.</returns>
-    public string? FindRefusedModule(Survey survey, RdbReader reader, bool ignoresMemory)
+    public string? FindRefusedModule(FileSurvey survey, RdbReader reader, bool ignoresMemory)
     {
-        var key = Encoding.ASCII.GetBytes($"{Probe}{Guid.NewGuid():N}");
+        var key = Encoding.ASCII.GetBytes($"{ProbePrefix}{Guid.NewGuid():N}");
         foreach (var (module, number) in survey.FirstOfModule.OrderBy(first => first.Value))
         {
             while (reader.NextKey() && reader.Number < number)
@@ -60,7 +60,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
 
             try
             {
-                var writer = For(SlotHash.Of(key));
+                var writer = WriterFor(SlotHash.Of(key));
                 writer.IgnoresMemory = ignoresMemory;
                 Write(writer, key, new KeyTimes(Expiry: 1), survey, reader);
                 Finish();
@@ -76,7 +76,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
 
     /// <summary>Test-loads all but large streams, as servers validate more than the reader. Creates no key.</summary>
     /// <returns>The error for a rejected stream. Null if there is none, or if the servers cannot be queried.</returns>
-    public TransferException? FindRefusedStream(Survey survey, RdbReader reader)
+    public TransferException? FindRefusedStream(FileSurvey survey, RdbReader reader)
     {
         var refusal = TransferException.Catch(() =>
         {
@@ -85,8 +85,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
                 if (reader.Value.IsStream && !survey.LargeValues.ContainsKey(reader.Number)
                     && survey.SlotOf(reader.Database, reader.Key, reader.Times.Expiry <= target.Now) is not null)
                 {
-                    byte[] key = [.. Encoding.ASCII.GetBytes(Probe), .. reader.Key];
-                    Write(For(SlotHash.Of(key)), key, new KeyTimes(Expiry: 1), survey, reader);
+                    byte[] key = [.. Encoding.ASCII.GetBytes(ProbePrefix), .. reader.Key];
+                    Write(WriterFor(SlotHash.Of(key)), key, new KeyTimes(Expiry: 1), survey, reader);
                 }
                 else
                 {
@@ -97,14 +97,14 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
             Finish();
         });
         return refusal is { Reason: Failure.UnsupportedData }
-            ? new(refusal.Reason, refusal.Message.Replace(Probe, "", StringComparison.Ordinal), refusal)
+            ? new(refusal.Reason, refusal.Message.Replace(ProbePrefix, "", StringComparison.Ordinal), refusal)
             : null;
     }
 
     /// <returns>How many keys the cluster had already.</returns>
     public long Finish()
     {
-        _writers.ForEach(writer => writer.EndStrings());
+        _writers.ForEach(writer => writer.FlushStrings());
         _writers.ForEach(writer => writer.Drain());
         return _writers.Sum(writer => writer.Kept);
     }
@@ -113,7 +113,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
 
     static TransferException Changed() => TransferException.Damaged("has changed since it was checked");
 
-    void Write(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times, Survey survey, RdbReader reader)
+    void Write(KeyWriter writer, ReadOnlySpan<byte> key, KeyTimes times, FileSurvey survey, RdbReader reader)
     {
         if (!survey.LargeValues.TryGetValue(reader.Number, out var length))
         {
@@ -130,9 +130,9 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
         }
         else if (length is not { } known)
         {
-            new ValueInParts(writer, key.ToArray(), times, reader.Value).Write();
+            new ChunkedValueWriter(writer, key.ToArray(), times, reader.Value).Write();
         }
-        else if (writer.TryKeep(key.ToArray()))
+        else if (writer.TryKeepExisting(key.ToArray()))
         {
             reader.SkipValue();
         }
@@ -148,7 +148,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, Target target, bool replace
     /// <summary>Streams a payload and enforces its announced length, as extra bytes would run as commands.</summary>
     void WriteLongPayload(KeyWriter writer, RdbReader reader, long left)
     {
-        using var payload = new Sink(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
+        using var payload = new SinkStream(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
         RdbPayloads.Copy(reader.Value, target.Version, payload);
         if (left > 0)
         {

@@ -8,13 +8,13 @@ sealed class EvictionWatch
 {
     const string Evicted = "evicted_keys";
 
-    static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(20);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    readonly ConcurrentDictionary<string, string?> _firstByRun = [];
+    readonly ConcurrentDictionary<string, string?> _baselineByRunId = [];
 
     public async Task<bool> HasEvictedAsync(Server master, CancellationToken token) =>
-        _firstByRun.GetOrAdd($"{master.Info.RunId}", master.Info[Evicted])
-            != (await master.AskAsync(ServerCommands.Info("stats"), token))[Evicted];
+        _baselineByRunId.GetOrAdd($"{master.Info.RunId}", master.Info[Evicted])
+            != (await master.QueryAsync(ServerCommands.Info("stats"), token))[Evicted];
 
     /// <summary>Runs the work and aborts it at the first eviction, as the keys' memory was only estimated.</summary>
     public async Task<T> GuardAsync<T>(
@@ -24,13 +24,13 @@ sealed class EvictionWatch
         var work = start(stop.Token);
         try
         {
-            for (var isOver = false; !isOver;)
+            for (var isDone = false; !isDone;)
             {
-                isOver = await Task.WhenAny(work, Task.Delay(LooksEvery, CancellationToken.None)) == work;
+                isDone = await Task.WhenAny(work, Task.Delay(PollInterval, CancellationToken.None)) == work;
                 var answers = await Task.WhenAll(masters.Select(master => HasEvictedAsync(master, token)));
                 if (Array.IndexOf(answers, true) is >= 0 and var index)
                 {
-                    throw MemoryFit.NoRoom($"{masters[index]} has evicted keys");
+                    throw MemoryFit.DoesNotFit($"{masters[index]} has evicted keys");
                 }
             }
 

@@ -9,8 +9,8 @@ namespace Slotwise.Data.Restores.Writing;
 /// </summary>
 public sealed class Import(ServerList servers)
 {
-    static readonly TimeSpan ReplicasFollowWithin = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan CountsWithin = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan ReplicationTimeout = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(10);
 
     readonly EvictionWatch _evictions = new();
 
@@ -44,13 +44,13 @@ public sealed class Import(ServerList servers)
         async Task<ImportResult> TryAsync()
         {
             found ??= await CheckAsync(files, isNewCluster: false, token);
-            await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, Progress, token);
+            await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, Progress, token);
             return await WriteAsync(cluster, found, token);
         }
     }
 
     /// <summary>Describes what a failed or interrupted import has left in the cluster.</summary>
-    public async Task<string> DescribeRemainsAsync()
+    public async Task<string> DescribeLeftoversAsync()
     {
         if (_keysBefore is not { } before)
         {
@@ -58,13 +58,13 @@ public sealed class Import(ServerList servers)
         }
 
         const string Remedy = "Those keys stay: run the import again to add the rest";
-        using var limit = new CancellationTokenSource(CountsWithin);
+        using var limit = new CancellationTokenSource(CountTimeout);
         try
         {
             await using var cluster =
-                await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, new TransferProgress(), limit.Token);
+                await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, new TransferProgress(), limit.Token);
             var now = cluster.Masters.Sum(master => master.Info.KeyCount);
-            return $"the import is incomplete: the cluster had {Plural.Grouped(before, "key")}, and has {now:N0} now"
+            return $"the import is incomplete: the cluster had {Plural.WithSeparators(before, "key")}, and has {now:N0} now"
                 + $"{(Replaces ? ", some maybe overwritten" : "")}. {Remedy}";
         }
         catch (Exception error) when (error is not OutOfMemoryException)
@@ -77,22 +77,22 @@ public sealed class Import(ServerList servers)
     internal async Task<CheckedFiles> CheckAsync(
         IReadOnlyList<RdbFile> files, bool isNewCluster, CancellationToken token)
     {
-        await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPorts.Instance, Progress, token);
-        var target = await Target.ReadAsync(cluster.Masters, token) with { Choice = Choice };
+        await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, Progress, token);
+        var target = await ImportTarget.ReadAsync(cluster.Masters, token) with { Choice = Choice };
         Progress.Begin("checking", files.Sum(file => file.Stored.Size));
-        var checking = Workers.RunAsync(files, Loader is null ? Workers.Readers : 1, Check, token);
+        var checking = Workers.RunAsync(files, Loader is null ? Workers.MaxReaders : 1, Check, token);
         await cluster.KeepAliveAsync(checking, token);
         var surveys = await checking;
-        var choice = new FileChoice(target, token);
+        var choice = new FileSelection(target, token);
         var choosing = Task.Run(() => choice.Choose(surveys), token);
         await cluster.KeepAliveAsync(choosing, token);
         var found = new CheckedFiles(target, await choosing, isNewCluster)
         {
-            OfChoice = choice.Warnings,
-            Gaps = choice.Gaps,
+            SelectionWarnings = choice.Warnings,
+            GapWarnings = choice.GapWarnings,
         };
         var needed = FollowsDeletion ? new KeyChoice(Choice.Database, patterns: null) : Choice;
-        KeyTally.AssertFits(needed, [.. found.Surveys.Select(survey => survey.Tally)]);
+        KeyTally.AssertValidChoice(needed, [.. found.Surveys.Select(survey => survey.Tally)]);
         foreach (var shard in AllowsEviction || IsInPlace ? [] : cluster.Shards)
         {
             await MemoryFit.AssertAsync(shard, found, Replaces, token);
@@ -100,12 +100,12 @@ public sealed class Import(ServerList servers)
 
         return found;
 
-        Survey Check(RdbFile file, CancellationToken stop)
+        FileSurvey Check(RdbFile file, CancellationToken stop)
         {
             try
             {
-                var survey = file.ReadKeys(reader => Survey.Read(file, reader, target), Progress, stop);
-                AssertTakesStreams(cluster, target, survey, stop);
+                var survey = file.ReadKeys(reader => FileSurvey.Read(file, reader, target), Progress, stop);
+                AssertAcceptsStreams(cluster, target, survey, stop);
                 return survey.FirstOfModule.Count > 0 && FindRefusedModule(cluster, target, survey, stop) is { } type
                     ? throw new TransferException(
                         Failure.UnsupportedData,
@@ -133,16 +133,16 @@ public sealed class Import(ServerList servers)
 
         // Files that may share a key are written sequentially, because their order decides which value wins.
         var slots = new HashSet<int>();
-        var areApart = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
+        var areDisjoint = surveys.All(survey => !survey.NeedsLoader && survey.Memory.Keys.All(slots.Add));
         var writing = _evictions.GuardAsync(
             [.. cluster.Shards.Where(shard => !MayEvict(shard, files)).Select(shard => shard.Master)],
-            stop => Workers.RunAsync(surveys, areApart ? Workers.Readers : 1, Write, stop),
+            stop => Workers.RunAsync(surveys, areDisjoint ? Workers.MaxReaders : 1, Write, stop),
             token);
         await cluster.KeepAliveAsync(writing, token);
         var kept = (await writing).Sum();
         var confirming = Task.WhenAll(cluster.Shards.Select(shard => ConfirmAsync(shard, files, token)));
         await cluster.KeepAliveAsync(confirming, token);
-        var troubles = await confirming;
+        var warnings = await confirming;
 
         // Check this last, for all shards: the keys are only safe if no master that took them has failed over.
         await cluster.AssertUnchangedAsync(token);
@@ -152,12 +152,12 @@ public sealed class Import(ServerList servers)
             surveys.Sum(survey => survey.Expired),
             functions.Count,
             files.Bytes,
-            [.. files.Gaps, .. troubles.OfType<string>(), .. files.Warn(Replaces)])
+            [.. files.GapWarnings, .. warnings.OfType<string>(), .. files.ListWarnings(Replaces)])
         {
             LeftBehind = surveys.Sum(survey => survey.Tally.LeftBehind),
         };
 
-        long Write(Survey survey, CancellationToken stop)
+        long Write(FileSurvey survey, CancellationToken stop)
         {
             using var writer = new ClusterWriter(cluster, target, Replaces, stop);
             return survey.NeedsLoader
@@ -166,13 +166,13 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    static void AssertTakesStreams(ConnectedCluster cluster, Target target, Survey survey, CancellationToken token)
+    static void AssertAcceptsStreams(ConnectedCluster cluster, ImportTarget target, FileSurvey survey, CancellationToken token)
     {
         using var writer = new ClusterWriter(cluster, target, replaces: false, token);
         if (survey.HasStreams
             && survey.File.ReadKeys(reader => writer.FindRefusedStream(survey, reader), null, token) is { } refusal)
         {
-            throw refusal.In(survey.Name);
+            throw refusal.WithLocation(survey.Name);
         }
     }
 
@@ -180,7 +180,7 @@ public sealed class Import(ServerList servers)
     bool MayEvict(Shard shard, CheckedFiles files) =>
         AllowsEviction || MemoryFit.IsNewCache(shard, files) || !files.HaveKeysIn(shard.Node.Slots);
 
-    string? FindRefusedModule(ConnectedCluster cluster, Target target, Survey survey, CancellationToken token)
+    string? FindRefusedModule(ConnectedCluster cluster, ImportTarget target, FileSurvey survey, CancellationToken token)
     {
         try
         {
@@ -204,7 +204,7 @@ public sealed class Import(ServerList servers)
         foreach (var code in functions)
         {
             RedisCommand load = Replaces ? new("FUNCTION", "LOAD", "REPLACE", code) : new("FUNCTION", "LOAD", code);
-            var reply = (await master.SendAsync([load], Server.AnswerWithin, token))[0];
+            var reply = (await master.SendAsync([load], Server.ReplyTimeout, token))[0];
             if (reply.ErrorText.Split(' ') is not ["ERR", "Library", .., "already", "exists"])
             {
                 master.Check("a function library", reply);
@@ -216,15 +216,15 @@ public sealed class Import(ServerList servers)
     /// <returns>A warning, or null.</returns>
     async Task<string?> ConfirmAsync(Shard shard, CheckedFiles files, CancellationToken token)
     {
-        var followed = await Task.WhenAll(
-            shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicasFollowWithin, token)));
+        var caughtUp = await Task.WhenAll(
+            shard.Replicas.Select(replica => shard.TryCatchUpAsync(replica, ReplicationTimeout, token)));
         var evicted = $"{shard.Master} has evicted keys";
         if (await _evictions.HasEvictedAsync(shard.Master, token))
         {
-            return MayEvict(shard, files) ? evicted : throw MemoryFit.NoRoom(evicted);
+            return MayEvict(shard, files) ? evicted : throw MemoryFit.DoesNotFit(evicted);
         }
 
-        return followed.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet" : null;
+        return caughtUp.Contains(false) ? $"a replica of {shard.Master} does not have the keys yet" : null;
     }
 }
 

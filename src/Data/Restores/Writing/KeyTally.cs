@@ -1,30 +1,30 @@
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>Counts the keys of one file by whether they match the user's selection.</summary>
-/// <param name="leftOut">See <see cref="Catalogue.Provenance.LeftOut"/>.</param>
-sealed class KeyTally(KeyChoice choice, long leftOut)
+/// <param name="omittedKeys">See <see cref="Catalogue.Provenance.OmittedKeys"/>.</param>
+sealed class KeyTally(KeyChoice choice, long omittedKeys)
 {
     const string DatabaseField = "--database or spec.restoreFrom.database";
 
     readonly Dictionary<ulong, long> _byDatabase =
-        leftOut > 0 ? new() { [(ulong)choice.SourceDatabase] = leftOut } : [];
+        omittedKeys > 0 ? new() { [(ulong)choice.SourceDatabase] = omittedKeys } : [];
 
     readonly List<KeyChoice> _unmatched = [.. choice.Patterns.Select(pattern => new KeyChoice(null, [pattern]))];
     readonly ulong _chosen = (ulong)(choice.Database ?? 0);
 
     /// <summary>Whether the database has keys. Expired ones count, as for patterns, so a restore can resume.</summary>
-    bool _hasChosenDatabase = leftOut > 0;
+    bool _hasChosenDatabase = omittedKeys > 0;
 
-    public long LeftBehind { get; private set; } = leftOut;
+    public long LeftBehind { get; private set; } = omittedKeys;
 
     /// <summary>Throws if a required database is not selected, or if the selection matches nothing.</summary>
-    public static void AssertFits(KeyChoice choice, IReadOnlyList<KeyTally> files)
+    public static void AssertValidChoice(KeyChoice choice, IReadOnlyList<KeyTally> files)
     {
         var databases = files.SelectMany(file => file._byDatabase).GroupBy(one => one.Key, one => one.Value)
             .OrderBy(database => database.Key)
             .ToList();
         var contents = string.Join(", ", databases.Take(16)
-            .Select(database => $"{Plural.Grouped(database.Sum(), "key")} in database {database.Key}")
+            .Select(database => $"{Plural.WithSeparators(database.Sum(), "key")} in database {database.Key}")
             .DefaultIfEmpty("no keys"));
         if (choice.Database is null && databases.Exists(database => database.Key != 0))
         {
@@ -40,7 +40,7 @@ sealed class KeyTally(KeyChoice choice, long leftOut)
                 $"database {number} has no keys, and the files have {contents}: correct {DatabaseField}");
         }
 
-        if (choice.Patterns.FirstOrDefault(pattern => files.All(file => file.Lacks(pattern))) is { } unmatched)
+        if (choice.Patterns.FirstOrDefault(pattern => files.All(file => file.HasNoMatchFor(pattern))) is { } unmatched)
         {
             throw new TransferException(
                 Failure.NothingChosen,
@@ -73,5 +73,5 @@ sealed class KeyTally(KeyChoice choice, long leftOut)
 
     public bool Includes(ulong database, ReadOnlySpan<byte> key) => database == _chosen && choice.Matches(key);
 
-    public bool Lacks(string pattern) => _unmatched.Exists(one => one.Patterns[0] == pattern);
+    public bool HasNoMatchFor(string pattern) => _unmatched.Exists(one => one.Patterns[0] == pattern);
 }

@@ -11,13 +11,13 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
 {
     public const int FooterLength = 10;
 
-    const int MostAhead = 4 << 20;
+    const int MaxUnreplicatedBytes = 4 << 20;
 
     readonly Crc64 _crc = new(RdbInput.Crc);
     readonly ArrayBufferWriter<byte> _strings = new();
     readonly List<int> _lengths = [];
     int _slot;
-    long _ahead;
+    long _unreplicated;
 
     /// <summary>The connection. Call <see cref="Drain"/> before using it for other commands.</summary>
     public BulkConnection Connection => connection;
@@ -32,7 +32,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
 
     /// <summary>Checks for the key before a large value is sent, as just receiving it may cause evictions.</summary>
     /// <returns>Whether the master has the key, and keeps it.</returns>
-    public bool TryKeep(byte[] key)
+    public bool TryKeepExisting(byte[] key)
     {
         if (replaces)
         {
@@ -50,14 +50,14 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// <param name="length">The length of the payload, without its footer.</param>
     public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
     {
-        var hasUse = (times.Frequency ?? times.IdleSeconds) is not null;
+        var hasAccessStats = (times.Frequency ?? times.IdleSeconds) is not null;
         sent.Add(key);
-        BeginRestore(arguments: 3 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasUse ? 2 : 0));
+        BeginRestore(arguments: 3 + (times.Expiry is null ? 0 : 1) + (replaces ? 1 : 0) + (hasAccessStats ? 2 : 0));
         connection.WriteArgument(key);
         connection.WriteArgument(times.Expiry ?? 0);
         connection.BeginArgument(length + FooterLength);
         _crc.Reset();
-        _ahead += key.Length + length + 64;
+        _unreplicated += key.Length + length + 64;
     }
 
     public void Write(ReadOnlySpan<byte> payload)
@@ -75,10 +75,10 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         connection.EndArgument();
         connection.Write(times.Expiry is null ? [] : "$6\r\nABSTTL\r\n"u8);
         connection.Write(replaces ? "$7\r\nREPLACE\r\n"u8 : []);
-        if ((times.Frequency ?? times.IdleSeconds) is { } use)
+        if ((times.Frequency ?? times.IdleSeconds) is { } accessStat)
         {
             connection.WriteArgument(times.Frequency is null ? "IDLETIME"u8 : "FREQ"u8);
-            connection.WriteArgument(use);
+            connection.WriteArgument(accessStat);
         }
 
         CountCommand();
@@ -86,7 +86,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
 
     /// <summary>
     /// Overwrites a key with a short string, which is far cheaper for a server than RESTORE. Consecutive keys of one
-    /// slot are batched into one MSET, so call <see cref="EndStrings"/> after the last.
+    /// slot are batched into one MSET, so call <see cref="FlushStrings"/> after the last.
     /// </summary>
     public void Set(int slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long? expiry)
     {
@@ -99,14 +99,14 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
             connection.WriteArgument(value);
             connection.WriteArgument("PXAT"u8);
             connection.WriteArgument(at);
-            _ahead += key.Length + value.Length + 64;
+            _unreplicated += key.Length + value.Length + 64;
             CountCommand();
             return;
         }
 
         if (slot != _slot || _strings.WrittenCount > 8 << 10)
         {
-            EndStrings();
+            FlushStrings();
         }
 
         _slot = slot;
@@ -115,7 +115,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         _lengths.AddRange(key.Length, value.Length);
     }
 
-    public void EndStrings()
+    public void FlushStrings()
     {
         if (_lengths.Count == 0)
         {
@@ -123,7 +123,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         }
 
         var left = _strings.WrittenSpan;
-        _ahead += left.Length + (16 * _lengths.Count);
+        _unreplicated += left.Length + (16 * _lengths.Count);
         sent.Add(left[.._lengths[0]]);
         connection.BeginCommand(1 + _lengths.Count);
         connection.WriteArgument("MSET"u8);
@@ -144,12 +144,12 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// </summary>
     public void AwaitReplicas(long bytes)
     {
-        if (replicas > 0 && (_ahead += bytes) > MostAhead)
+        if (replicas > 0 && (_unreplicated += bytes) > MaxUnreplicatedBytes)
         {
             connection.WriteCommand("WAIT", replicas, 2000);
             Drain();
             connection.ReadNumber("WAIT");
-            _ahead = 0;
+            _unreplicated = 0;
         }
     }
 

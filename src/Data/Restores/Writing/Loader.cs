@@ -16,8 +16,8 @@ namespace Slotwise.Data.Restores.Writing;
 /// <param name="directory">The directory from which the server loads dump.rdb.</param>
 public sealed class Loader(RedisEndpoint endpoint, string directory)
 {
-    static readonly TimeSpan StartsWithin = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan LoadsWithin = TimeSpan.FromHours(1);
+    static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan LoadTimeout = TimeSpan.FromHours(1);
 
     /// <summary>The clock that is used while waiting for the server to start.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
@@ -27,7 +27,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
     {
         try
         {
-            await using var server = await Server.ConnectAsync(Address, SystemPorts.Instance, token);
+            await using var server = await Server.ConnectAsync(Address, SystemPlatform.Instance, token);
             await server.RunAsync(new("SHUTDOWN", "NOSAVE"), token);
         }
         catch (TransferException)
@@ -38,32 +38,32 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 
     ServerAddress Address => new("the loader", endpoint, Login: null, MemoryLimit: null);
 
-    internal async Task<Survey> SurveyAsync(RdbFile file, Target target, CancellationToken token)
+    internal async Task<FileSurvey> SurveyAsync(RdbFile file, ImportTarget target, CancellationToken token)
     {
         await using var server = await ConnectAsync(token);
         var checksum = await LoadAsync(server, file, null, token);
-        var survey = new Survey(file, target.Choice) { NeedsLoader = true, Checksum = checksum };
+        var survey = new FileSurvey(file, target.Choice) { NeedsLoader = true, Checksum = checksum };
         foreach (var library in (await server.RunAsync(new("FUNCTION", "LIST", "WITHCODE"), token)).Items)
         {
             library.TryGetEntry("library_code", out var code);
             survey.Functions.Add(code.Bytes.ToArray());
         }
 
-        if (await server.SendAsync([new("FT._LIST")], Server.AnswerWithin, token) is [{ Items.IsEmpty: false }])
+        if (await server.SendAsync([new("FT._LIST")], Server.ReplyTimeout, token) is [{ Items.IsEmpty: false }])
         {
             survey.ModuleData.Add("search");
         }
 
-        await foreach (var (_, keys) in ScanAsync(server, survey.Admit, token))
+        await foreach (var (_, keys) in ScanAsync(server, survey.CountAndGetSlot, token))
         {
-            survey.LosesRules = survey.LosesRules
-                || (server.Info.Modules.Contains("timeseries") && CompactionRules.MayBeAmong(keys, server, token));
+            survey.LosesCompactionRules = survey.LosesCompactionRules
+                || (server.Info.Modules.Contains("timeseries") && CompactionRules.MayExistFor(keys, server, token));
             foreach (var (key, bytes) in await MeasureAsync(server, keys, token))
             {
                 var slot = SlotHash.Of(key);
                 survey.Memory[slot] = survey.Memory.GetValueOrDefault(slot) + bytes;
                 survey.Keys++;
-                if (bytes > Survey.LongestHeld)
+                if (bytes > FileSurvey.MaxBuffered)
                 {
                     var length = await MeasurePayloadAsync(server, key, token);
                     survey.RecordPayload(key, length ?? bytes, target);
@@ -76,7 +76,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 
     /// <returns>How many keys the cluster had already.</returns>
     internal async Task<long> WriteAllAsync(
-        Survey survey, ClusterWriter writers, TransferProgress progress, CancellationToken token)
+        FileSurvey survey, ClusterWriter writers, TransferProgress progress, CancellationToken token)
     {
         await using var server = await ConnectAsync(token);
         await LoadAsync(server, survey.File, progress, token);
@@ -95,7 +95,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             values.ReadNumber("SELECT");
             foreach (var key in keys)
             {
-                ForwardKey(values, key, writers.For(SlotHash.Of(key)), buffer);
+                ForwardKey(values, key, writers.WriterFor(SlotHash.Of(key)), buffer);
                 progress.AddKey();
             }
         }
@@ -104,7 +104,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
     }
 
     /// <param name="take">Called with each key and its memory usage.</param>
-    internal async Task ListKeysAsync(Survey survey, Action<byte[], long> take, CancellationToken token)
+    internal async Task ListKeysAsync(FileSurvey survey, Action<byte[], long> take, CancellationToken token)
     {
         await using var server = await ConnectAsync(token);
         await LoadAsync(server, survey.File, null, token);
@@ -120,12 +120,12 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
     static async Task<IEnumerable<(byte[] Key, long Bytes)>> MeasureAsync(
         Server server, List<byte[]> keys, CancellationToken token)
     {
-        var sizes = await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.AnswerWithin, token);
+        var sizes = await server.SendAsync([.. keys.Select(ServerCommands.MemoryUsage)], Server.ReplyTimeout, token);
         return keys.Zip(sizes, (key, size) => (key, size.TryGetInteger(out var bytes) ? bytes : 0));
     }
 
     static async Task<long?> MeasurePayloadAsync(Server server, byte[] key, CancellationToken token) =>
-        (await server.SendAsync([new("DEBUG", "OBJECT", key)], Server.AnswerWithin, token))[0].AsText()
+        (await server.SendAsync([new("DEBUG", "OBJECT", key)], Server.ReplyTimeout, token))[0].AsText()
             ?.Split("serializedlength:") is [_, var rest] && long.TryParse(rest.Split(' ')[0], out var length)
             ? length
             : null;
@@ -135,7 +135,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         var times = new KeyTimes(values.ReadNumber("PEXPIRETIME") is > 0 and var expiry ? expiry : null);
         if (values.ReadNumber("DUMP") - KeyWriter.FooterLength is > 0 and { } length)
         {
-            if (length > Survey.LongestHeld && writer.TryKeep(key))
+            if (length > FileSurvey.MaxBuffered && writer.TryKeepExisting(key))
             {
                 values.ReadBlob(length + KeyWriter.FooterLength, target: []);
                 return;
@@ -158,13 +158,13 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         Func<ulong, ReadOnlySpan<byte>, bool, int?> findSlot,
         [EnumeratorCancellation] CancellationToken token)
     {
-        foreach (var database in (await server.AskAsync(ServerCommands.Info("keyspace"), token)).KeysByDatabase.Keys)
+        foreach (var database in (await server.QueryAsync(ServerCommands.Info("keyspace"), token)).KeysByDatabase.Keys)
         {
             await server.RunAsync(new("SELECT", database), token);
             var cursor = "0";
             do
             {
-                (cursor, var keys) = await server.AskAsync(ModuleCommands.Scan(cursor, 100), token);
+                (cursor, var keys) = await server.QueryAsync(ModuleCommands.Scan(cursor, 100), token);
                 var taken = keys.Where(key => findSlot((ulong)database, key.Bytes, false) is not null)
                     .Select(key => key.Bytes.ToArray())
                     .ToList();
@@ -185,13 +185,13 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder()
-                    .Handle<TransferException>(_ => Time.GetElapsedTime(started) < StartsWithin),
+                    .Handle<TransferException>(_ => Time.GetElapsedTime(started) < StartTimeout),
                 MaxRetryAttempts = int.MaxValue,
                 Delay = TimeSpan.FromMilliseconds(200),
             })
             .Build();
         return await pipeline.ExecuteAsync(
-            async _ => await Server.ConnectAsync(Address, SystemPorts.Instance, token), token);
+            async _ => await Server.ConnectAsync(Address, SystemPlatform.Instance, token), token);
     }
 
     /// <returns>A checksum of the file.</returns>
@@ -202,7 +202,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         folder.Write("dump.rdb", 0, dump => file.Read(plain => Copy(plain, dump), progress, token), token);
         try
         {
-            server.Check("it", (await server.SendAsync([new("DEBUG", "RELOAD", "NOSAVE")], LoadsWithin, token))[0]);
+            server.Check("it", (await server.SendAsync([new("DEBUG", "RELOAD", "NOSAVE")], LoadTimeout, token))[0]);
             return hash.GetCurrentHashAsUInt64();
         }
         catch (TransferException error)
@@ -216,7 +216,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
 
         bool Copy(Stream plain, Stream dump)
         {
-            plain.CopyTo(new Sink(bytes =>
+            plain.CopyTo(new SinkStream(bytes =>
             {
                 hash.Append(bytes);
                 dump.Write(bytes);

@@ -22,19 +22,19 @@ static class MemoryFit
             needed += share * shard.Node.Slots.Sum(survey.Memory.GetValueOrDefault);
         }
 
-        AssertRoom(shard, files, needed, files.FillNewCluster ? 0 : shard.Master.Info.UsedMemory);
+        AssertFits(shard, files, needed, files.FillNewCluster ? 0 : shard.Master.Info.UsedMemory);
     }
 
     /// <param name="used">The memory that the master needs without the files' keys.</param>
-    public static void AssertRoom(Shard shard, CheckedFiles files, double needed, long used)
+    public static void AssertFits(Shard shard, CheckedFiles files, double needed, long used)
     {
         var info = shard.Master.Info;
         var limit = info.MaxMemory > 0 ? info.MaxMemory : shard.Master.Address.MemoryLimit;
-        if (files.HaveKeysIn(shard.Node.Slots) && limit - used is { } room
-            && needed > room * (IsNewCache(shard, files) ? CacheOverflow : 1))
+        if (files.HaveKeysIn(shard.Node.Slots) && limit - used is { } free
+            && needed > free * (IsNewCache(shard, files) ? CacheOverflow : 1))
         {
-            throw NoRoom($"{shard.Master} would get about {ByteText.Of((long)needed)}, and has room for "
-                + ByteText.Of(Math.Max(0, room)));
+            throw DoesNotFit($"{shard.Master} would get about {ByteText.Of((long)needed)}, and has room for "
+                + ByteText.Of(Math.Max(0, free)));
         }
 
         // A server buffers a command while it builds the value, and again for its replicas or its AOF.
@@ -42,12 +42,12 @@ static class MemoryFit
         var peak = (long)needed + used + (2 * longest);
         if (longest > 0 && peak > shard.Master.Address.MemoryLimit)
         {
-            throw NoRoom($"{shard.Master} would need about {ByteText.Of(peak)} while it takes a value of "
+            throw DoesNotFit($"{shard.Master} would need about {ByteText.Of(peak)} while it takes a value of "
                 + $"{ByteText.Of(longest)}, and may use {ByteText.Of(shard.Master.Address.MemoryLimit.Value)}");
         }
     }
 
-    public static TransferException NoRoom(string cause) => new(
+    public static TransferException DoesNotFit(string cause) => new(
         Failure.DoesNotFit,
         $"{cause}: raise spec.resources.limits.memory or spec.shards, or accept the risk (--allow-eviction, or the "
         + "annotation slotwise.dev/allow-eviction=true)");
@@ -56,12 +56,12 @@ static class MemoryFit
     /// Estimates by sampling which fraction of a file needs new memory. A key that is kept needs none, and replacing a
     /// key frees only its current size.
     /// </summary>
-    static async Task<double> FindMissingShareAsync(Shard shard, Survey survey, bool replaces, CancellationToken token)
+    static async Task<double> FindMissingShareAsync(Shard shard, FileSurvey survey, bool replaces, CancellationToken token)
     {
         var samples = survey.Samples.FindAll(one => shard.Node.Slots.Contains(SlotHash.Of(one.Key)));
-        var questions = samples.Select(one =>
+        var queries = samples.Select(one =>
             replaces ? ServerCommands.MemoryUsage(one.Key) : new RedisCommand("EXISTS", one.Key));
-        var replies = await shard.Master.SendAsync([.. questions], Server.AnswerWithin, token);
+        var replies = await shard.Master.SendAsync([.. queries], Server.ReplyTimeout, token);
         var present = samples.Zip(replies, (one, reply) =>
             reply.TryGetInteger(out var has) ? Math.Min(1, (double)has / (replaces ? one.Bytes : 1)) : 0);
         return 1 - present.DefaultIfEmpty().Average();

@@ -15,9 +15,9 @@ sealed class SentKeys(int capacity)
 
     public void Add(ReadOnlySpan<byte> key)
     {
-        var place = _ring.AsSpan((_first + Count) % capacity * Width, Width);
-        place[0] = (byte)Math.Min(key.Length, Width);
-        key[..Math.Min(key.Length, Width - 1)].CopyTo(place[1..]);
+        var entry = _ring.AsSpan((_first + Count) % capacity * Width, Width);
+        entry[0] = (byte)Math.Min(key.Length, Width);
+        key[..Math.Min(key.Length, Width - 1)].CopyTo(entry[1..]);
         Count++;
     }
 
@@ -31,6 +31,6 @@ sealed class SentKeys(int capacity)
     {
         Span<byte> name = stackalloc byte[Width];
         _ring.AsSpan((_first * Width) + 1, Width - 1).CopyTo(name);
-        return $"a key {KeyText.Aside([KeyText.Quote(name[.._ring[_first * Width]], Width - 1)], isAll: true)}";
+        return $"a key {KeyText.FormatNames([KeyText.Quote(name[.._ring[_first * Width]], Width - 1)], isAll: true)}";
     }
 }

@@ -58,7 +58,7 @@ static class BackupRules
 
         foreach (var (index, file) in (source.Files ?? []).Index())
         {
-            if (file is "" or ['/', ..] || !IsInside(file))
+            if (file is "" or ['/', ..] || !IsValidPath(file))
             {
                 yield return new($"spec.restoreFrom.files[{index}]", file[..Math.Min(200, file.Length)], PathRule);
             }
@@ -73,7 +73,7 @@ static class BackupRules
             yield return new(field, kinds, "needs exactly one of volume, s3 and azure");
         }
 
-        if (store.Prefix is { } prefix && !IsInside(prefix))
+        if (store.Prefix is { } prefix && !IsValidPath(prefix))
         {
             yield return new($"{field}.prefix", prefix, PathRule);
         }
@@ -94,7 +94,7 @@ static class BackupRules
     {
         if (s3?.Endpoint is { } url && SchemeOf(url) is not ("http" or "https"))
         {
-            yield return RefuseUrl(field, url, "https://HOST:9000");
+            yield return InvalidUrl(field, url, "https://HOST:9000");
         }
 
         if (s3?.ServerSideEncryption is not (null or "AES256" or "aws:kms" or "aws:kms:dsse") and var method)
@@ -118,7 +118,7 @@ static class BackupRules
 
         if (azure?.Endpoint is { } url && SchemeOf(url) != "https")
         {
-            yield return RefuseUrl(field, url, "https://ACCOUNT.blob.core.windows.net");
+            yield return InvalidUrl(field, url, "https://ACCOUNT.blob.core.windows.net");
         }
     }
 
@@ -126,12 +126,12 @@ static class BackupRules
         Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri is { UserInfo: "", Query: "" } ? uri.Scheme : null;
 
     /// <summary>Reports an invalid URL, omitting the parts that may be credentials.</summary>
-    static FieldError RefuseUrl(string field, string url, string example) => new(
+    static FieldError InvalidUrl(string field, string url, string example) => new(
         $"{field}.endpoint",
         url.Split('@')[^1].Split('?', '=')[0],
         $"must be a URL without credentials, such as {example}");
 
-    static bool IsInside(string path) =>
+    static bool IsValidPath(string path) =>
         path.Length <= 200 && !path.Any(char.IsControl) && !path.Split('/').Any(part => part is "." or "..");
 
     static string NamesOf(params (string Name, object? Value)[] fields) =>

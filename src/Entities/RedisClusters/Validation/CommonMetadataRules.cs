@@ -7,7 +7,7 @@ static class CommonMetadataRules
     const string Annotations = "spec.commonAnnotations";
 
     /// <summary>The size limit of each map, because the operator caches a copy for every object.</summary>
-    const int MostCharacters = 4096;
+    const int MaxCharacters = 4096;
 
     static readonly string[] OwnPrefixes =
         ["slotwise.dev/", "statefulset.kubernetes.io/", "apps.kubernetes.io/", "batch.kubernetes.io/"];
@@ -22,8 +22,8 @@ static class CommonMetadataRules
     ];
 
     static IEnumerable<FieldError> CheckMap(string field, IReadOnlyDictionary<string, string>? map) =>
-        map?.Sum(entry => entry.Key.Length + entry.Value.Length) is > MostCharacters and var length
-            ? [new(field, $"{length} characters", $"may have {MostCharacters}: remove or shorten entries")]
+        map?.Sum(entry => entry.Key.Length + entry.Value.Length) is > MaxCharacters and var length
+            ? [new(field, $"{length} characters", $"may have {MaxCharacters}: remove or shorten entries")]
             : from key in map?.Keys ?? []
               where key is RedisClusterLabels.Name or RedisClusterLabels.Instance or RedisClusterLabels.ManagedBy
                   || OwnPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal))

@@ -26,7 +26,7 @@ public sealed partial record FollowAddress(string Server, string Host, int Port,
     }
 
     /// <summary>Whether an address must be hidden entirely, as a password in it may have any character.</summary>
-    public static bool MayHoldPassword(string address) => Parse(address) is null && !Harmless().IsMatch(address);
+    public static bool MayHoldPassword(string address) => Parse(address) is null && !WithoutCredentials().IsMatch(address);
 
     static int? Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
@@ -35,5 +35,5 @@ public sealed partial record FollowAddress(string Server, string Host, int Port,
     private static partial Regex Url();
 
     [GeneratedRegex(@"^([a-z]+://)?[\w.-]*(:[0-9a-f]{0,5})*(/-?[0-9]*)?\z")]
-    private static partial Regex Harmless();
+    private static partial Regex WithoutCredentials();
 }

@@ -3,7 +3,7 @@ namespace Slotwise.Entities.Validation;
 /// <summary>Allows only paths and arguments that the kubelet, a shell and a server all read literally.</summary>
 static class ModuleRules
 {
-    const int LongestArguments = 1024;
+    const int MaxArgumentsLength = 1024;
 
     public static IEnumerable<FieldError> Check(RedisClusterModules? modules) =>
         from entry in (modules?.Load ?? []).Index()
@@ -13,7 +13,7 @@ static class ModuleRules
     static IEnumerable<FieldError> Check(
         string field, RedisClusterModule module, IEnumerable<RedisClusterModule> earlier)
     {
-        if (module.Path is not ['/', .., not '/'] || !module.Path.All(IsOfPath))
+        if (module.Path is not ['/', .., not '/'] || !module.Path.All(IsPathCharacter))
         {
             yield return new(
                 $"{field}.path", module.Path, "must be the absolute path of a file, of letters, digits and / . _ + -");
@@ -34,16 +34,16 @@ static class ModuleRules
                 + "give each word an entry of its own, or set the module's setting in spec.config");
         }
 
-        if (module.Args.Sum(argument => argument.Length) is > LongestArguments and var length)
+        if (module.Args.Sum(argument => argument.Length) is > MaxArgumentsLength and var length)
         {
             yield return new(
                 $"{field}.args",
                 $"{length} characters",
-                $"may have {LongestArguments}: set the module's settings in spec.config");
+                $"may have {MaxArgumentsLength}: set the module's settings in spec.config");
         }
     }
 
-    static bool IsOfPath(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '+' or '-';
+    static bool IsPathCharacter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '+' or '-';
 
     static bool IsWord(string argument) => argument is { Length: > 0 }
         && argument.All(letter => letter is > ' ' and <= '~' and not ('"' or '\'' or '\\' or '$'));

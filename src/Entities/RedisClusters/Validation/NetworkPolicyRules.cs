@@ -6,7 +6,7 @@ namespace Slotwise.Entities.Validation;
 static class NetworkPolicyRules
 {
     /// <summary>The maximum number of labels, values and IP ranges in one peer.</summary>
-    const int MostTerms = 256;
+    const int MaxTerms = 256;
 
     const string Name = "[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?";
     const string Domain = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
@@ -22,8 +22,8 @@ static class NetworkPolicyRules
 
     static IEnumerable<FieldError> CheckPeer(string path, V1NetworkPolicyPeer peer) => peer switch
     {
-        _ when CountTerms(peer) is > MostTerms and var terms =>
-            [new(path, $"{terms} terms", $"may have {MostTerms}: put the others into a NetworkPolicy of your own")],
+        _ when CountTerms(peer) is > MaxTerms and var terms =>
+            [new(path, $"{terms} terms", $"may have {MaxTerms}: put the others into a NetworkPolicy of your own")],
         { PodSelector: null, NamespaceSelector: null, IpBlock: null } =>
             [new(path, "{}", "selects nothing: give it a podSelector, a namespaceSelector or an ipBlock")],
         { PodSelector: null, NamespaceSelector: null, IpBlock: { } block } => CheckBlock($"{path}.ipBlock", block),

@@ -8,7 +8,7 @@ static class PodSettingsRules
         .. CheckAnnotations($"{field}.podAnnotations", pod?.PodAnnotations),
         .. CheckLabels($"{field}.scheduling.nodeSelector", pod?.Scheduling?.NodeSelector),
         .. from one in (pod?.Env ?? []).Index()
-           let remedy = FindMistake(one.Item)
+           let remedy = FindError(one.Item)
            where remedy is not null
            select new FieldError($"{field}.env[{one.Index}]", one.Item.Name, remedy),
     ];
@@ -48,7 +48,7 @@ static class PodSettingsRules
     static IEnumerable<FieldError> CheckLabels(string field, IReadOnlyDictionary<string, string>? labels) =>
         labels?.SelectMany(label => NetworkPolicyRules.CheckLabel(field, label.Key, [label.Value])) ?? [];
 
-    static string? FindMistake(PodVariable variable) => variable switch
+    static string? FindError(PodVariable variable) => variable switch
     {
         { Name: "SLOTWISE_TASK" } => "the operator sets this variable: remove it",
         _ when !FieldRanges.Matches(variable.Name, "^[-._a-zA-Z][-._a-zA-Z0-9]*$") =>

@@ -30,7 +30,7 @@ static class PodTemplateRules
 
     static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG", "ONLY_TLS", "SLOTWISE_MODULES"];
 
-    static readonly string[] OwnedPlaces = ["/data", "/etc/slotwise", "/run/slotwise", "/tmp"];
+    static readonly string[] OwnedMountPaths = ["/data", "/etc/slotwise", "/run/slotwise", "/tmp"];
 
     const string OwnedAnnotations = "slotwise.dev/";
 
@@ -52,7 +52,7 @@ static class PodTemplateRules
         List<FieldError> errors =
         [
             .. Properties(root).Where(field => field.Name is not ("metadata" or "spec"))
-                .Select(field => new FieldError($"{Root}.{field.Name}", Shown(field.Value), "a pod template has metadata and spec only: remove it")),
+                .Select(field => new FieldError($"{Root}.{field.Name}", DisplayValue(field.Value), "a pod template has metadata and spec only: remove it")),
             .. Member(root, "metadata") is { } metadata ? CheckMetadata(metadata) : [],
             .. Member(root, "spec") is { } spec ? CheckPod(spec) : [],
         ];
@@ -68,7 +68,7 @@ static class PodTemplateRules
     /// Rejects the names and the port that the exporter uses. Without <c>spec.metrics</c> they are free, for example
     /// for the user's own exporter.
     /// </summary>
-    public static IEnumerable<FieldError> CheckBesideExporter(JsonElement? template, RedisClusterMetrics metrics)
+    public static IEnumerable<FieldError> CheckExporterConflicts(JsonElement? template, RedisClusterMetrics metrics)
     {
         if (template is not { } root || Member(root, "spec") is not { } spec)
         {
@@ -125,13 +125,13 @@ static class PodTemplateRules
     [
         .. from field in Properties(metadata)
            where field.Name is not ("labels" or "annotations")
-           select new FieldError($"{Root}.metadata.{field.Name}", Shown(field.Value), "only labels and annotations may be added: remove it"),
+           select new FieldError($"{Root}.metadata.{field.Name}", DisplayValue(field.Value), "only labels and annotations may be added: remove it"),
         .. from label in Properties(Member(metadata, "labels"))
            where OwnedLabels.Contains(label.Name)
-           select new FieldError($"{Root}.metadata.labels[{label.Name}]", Shown(label.Value), "the operator finds its pods by this label: remove it"),
+           select new FieldError($"{Root}.metadata.labels[{label.Name}]", DisplayValue(label.Value), "the operator finds its pods by this label: remove it"),
         .. from annotation in Properties(Member(metadata, "annotations"))
            where annotation.Name.StartsWith(OwnedAnnotations, StringComparison.Ordinal)
-           select new FieldError($"{Root}.metadata.annotations[{annotation.Name}]", Shown(annotation.Value), "this prefix is reserved for the operator: remove it"),
+           select new FieldError($"{Root}.metadata.annotations[{annotation.Name}]", DisplayValue(annotation.Value), "this prefix is reserved for the operator: remove it"),
     ];
 
     static IEnumerable<FieldError> CheckPod(JsonElement spec) =>
@@ -142,7 +142,7 @@ static class PodTemplateRules
                : OwnedPodFields.Contains(field.Name) ? "is set by the operator, or through another field of spec: remove it"
                : null
            where remedy is not null
-           select new FieldError($"{PodPath}.{field.Name}", Shown(field.Value), remedy),
+           select new FieldError($"{PodPath}.{field.Name}", DisplayValue(field.Value), remedy),
         .. CheckSecurity(spec, PodPath),
         .. Items(spec, "volumes", PodPath).SelectMany(volume => CheckVolume(volume.Value, volume.Path)),
         .. from container in Items(spec, "initContainers", PodPath)
@@ -162,7 +162,7 @@ static class PodTemplateRules
         {
             yield return new FieldError(
                 $"{path}.hostPath",
-                Shown(hostPath),
+                DisplayValue(hostPath),
                 "a server must not mount its node's files: use another kind of volume");
         }
     }
@@ -177,7 +177,7 @@ static class PodTemplateRules
                let hostPort = Member(port.Value, "hostPort")
                where hostPort is not null
                select new FieldError(
-                   $"{port.Path}.hostPort", Shown(hostPort.Value), "a pod must not take a port of its node: remove it"),
+                   $"{port.Path}.hostPort", DisplayValue(hostPort.Value), "a pod must not take a port of its node: remove it"),
             .. CheckSecurity(container, path),
         ],
     };
@@ -187,15 +187,15 @@ static class PodTemplateRules
     [
         .. from field in Properties(container)
            where !RedisContainerFields.Contains(field.Name)
-           select new FieldError($"{path}.{field.Name}", Shown(field.Value), "the container redis may add env and volumeMounts only: remove it"),
+           select new FieldError($"{path}.{field.Name}", DisplayValue(field.Value), "the container redis may add env and volumeMounts only: remove it"),
         .. from variable in Items(container, "env", path)
            let name = Text(variable.Value, "name")
            where OwnedVariables.Contains(name)
            select new FieldError($"{variable.Path}.name", name, "the server is started with this variable already: choose another one"),
         .. from mount in Items(container, "volumeMounts", path)
-           let place = Text(mount.Value, "mountPath")
-           where place is not null && OwnedPlaces.Any(owned => place == owned || place.StartsWith(owned + "/", StringComparison.Ordinal))
-           select new FieldError($"{mount.Path}.mountPath", place, "the server's own files are there: mount it elsewhere"),
+           let mountPath = Text(mount.Value, "mountPath")
+           where mountPath is not null && OwnedMountPaths.Any(owned => mountPath == owned || mountPath.StartsWith(owned + "/", StringComparison.Ordinal))
+           select new FieldError($"{mount.Path}.mountPath", mountPath, "the server's own files are there: mount it elsewhere"),
     ];
 
     static IEnumerable<FieldError> CheckSecurity(JsonElement owner, string path) =>
@@ -211,7 +211,7 @@ static class PodTemplateRules
             _ => false,
         }
         where isRefused
-        select new FieldError($"{path}.securityContext.{field.Name}", Shown(field.Value), "the pod must stay within the restricted Pod Security Standard: remove it");
+        select new FieldError($"{path}.securityContext.{field.Name}", DisplayValue(field.Value), "the pod must stay within the restricted Pod Security Standard: remove it");
 
     static JsonProperty[] Properties(JsonElement? value) =>
         value is { ValueKind: JsonValueKind.Object } element ? [.. element.EnumerateObject()] : [];
@@ -227,6 +227,6 @@ static class PodTemplateRules
             : [];
 
     // A sidecar's settings may be secrets, so errors show only booleans and numbers.
-    static string Shown(JsonElement value) =>
+    static string DisplayValue(JsonElement value) =>
         value.ValueKind is JsonValueKind.True or JsonValueKind.False or JsonValueKind.Number ? value.GetRawText() : "set";
 }

@@ -12,8 +12,8 @@ public static class RedisClusterValidation
     public static bool TryValidate(RedisCluster resource, out IReadOnlyList<FieldError> errors)
     {
         // Check the size first: on a huge spec, the other checks would be slow and report too many errors.
-        var most = Math.Max(resource.Spec.Shards, resource.Spec.Autoscaling?.MaxShards ?? 0);
-        errors = [.. RepeatedSize.Check(resource.Spec with { Shards = most })];
+        var maxShards = Math.Max(resource.Spec.Shards, resource.Spec.Autoscaling?.MaxShards ?? 0);
+        errors = [.. SpecSizeLimits.Check(resource.Spec with { Shards = maxShards })];
         if (errors.Count > 0)
         {
             return false;
@@ -23,7 +23,7 @@ public static class RedisClusterValidation
         [
             // Zero shards have their own rule, with a better message.
             .. FieldRanges.Check("spec", resource.Spec).Where(error => error is not { Field: "spec.shards", Value: "0" }),
-            .. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.Check?.Invoke(resource))),
+            .. RedisClusterRules.All.SelectMany(rule => ToErrors(rule, rule.Check?.Invoke(resource))),
             .. ResourceRules.Check("spec.resources", resource.Spec.Resources),
             .. PodTemplateRules.Check(resource.Spec.PodTemplate),
             .. ModuleRules.Check(resource.Spec.Modules),
@@ -45,13 +45,13 @@ public static class RedisClusterValidation
     public static bool TryValidateChange(RedisClusterSpec spec, bool hasVolumes, out IReadOnlyList<FieldError> errors)
     {
         errors =
-            [.. RedisClusterRules.All.SelectMany(rule => Broken(rule, rule.CheckChange?.Invoke(spec, hasVolumes)))];
+            [.. RedisClusterRules.All.SelectMany(rule => ToErrors(rule, rule.CheckChange?.Invoke(spec, hasVolumes)))];
         return errors.Count == 0;
     }
 
     static IEnumerable<FieldError> CheckExporter(RedisClusterSpec spec, RedisClusterMetrics metrics) =>
-        [.. ResourceRules.Check("spec.metrics.resources", metrics.Resources), .. PodTemplateRules.CheckBesideExporter(spec.PodTemplate, metrics)];
+        [.. ResourceRules.Check("spec.metrics.resources", metrics.Resources), .. PodTemplateRules.CheckExporterConflicts(spec.PodTemplate, metrics)];
 
-    static IEnumerable<FieldError> Broken(ValidationRule rule, IEnumerable<Violation>? violations) =>
+    static IEnumerable<FieldError> ToErrors(ValidationRule rule, IEnumerable<Violation>? violations) =>
         (violations ?? []).Select(violation => new FieldError(violation.Field, violation.Value, rule.Message));
 }

@@ -6,12 +6,12 @@ namespace Slotwise.Entities.Validation;
 /// </summary>
 static class ResourceRules
 {
-    const long LeastMemory = 1 << 20;
+    const long MinMemory = 1 << 20;
 
     public static IEnumerable<FieldError> Check(string field, V1ResourceRequirements? resources)
     {
         var memory = resources?.Limits?.GetValueOrDefault("memory") ?? default;
-        if (memory.Amount is > 0 and < LeastMemory)
+        if (memory.Amount is > 0 and < MinMemory)
         {
             yield return new FieldError(
                 $"{field}.limits.memory",

@@ -13,7 +13,7 @@ static class RestoreRules
                 "spec.restoreFrom.startEmptyIfNoBackup", "true", "needs a store and the id or time latest: set both");
         }
 
-        if (source.Time is { } time && RestoreTime.FindMistake(time) is { } mistake)
+        if (source.Time is { } time && RestoreTime.FindError(time) is { } mistake)
         {
             yield return new("spec.restoreFrom.time", time, mistake);
         }

@@ -18,7 +18,7 @@ public static class RestoreTime
         : null;
 
     /// <summary>Returns the error and its fix; null if the time is valid.</summary>
-    public static string? FindMistake(string text) => text == Latest || Parse(text) is not null ? null
+    public static string? FindError(string text) => text == Latest || Parse(text) is not null ? null
         : Parse($"{text}Z") is not null ? $"has no time zone: write {text}Z for UTC, or add an offset such as +01:00"
         : $"is no time: write it as 2027-01-12T09:41:07Z or 2027-01-12T10:41:07+01:00, or write {Latest}";
 }

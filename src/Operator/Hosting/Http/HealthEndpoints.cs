@@ -17,7 +17,7 @@ static class HealthEndpoints
     {
         Map(app, "/healthz", Liveness);
         Map(app, "/readyz", Readiness);
-        app.Run(context => context.AnswerAsync(HttpStatusCode.NotFound, "there is /healthz and /readyz"));
+        app.Run(context => context.RespondAsync(HttpStatusCode.NotFound, "there is /healthz and /readyz"));
     });
 
     public static IServiceCollection AddProbes(this IServiceCollection services)
@@ -33,6 +33,6 @@ static class HealthEndpoints
     }
 
     static Task WriteAsync(HttpContext context, HealthReport report) => report.Status == HealthStatus.Healthy
-        ? context.AnswerAsync(HttpStatusCode.OK, "ok")
-        : context.AnswerAsync(HttpStatusCode.ServiceUnavailable, report.Entries.Single().Value.Description!);
+        ? context.RespondAsync(HttpStatusCode.OK, "ok")
+        : context.RespondAsync(HttpStatusCode.ServiceUnavailable, report.Entries.Single().Value.Description!);
 }

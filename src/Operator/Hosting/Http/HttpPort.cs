@@ -11,5 +11,5 @@ sealed record HttpPort(int Number, string Option, Action<IApplicationBuilder> Co
     /// <summary>Whether the port serves HTTPS with a self-signed certificate, instead of plain HTTP.</summary>
     public bool UsesTls { get; init; }
 
-    public string TakenMessage => $"port {Number} is taken; give another one with {Option}, or 0 for none";
+    public string InUseMessage => $"port {Number} is taken; give another one with {Option}, or 0 for none";
 }

@@ -15,7 +15,7 @@ static class MetricsEndpoint
 
     static void Configure(IApplicationBuilder app, bool authenticates)
     {
-        var check = authenticates ? app.ApplicationServices.GetRequiredService<ScraperCheck>() : null;
+        var check = authenticates ? app.ApplicationServices.GetRequiredService<ScraperAuthorizer>() : null;
         app.Use((context, next) => AdmitAsync(context, check, next));
         app.UseOpenTelemetryPrometheusScrapingEndpoint(
             app.ApplicationServices.GetRequiredService<OperatorTelemetry>().Metrics,
@@ -25,16 +25,16 @@ static class MetricsEndpoint
             optionsName: null);
     }
 
-    static async Task AdmitAsync(HttpContext context, ScraperCheck? check, RequestDelegate next)
+    static async Task AdmitAsync(HttpContext context, ScraperAuthorizer? check, RequestDelegate next)
     {
-        if (context.Request.Path != ScraperCheck.Path)
+        if (context.Request.Path != ScraperAuthorizer.Path)
         {
-            await context.AnswerAsync(HttpStatusCode.NotFound, $"there is {ScraperCheck.Path}");
+            await context.RespondAsync(HttpStatusCode.NotFound, $"there is {ScraperAuthorizer.Path}");
         }
         else if (check is not null
-            && await check.RefuseAsync(context.Request.Headers.Authorization, context.RequestAborted) is { } refusal)
+            && await check.FindRejectionAsync(context.Request.Headers.Authorization, context.RequestAborted) is { } refusal)
         {
-            await context.AnswerAsync(refusal.Code, refusal.Text);
+            await context.RespondAsync(refusal.Code, refusal.Text);
         }
         else
         {

@@ -7,7 +7,7 @@ static class AgreementCheck
 {
     const string Name = "agreement";
 
-    public static string CheckTheBus(Examination exam) =>
+    public static string BusAdvice(Examination exam) =>
         $"check that the pods reach each other on port {ClusterPorts.Bus(exam.View.Observation.Cluster)}";
 
     public static IEnumerable<Finding> Find(Examination exam)
@@ -20,14 +20,14 @@ static class AgreementCheck
 
         // Gossip lags briefly behind every step of a change.
         var urgency = exam.IsChanging ? Urgency.Note : Urgency.Warning;
-        var gossip = $"gossip settles this within seconds; if it lasts, {CheckTheBus(exam)}";
-        if (Pairs(view, (_, known) => known is null) is [_, ..] strangers)
+        var gossip = $"gossip settles this within seconds; if it lasts, {BusAdvice(exam)}";
+        if (Pairs(view, (_, known) => known is null) is [_, ..] unknown)
         {
             yield return new(
                 urgency,
                 Name,
-                $"servers do not know each other: {Describe(strangers, "does not know")}",
-                exam.OperatorWill("introduce them", CheckTheBus(exam)));
+                $"servers do not know each other: {Describe(unknown, "does not know")}",
+                exam.OperatorWill("introduce them", BusAdvice(exam)));
         }
 
         if (Pairs(view, (other, known) => known is not null && known.Slots != other.Server.Slots) is [_, ..] slots)
@@ -49,12 +49,12 @@ static class AgreementCheck
                 gossip);
         }
 
-        if (Pairs(view, (_, known) => known is { HasFailed: true } or { IsPossiblyFailing: true }) is [_, ..] deaf)
+        if (Pairs(view, (_, known) => known is { HasFailed: true } or { IsPossiblyFailing: true }) is [_, ..] suspected)
         {
             yield return new(
                 urgency,
                 Name,
-                $"responsive servers are flagged as failing: {Describe(deaf, "does not hear")}",
+                $"responsive servers are flagged as failing: {Describe(suspected, "does not hear")}",
                 gossip);
         }
 

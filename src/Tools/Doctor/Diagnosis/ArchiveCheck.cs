@@ -16,7 +16,7 @@ static class ArchiveCheck
         {
             yield return lag;
         }
-        else if (seen.Archiver?.Answer?.Report is { Reason: "StoreRefused" or "BadFile", Problem: { } problem })
+        else if (seen.Archiver?.Reply?.Report is { Reason: "StoreRefused" or "BadFile", Problem: { } problem })
         {
             yield return new(
                 Urgency.Warning,
@@ -25,12 +25,12 @@ static class ArchiveCheck
                 $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}");
         }
 
-        if (ArchiveStatus.FindInexactness(exam.View) is { } flaw)
+        if (ArchiveStatus.FindReplayWarning(exam.View) is { } flaw)
         {
             yield return new(Urgency.Warning, Name, flaw.Problem, flaw.Remedy);
         }
 
-        var history = seen.Archiver?.Answer?.Report?.History;
+        var history = seen.Archiver?.Reply?.Report?.History;
         if (history?.Gaps is [.., var gap] && seen.At - gap.To < Recent)
         {
             yield return new(
@@ -56,14 +56,14 @@ static class ArchiveCheck
     static Finding? FindLag(Examination exam)
     {
         var seen = exam.View.Observation;
-        if (seen.Archiver?.Deployment is null || seen.IsOutOfReach)
+        if (seen.Archiver?.Deployment is null || seen.IsUnreachable)
         {
             return exam.Condition(Conditions.Archiving) is { Status: "False" } reported
                 ? new(UrgencyOf(reported.Reason), Name, reported.Message ?? "", "see the condition Archiving")
                 : null;
         }
 
-        var behind = seen.Archiver.Answer is { Lag: { } lag } answer && !ArchiveStatus.KeepsUp(answer)
+        var behind = seen.Archiver.Reply is { Lag: { } lag } answer && !ArchiveStatus.KeepsUp(answer)
             ? $"the archive is {lag.TotalSeconds:0} s behind; "
             : "";
         return ArchiveStatus.Advise(exam.View) is { } advice

@@ -27,14 +27,14 @@ static class BudgetCheck
             }
             else if (pods.Count > 0 && budget.Status is { DisruptionsAllowed: 0, ExpectedPods: > 0 } status)
             {
-                var isForGood = !isOurs && status.CurrentHealthy >= status.ExpectedPods;
+                var isPermanent = !isOurs && status.CurrentHealthy >= status.ExpectedPods;
                 yield return new(
                     isOurs && exam.IsChanging ? Urgency.Note : Urgency.Warning,
                     Name,
                     $"budget {name} allows no eviction, "
                     + $"with {status.CurrentHealthy} of {Plural.Of(status.ExpectedPods, "pod")} "
                     + $"ready: a drain of {Names(pods.Select(pod => pod.NodeName).Where(node => node.Length > 0))} hangs",
-                    isForGood
+                    isPermanent
                         ? $"let it allow one pod to be unavailable, or {narrow}"
                         : "get all its pods ready before you drain; do not delete the budget, which protects the rest");
             }

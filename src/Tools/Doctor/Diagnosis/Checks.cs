@@ -10,8 +10,8 @@ public static class Checks
     [
         (ScriptCheck.Find, false),
         (CoverageCheck.Find, true),
-        (OperatorCheck.FindStandstill, false),
-        (OperatorCheck.FindWork, true),
+        (OperatorCheck.FindInactivity, false),
+        (OperatorCheck.FindPendingWork, true),
         (MeshCheck.Find, false),
         (PodCheck.FindAbsent, true),
         (PodCheck.FindPastTrouble, false),
@@ -32,11 +32,11 @@ public static class Checks
         (OpenSlotCheck.Find, true),
         (LagCheck.Find, true),
         (ClientCheck.Find, true),
-        (GhostCheck.Find, true),
-        (PlacementCheck.FindTogether, false),
+        (GhostServerCheck.Find, true),
+        (PlacementCheck.FindColocated, false),
         (PlacementCheck.FindUneven, true),
         (BudgetCheck.Find, false),
-        (TrapCheck.Find, false),
+        (NeighbourCheck.Find, false),
         (DriftCheck.Find, true),
         (ModuleCheck.Find, true),
         (VersionCheck.Find, true),
@@ -46,7 +46,7 @@ public static class Checks
     /// <summary>All findings, the most urgent first.</summary>
     public static IReadOnlyList<Finding> Run(Examination examination) =>
     [
-        .. All.Where(check => !(check.NeedsServers && examination.View.Observation.IsOutOfReach))
+        .. All.Where(check => !(check.NeedsServers && examination.View.Observation.IsUnreachable))
             .SelectMany(check => check.Find(examination))
             .Distinct()
             .OrderBy(finding => finding.Urgency),

@@ -9,12 +9,12 @@ static class ClientCheck
     const string Name = "clients";
 
     /// <summary>The minimum that is reported. A few redirects are normal after a failover or slot move.</summary>
-    const int UsualRedirects = 10;
-    const int UsualRedirectPercent = 5;
+    const int MinRedirects = 10;
+    const int MinRedirectPercent = 5;
     const int ManyClientsPercent = 90;
 
     /// <summary>The doctor itself sends thousands of these commands, so they are not client traffic.</summary>
-    const string OwnCounts = "cmdstat_cluster|countkeysinslot";
+    const string OwnCommandStat = "cmdstat_cluster|countkeysinslot";
 
     static readonly (string Code, string Meaning, string Remedy)[] Errors =
     [
@@ -33,7 +33,7 @@ static class ClientCheck
     ];
 
     public static IEnumerable<Finding> Find(Examination exam) =>
-        [.. FindStrayKeys(exam), .. FindErrors(exam), .. FindCrowds(exam)];
+        [.. FindStrayKeys(exam), .. FindErrors(exam), .. FindNearMaxClients(exam)];
 
     /// <summary>
     /// Finds keys in slots of other masters. Skips open or ownerless slots, which the operator fixes.
@@ -41,7 +41,7 @@ static class ClientCheck
     static IEnumerable<Finding> FindStrayKeys(Examination exam) =>
         from server in exam.Servers
         where !exam.IsChanging && !exam.View.Members.Any(member => member.Server.Jobs.Any(IsRunning))
-        let open = server.Member.Server.MarkedSlots
+        let open = server.Member.Server.OpenSlots
         let stray = server.Facts.ForeignKeys
             .Where(keys => !open.Contains(keys.Key) && exam.View.Owners.OwnerOf(keys.Key) is not null)
             .ToList()
@@ -65,7 +65,7 @@ static class ClientCheck
         {
             var field = $"errorstat_{code}";
             var isExpected = code == "MOVED" && exam.IsChanging;
-            if (Count((facts, name) => facts.Rise(name)) is [_, ..] now && !isExpected)
+            if (Count((facts, name) => facts.Increase(name)) is [_, ..] now && !isExpected)
             {
                 yield return new(Urgency.Warning, Name, $"{meaning} right now: {Describe(now)}", remedy);
             }
@@ -79,9 +79,9 @@ static class ClientCheck
             [
                 .. from server in exam.Servers
                    let errors = read(server.Facts, field)
-                   let all = errors + read(server.Facts, "total_commands_processed") - read(server.Facts, OwnCounts)
+                   let all = errors + read(server.Facts, "total_commands_processed") - read(server.Facts, OwnCommandStat)
                    where code == "MOVED"
-                       ? errors >= UsualRedirects && errors * 100 >= all * UsualRedirectPercent
+                       ? errors >= MinRedirects && errors * 100 >= all * MinRedirectPercent
                        : errors > 0
                    select (server.Member, errors),
             ];
@@ -92,11 +92,11 @@ static class ClientCheck
         }
     }
 
-    static IEnumerable<Finding> FindCrowds(Examination exam) =>
+    static IEnumerable<Finding> FindNearMaxClients(Examination exam) =>
         from server in exam.Servers
         let most = server.Facts.Number("maxclients")
         let used = server.Facts.Number("connected_clients") + server.Facts.Number("cluster_connections")
-        let isRefusing = server.Facts.Rise("rejected_connections") > 0
+        let isRefusing = server.Facts.Increase("rejected_connections") > 0
         where isRefusing || (most > 0 && used * 100 >= most * ManyClientsPercent)
         select new Finding(
             isRefusing ? Urgency.Critical : Urgency.Warning,

@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 static class ConnectionCheck
 {
     const string Name = "clients";
-    const int MostFindings = 3;
+    const int MaxFindings = 3;
 
     /// <summary>Unused connections from one address to one server. Pools are smaller and reuse theirs.</summary>
     const int LeakedConnections = 200;
@@ -17,7 +17,7 @@ static class ConnectionCheck
     const long ManyUnread = 1 << 20;
 
     public static IEnumerable<Finding> Find(Examination exam) =>
-        [.. FindLeaks(exam).Take(MostFindings), .. FindStalled(exam).Take(MostFindings), .. FindDropped(exam)];
+        [.. FindLeaks(exam).Take(MaxFindings), .. FindStalled(exam).Take(MaxFindings), .. FindDropped(exam)];
 
     static IEnumerable<Finding> FindLeaks(Examination exam) =>
         from server in exam.Workload.Traffic.Servers
@@ -34,7 +34,7 @@ static class ConnectionCheck
             + $"{Examination.Names(leak.Select(one => one.Pod))} are unused",
             "have the application share one client. Meanwhile, have servers close connections after 5 idle minutes")
         {
-            Command = exam.Configure("timeout", "300"),
+            Command = exam.ConfigPatchCommand("timeout", "300"),
         };
 
     static bool IsAbandoned(ClientEntry client) =>
@@ -55,7 +55,7 @@ static class ConnectionCheck
             + $"{ByteText.Of(client.Now.Unread)} wait in the memory of {server.Pod}",
             "find out why the application hangs. This command closes its connection")
         {
-            Command = exam.Cli($"--pod {server.Pod}", $"CLIENT KILL ID {client.Now.Id}"),
+            Command = exam.CliCommandLine($"--pod {server.Pod}", $"CLIENT KILL ID {client.Now.Id}"),
         };
 
     static IEnumerable<Finding> FindDropped(Examination exam) =>

@@ -48,7 +48,7 @@ static class CoverageCheck
                 Name,
                 $"cluster_state is fail on {Names(down)}: clients get CLUSTERDOWN there",
                 "a server serves a few seconds after it reaches a majority of the masters: "
-                + $"bring masters back, and {AgreementCheck.CheckTheBus(exam)}");
+                + $"bring masters back, and {AgreementCheck.BusAdvice(exam)}");
         }
     }
 
@@ -61,12 +61,12 @@ static class CoverageCheck
         }
 
         var masterless = exam.View.Observation.Pods.Where(pod => exam.View.MasterOf(pod.Shard) is null).ToList();
-        if (failover.Steps is [] && masterless.Exists(pod => pod.ScriptKill is not null))
+        if (failover.Steps is [] && masterless.Exists(pod => pod.ScriptKillCommand is not null))
         {
             return "end the script, as the finding about it says; delete no pod";
         }
 
-        if (failover.Steps is [] && masterless.Find(pod => pod is { IsMute: true, IsRunning: true }) is { } mute)
+        if (failover.Steps is [] && masterless.Find(pod => pod is { IsUnresponsive: true, IsRunning: true }) is { } mute)
         {
             return $"{mute.Name} runs, and may be in a long command or script: run slotwise top {exam.Target}, and "
                 + "run slotwise doctor again; delete no pod, as it may hold the last copy of the keys";

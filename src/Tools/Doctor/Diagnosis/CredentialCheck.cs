@@ -43,9 +43,9 @@ static class CredentialCheck
                 "add that address to the certificate, or give ioredis the host as tls.servername");
         }
 
-        if (OpenAuth.Explain(exam.View.Spec) is { } open)
+        if (DisabledAuth.Explain(exam.View.Spec) is { } open)
         {
-            yield return new(Urgency.Warning, Name, open, OpenAuth.Remedy);
+            yield return new(Urgency.Warning, Name, open, DisabledAuth.Remedy);
         }
 
         if (exam.Condition(Conditions.PasswordRequired) is { Reason: "Replaced" or "GracePeriod", Message: { } until })

@@ -13,10 +13,10 @@ static class DriftCheck
 
     public static IEnumerable<Finding> Find(Examination exam) =>
         exam.View.Observation.WasFormed && InvalidSpec.Of(exam.View).Count == 0
-            ? [.. FindAgainstSpec(exam), .. FindBesideSpec(exam), .. FindInObjects(exam)]
+            ? [.. FindSpecDrift(exam), .. FindManualChanges(exam), .. FindObjectDrift(exam)]
             : [];
 
-    static IEnumerable<Finding> FindAgainstSpec(Examination exam) =>
+    static IEnumerable<Finding> FindSpecDrift(Examination exam) =>
         from change in ConfigState.Of(exam.View).Changes()
         let lacking = exam.View.Members.Where(member => change.Servers.Contains(member.Reference))
         select new Finding(
@@ -27,12 +27,12 @@ static class DriftCheck
             exam.OperatorWill("set it within a minute", "see what it refuses")
             + ". To keep another value, put it into spec.config");
 
-    static IEnumerable<Finding> FindBesideSpec(Examination exam) =>
+    static IEnumerable<Finding> FindManualChanges(Examination exam) =>
         from change in ManualUsers.Find(exam.View, exam.Facts)
             .Concat(ManualSettings.Find(exam.View, exam.Facts, planned: []))
         select new Finding(Urgency.Warning, Name, change.Problem, change.Remedy);
 
-    static IEnumerable<Finding> FindInObjects(Examination exam)
+    static IEnumerable<Finding> FindObjectDrift(Examination exam)
     {
         var steps = EnsureObjects.Plan(exam.View).Steps.Concat(ManageUsers.Plan(exam.View).Steps).ToList();
         if (steps.Count > 0 && !exam.IsChanging)

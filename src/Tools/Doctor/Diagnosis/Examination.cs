@@ -87,13 +87,13 @@ public sealed class Examination
     internal V1Condition? Condition(string type) => Conditions.FirstOrDefault(condition => condition.Type == type);
 
     /// <summary>Builds a CLI command line with <c>KEY</c> replaced by the key, or null if that is truncated.</summary>
-    internal string? Cli(string options, string command, string key = "") => KeyName.IsCut(key)
+    internal string? CliCommandLine(string options, string command, string key = "") => KeyName.IsTruncated(key)
         ? null
         : $"slotwise cli {$"{Target} {options}".TrimEnd()}{(key.Contains('\\') ? " --escaped" : "")} -- "
             + command.Replace("KEY", $"'{key}'", StringComparison.Ordinal);
 
     /// <summary>Builds the kubectl command that sets a directive in spec.config.</summary>
-    internal string Configure(string directive, string value) =>
+    internal string ConfigPatchCommand(string directive, string value) =>
         $"kubectl patch rediscluster.{RedisClusterLabels.Group} {Target} --type merge -p "
         + $$$$"""'{"spec":{"config":{"{{{{directive}}}}":"{{{{value}}}}"}}}'""";
 

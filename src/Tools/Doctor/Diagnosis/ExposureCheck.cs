@@ -15,7 +15,7 @@ static class ExposureCheck
             yield break;
         }
 
-        if (Protection.IsMissing(exam.View.Spec))
+        if (ExposureProtection.IsMissing(exam.View.Spec))
         {
             yield return new(
                 Urgency.Warning,

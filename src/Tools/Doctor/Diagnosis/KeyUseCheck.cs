@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 static class KeyUseCheck
 {
     const string Name = "keys";
-    const int MostKeys = 3;
+    const int MaxKeys = 3;
     const double HotShare = 0.3;
 
     /// <summary>CPU use, in cores, from which a hot key matters (Busy) and a server is saturated (Saturated).</summary>
@@ -17,21 +17,21 @@ static class KeyUseCheck
     const long LargeBytes = 10 << 20;
 
     public static IEnumerable<Finding> Find(Examination exam) =>
-        [.. FindHot(exam).Take(MostKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MostKeys), .. FindGrowth(exam)];
+        [.. FindHot(exam).Take(MaxKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MaxKeys), .. FindGrowth(exam)];
 
     /// <summary>Warns only for a busy server. A queue is a hot key by design, and otherwise harmless.</summary>
-    static Urgency UrgencyOf(ServerTraffic server) => server.Processor >= 0.5 ? Urgency.Warning : Urgency.Note;
+    static Urgency UrgencyOf(ServerTraffic server) => server.CpuCores >= 0.5 ? Urgency.Warning : Urgency.Note;
 
     static IEnumerable<Finding> FindHot(Examination exam) =>
         from server in exam.Workload.Traffic.Servers
         from key in server.HotKeys ?? []
-        where key.Share >= HotShare && server.Processor >= Busy
-        orderby server.Processor descending
+        where key.Share >= HotShare && server.CpuCores >= Busy
+        orderby server.CpuCores descending
         select new Finding(
             UrgencyOf(server),
             Name,
             $"{(key.Key is null ? $"slot {key.Slot}" : "a hot key")} has {100 * key.Share:0} % of the load of "
-            + $"{server.Pod}, which uses {100 * server.Processor:0} % of a core: more shards would not spread it",
+            + $"{server.Pod}, which uses {100 * server.CpuCores:0} % of a core: more shards would not spread it",
             "cache the key in the application, read it from replicas, or split it. This command shows the clients")
         {
             Key = key.Key,
@@ -42,18 +42,18 @@ static class KeyUseCheck
     static IEnumerable<Finding> FindUneven(Examination exam)
     {
         var masters = exam.Workload.Traffic.Servers.Where(server => server.Info.IsMaster).ToList();
-        if (masters.MaxBy(server => server.Commands) is { Processor: >= Busy, Commands: > 1000 } busiest
+        if (masters.MaxBy(server => server.Commands) is { CpuCores: >= Busy, Commands: > 1000 } busiest
             && busiest.HotKeys is null or [{ Share: null }, ..]
             && !exam.IsChanging
             && (masters.Count > 1
                 ? busiest.Commands > 3 * masters.Where(one => one != busiest).Average(one => one.Commands)
-                : busiest.Processor >= Saturated))
+                : busiest.CpuCores >= Saturated))
         {
             yield return new(
                 UrgencyOf(busiest),
                 Name,
                 $"{busiest.Pod} runs {busiest.Commands:N0} of {masters.Sum(one => one.Commands):N0} commands a second, "
-                + $"with {100 * busiest.Processor:0} % of a core, and may have a hot key",
+                + $"with {100 * busiest.CpuCores:0} % of a core, and may have a hot key",
                 "let MONITOR find the key, which slows the servers for a second at most")
             {
                 Key = busiest.HotKeys is [{ Frequency: byte.MaxValue } hottest, ..] ? hottest.Key : null,
@@ -79,7 +79,7 @@ static class KeyUseCheck
             "have the application split or trim the key, read it in parts, and delete it only with UNLINK")
         {
             Key = name,
-            Command = exam.Cli("", SlowCommandCheck.ReadPart(key.Type), name),
+            Command = exam.CliCommandLine("", SlowCommandCheck.PartialReadCommand(key.Type), name),
         };
 
     static IEnumerable<Finding> FindGrowth(Examination exam)

@@ -8,7 +8,7 @@ static class LagCheck
     const string Name = "lag";
 
     /// <summary>The gap in acknowledgements that is reported. A replica normally sends one a second.</summary>
-    const int SilentSeconds = 5;
+    const int MaxAckAgeSeconds = 5;
 
     public static IEnumerable<Finding> Find(Examination exam)
     {
@@ -23,7 +23,7 @@ static class LagCheck
             var others = shard.Where(member => member != master).ToList();
             foreach (var replica in others.Where(member => member.Ordinal < view.Spec.NodesPerShard))
             {
-                if (Judge(exam, master, replica) is { } finding)
+                if (Evaluate(exam, master, replica) is { } finding)
                 {
                     yield return finding;
                 }
@@ -40,7 +40,7 @@ static class LagCheck
         }
     }
 
-    static Finding? Judge(Examination exam, Member master, Member replica)
+    static Finding? Evaluate(Examination exam, Member master, Member replica)
     {
         var logs = $"read the logs of {replica} and {master}";
         var info = replica.Server.Info;
@@ -72,10 +72,10 @@ static class LagCheck
                 $"it reconnects by itself; if this lasts, {logs}, and check the network between them");
         }
 
-        var silent = master.Server.Info.Replicas.FirstOrDefault(known => known.Ip == replica.Address)?.LagSeconds;
+        var ackAge = master.Server.Info.Replicas.FirstOrDefault(known => known.Ip == replica.Address)?.LagSeconds;
         var problem = BytesBehind(exam, master, replica) is { } bytes
             ? $"{replica} is more than a second and {ByteText.Of(bytes)} behind {master}"
-            : silent >= SilentSeconds ? $"{replica} has acknowledged nothing to {master} for {silent} s"
+            : ackAge >= MaxAckAgeSeconds ? $"{replica} has acknowledged nothing to {master} for {ackAge} s"
             : null;
         return problem is null ? null : new(
             Urgency.Warning,

@@ -14,7 +14,7 @@ static class ManualSettings
     /// The startup values, on all supported servers, of settings that are often changed by hand. Servers do not report
     /// their defaults, so an identical change on all servers is only detected for these.
     /// </summary>
-    static readonly SortedDictionary<string, string> AtStart = new(StringComparer.Ordinal)
+    static readonly SortedDictionary<string, string> StartupValues = new(StringComparer.Ordinal)
     {
         ["busy-reply-threshold"] = "5000",
         ["cluster-allow-reads-when-down"] = "no",
@@ -54,11 +54,11 @@ static class ManualSettings
         foreach (var alike in answering.GroupBy(VersionCheck.Describe))
         {
             var names = alike.SelectMany(member => facts[member.Pod.Name].Config.Keys).Distinct().Except(managed)
-                .Where(name => AtStart.ContainsKey(name) || IsAlikeEverywhere(name));
+                .Where(name => StartupValues.ContainsKey(name) || ShouldMatchOnAllPods(name));
             foreach (var name in names.Order(StringComparer.Ordinal))
             {
                 var members = alike.Where(member => Read(member) is not null).ToList();
-                var usual = AtStart.GetValueOrDefault(name);
+                var usual = StartupValues.GetValueOrDefault(name);
                 if (members.Select(Read).Append(usual).OfType<string>().Distinct().Count() > 1)
                 {
                     yield return new(
@@ -84,7 +84,7 @@ static class ManualSettings
     };
 
     /// <summary>Whether a setting should be equal on all pods. Excludes per-pod settings and aliases.</summary>
-    static bool IsAlikeEverywhere(string name) => !OwnedDirectives.Contains(name)
+    static bool ShouldMatchOnAllPods(string name) => !OwnedDirectives.Contains(name)
         && name != RedisConfig.Zone
         && name != SocketReport.PeersDirective
         && name == CommonName(name)

@@ -28,10 +28,10 @@ static class ManualUsers
     /// <summary>The users that the operator has created, is about to create, or is deleting.</summary>
     static List<string> KnownNames(ClusterView view)
     {
-        var stored = ClientUsers.Read(view.Observation.CredentialsSecret) ?? ClientUsers.Open;
+        var stored = ClientUsers.Read(view.Observation.CredentialsSecret) ?? ClientUsers.Unrestricted;
         return
         [
-            .. OwnLogin.Users,
+            .. SystemLogin.Users,
             .. view.Spec.Users.Select(user => user.Name),
             .. stored.Users.Select(user => user.Name),
             .. stored.OldLogins.Select(login => login.User),
@@ -40,9 +40,9 @@ static class ManualUsers
 
     /// <summary>Whether the user is restricted. Ignores extra rule words, which differ between versions.</summary>
     static bool IsRestricted(AclUser user) => user.Login != AclUser.NoPassword
-        || user.Denials.Length > 0
-        || user.RuleWords.Contains("off")
-        || AclUser.AllRules.Split(' ').Except(user.RuleWords).Any();
+        || user.DenyRules.Length > 0
+        || user.RuleTokens.Contains("off")
+        || AclUser.AllRules.Split(' ').Except(user.RuleTokens).Any();
 
     static ManualChange Describe(string user, List<string> pods) => user == AclUser.Default
         ? new(

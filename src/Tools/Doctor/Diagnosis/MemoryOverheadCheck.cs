@@ -6,9 +6,9 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 /// <summary>Finds fragmentation, socket buffers and cached scripts that take a server's headroom.</summary>
 static class MemoryOverheadCheck
 {
-    public static Finding? Judge(ClusterView view, Member member, ServerFacts facts)
+    public static Finding? Evaluate(ClusterView view, Member member, ServerFacts facts)
     {
-        if (ForkRoom.LimitOf(member.Pod) is not { } limit)
+        if (ForkHeadroom.LimitOf(member.Pod) is not { } limit)
         {
             return null;
         }
@@ -21,14 +21,14 @@ static class MemoryOverheadCheck
             (use.Sockets, "socket buffers take", "find the clients that do not read their replies, and restart them"),
             (use.Scripts, "cached scripts take", "pass values as arguments, and generate no script for each call"),
         }.MaxBy(one => one.Item1);
-        if (bytes < levels.Notable || !levels.WouldMiss(use, bytes))
+        if (bytes < levels.ReportFrom || !levels.WouldNeed(use, bytes))
         {
             return null;
         }
 
-        var isLowered = member.Server.IsMaster && use.Lasting > levels.Evict
+        var isLowered = member.Server.IsMaster && use.SteadyState > levels.EvictFrom
             && facts.Info.MaxMemory > 0 && facts.Info.MaxMemory < levels.MaxMemory;
-        var isRefusing = facts.Rise("errorstat_OOM") > 0;
+        var isRefusing = facts.Increase("errorstat_OOM") > 0;
         var effect = isLowered ? $", so its maxmemory is lowered to {ByteText.Of(facts.Info.MaxMemory)}" : "";
         return new(
             isRefusing ? Urgency.Critical : Urgency.Warning,

@@ -7,10 +7,10 @@ static class MemoryUseCheck
 {
     public const string Name = "memory";
 
-    public const string LeaveMoreRoom =
+    public const string HeadroomAdvice =
         "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent to leave more room for buffers and forks";
 
-    const string MakeRoom = "raise spec.resources.limits.memory, or add shards";
+    const string CapacityAdvice = "raise spec.resources.limits.memory, or add shards";
     const int NearlyFullPercent = 80;
     const int NearLimitPercent = 90;
 
@@ -19,20 +19,20 @@ static class MemoryUseCheck
         foreach (var (member, facts) in exam.Servers)
         {
             // The findings below would only repeat this one, with a remedy that does not help.
-            if (MemoryOverheadCheck.Judge(exam.View, member, facts) is { } overhead)
+            if (MemoryOverheadCheck.Evaluate(exam.View, member, facts) is { } overhead)
             {
                 yield return overhead;
                 continue;
             }
 
             // Replicas ignore maxmemory, and hold the same keys as their master.
-            if (member.Server.IsMaster && facts.Info.MaxMemory > 0 && JudgeKeys(member, facts) is { } finding)
+            if (member.Server.IsMaster && facts.Info.MaxMemory > 0 && CheckKeys(member, facts) is { } finding)
             {
                 yield return finding;
             }
 
-            if (ContainerMemory.Of(facts.Info, ForkRoom.LimitOf(member.Pod)) is { } memory
-                && JudgeProcess(member, memory) is { } lack)
+            if (ContainerMemory.Of(facts.Info, ForkHeadroom.LimitOf(member.Pod)) is { } memory
+                && CheckProcess(member, memory) is { } lack)
             {
                 yield return lack;
             }
@@ -48,7 +48,7 @@ static class MemoryUseCheck
         }
     }
 
-    static Finding? JudgeProcess(Member member, ContainerMemory memory)
+    static Finding? CheckProcess(Member member, ContainerMemory memory)
     {
         var use = $"the process of {member} takes {ByteText.Of(memory.Resident)}, and the kernel kills it at "
             + ByteText.Of(memory.Limit);
@@ -56,17 +56,17 @@ static class MemoryUseCheck
                 Urgency.Warning,
                 Name,
                 $"{use}; new replicas, backups and updates wait for a limit of {ByteText.Of(memory.LimitToFork)}",
-                LeaveMoreRoom)
-            : memory.Resident * 100 >= memory.Limit * NearLimitPercent ? new(Urgency.Warning, Name, use, LeaveMoreRoom)
+                HeadroomAdvice)
+            : memory.Resident * 100 >= memory.Limit * NearLimitPercent ? new(Urgency.Warning, Name, use, HeadroomAdvice)
             : memory.IsTight && member.Server is { IsMaster: true, HoldsKeys: true } ? new(
                 Urgency.Note,
                 Name,
-                $"a fork of {member} has {ByteText.Of(memory.Room)} of room, so heavy writes are slowed while one runs",
+                $"a fork of {member} has {ByteText.Of(memory.Headroom)} of room, so heavy writes are slowed while one runs",
                 $"for full speed, give the same keys a memory limit of {ByteText.Of(memory.LimitForFullSpeed)}")
             : null;
     }
 
-    static Finding? JudgeKeys(Member master, ServerFacts facts)
+    static Finding? CheckKeys(Member master, ServerFacts facts)
     {
         var used = facts.Info.UsedMemory - facts.Number("mem_not_counted_for_evict");
         var percent = used * 100 / facts.Info.MaxMemory;
@@ -74,9 +74,9 @@ static class MemoryUseCheck
         var use = $"{master} uses {percent} % of its maxmemory of {ByteText.Of(facts.Info.MaxMemory)}";
         var canEvict = policy.StartsWith("allkeys", StringComparison.Ordinal)
             || (policy != "noeviction" && facts.Info["db0"]?.Contains(",expires=0,", StringComparison.Ordinal) != true);
-        if (facts.Rise("errorstat_OOM") > 0 || (percent >= 100 && !canEvict))
+        if (facts.Increase("errorstat_OOM") > 0 || (percent >= 100 && !canEvict))
         {
-            return new(Urgency.Critical, Name, $"{use}, and refuses writes with OOM", MakeRoom);
+            return new(Urgency.Critical, Name, $"{use}, and refuses writes with OOM", CapacityAdvice);
         }
 
         return percent < NearlyFullPercent ? null
@@ -84,11 +84,11 @@ static class MemoryUseCheck
                 Urgency.Note,
                 Name,
                 $"{use}; at 100 % it evicts keys ({policy}), {facts.Number("evicted_keys")} so far",
-                $"unless this is a cache, {MakeRoom}")
+                $"unless this is a cache, {CapacityAdvice}")
             : new(
                 Urgency.Warning,
                 Name,
                 $"{use}; at 100 % it refuses writes, as it can evict no key ({policy})",
-                MakeRoom);
+                CapacityAdvice);
     }
 }

@@ -9,7 +9,7 @@ static class MeshCheck
 
     public static IEnumerable<Finding> Find(Examination exam)
     {
-        var works = exam.View.Observation.IsOutOfReach
+        var works = exam.View.Observation.IsUnreachable
             || exam.IsChanging
             || exam.Condition(Conditions.Ready)?.Status == "True";
         return

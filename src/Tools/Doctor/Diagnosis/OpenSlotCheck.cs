@@ -9,13 +9,13 @@ static class OpenSlotCheck
     public static IEnumerable<Finding> Find(Examination exam)
     {
         var view = exam.View;
-        var marked = view.Masters.Where(master => !master.Server.MarkedSlots.IsEmpty).ToList();
+        var marked = view.Masters.Where(master => !master.Server.OpenSlots.IsEmpty).ToList();
         if (marked.Count == 0)
         {
             yield break;
         }
 
-        var slots = marked.Aggregate(SlotSet.Empty, (all, master) => all.Union(master.Server.MarkedSlots));
+        var slots = marked.Aggregate(SlotSet.Empty, (all, master) => all.Union(master.Server.OpenSlots));
         var repair = OpenSlots.FindMoves(view).Count > 0 ? "finish the move" : "take the move back";
         yield return new(
             exam.IsChanging ? Urgency.Note : Urgency.Warning,

@@ -19,7 +19,7 @@ static class OperatorCheck
     /// <summary>Wait reasons that another check reports in more detail.</summary>
     static readonly string[] ReportedElsewhere = ["Uncovered", "Agreeing", "Starting", "Synchronizing"];
 
-    public static IEnumerable<Finding> FindStandstill(Examination exam)
+    public static IEnumerable<Finding> FindInactivity(Examination exam)
     {
         if (!exam.HasOperator)
         {
@@ -44,13 +44,13 @@ static class OperatorCheck
         var reported = exam.View.Observation.Cluster.Status?.Conditions
             .FirstOrDefault(condition => condition is { Type: Conditions.Stalled, Status: "True" });
         if (reported is { Reason: { } reason, Message: { } message }
-            && (exam.View.Observation.IsOutOfReach || !exam.Plan.Refusals.Any(refusal => refusal.Reason == reason)))
+            && (exam.View.Observation.IsUnreachable || !exam.Plan.Refusals.Any(refusal => refusal.Reason == reason)))
         {
             yield return Describe(reason, message, hidesKeys: reason == "HalfRestored");
         }
     }
 
-    public static IEnumerable<Finding> FindWork(Examination exam)
+    public static IEnumerable<Finding> FindPendingWork(Examination exam)
     {
         foreach (var refusal in exam.Plan.Refusals)
         {
@@ -80,7 +80,7 @@ static class OperatorCheck
                 exam.OperatorWill("finish it", "slotwise status says what it waits for"));
         }
 
-        if (exam.View.Spec.Update.Paused && RollState.Of(exam.View) is { Reason: { } due } roll)
+        if (exam.View.Spec.Update.Paused && RolloutState.Of(exam.View) is { Reason: { } due } roll)
         {
             yield return new(
                 Urgency.Note,

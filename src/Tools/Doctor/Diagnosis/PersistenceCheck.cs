@@ -44,7 +44,7 @@ static class PersistenceCheck
                 ReadTheLog(growing));
         }
 
-        var slow = exam.Servers.Where(server => server.Facts.Rise("aof_delayed_fsync") > 0)
+        var slow = exam.Servers.Where(server => server.Facts.Increase("aof_delayed_fsync") > 0)
             .Select(server => server.Member.Pod.Name)
             .Union(exam.Workload.Traffic.Servers.Where(WaitsForDisk).Select(server => server.Pod))
             .ToList();
@@ -60,7 +60,7 @@ static class PersistenceCheck
                 "set spec.storage.storageClassName to a faster class, or add shards. If a power cut may cost "
                 + $"{seconds} s of writes, wait less for the disk meanwhile")
             {
-                Command = exam.Configure("appendfsync", setting),
+                Command = exam.ConfigPatchCommand("appendfsync", setting),
             };
         }
 

@@ -11,7 +11,7 @@ static class PlacementCheck
     const string Events = "see the cluster's events";
 
     /// <summary>Finds shards whose pods all share a node or a zone.</summary>
-    public static IEnumerable<Finding> FindTogether(Examination exam)
+    public static IEnumerable<Finding> FindColocated(Examination exam)
     {
         var seen = exam.View.Observation;
         var scheduling = exam.View.Spec.Scheduling;
@@ -20,15 +20,15 @@ static class PlacementCheck
         {
             if (shard.Select(pod => pod.NodeName).Distinct().ToList() is [var node])
             {
-                yield return Together(shard, "node", node, scheduling.Hosts);
+                yield return Colocated(shard, "node", node, scheduling.Hosts);
             }
             else if (seen.HasZones && shard.Select(pod => seen.ZoneOf(pod.NodeName)).Distinct().ToList() is [{ } zone])
             {
-                yield return Together(shard, "zone", zone, scheduling.Zones);
+                yield return Colocated(shard, "zone", zone, scheduling.Zones);
             }
         }
 
-        Finding Together(IGrouping<int, PodObservation> shard, string kind, string place, Spread spread) => new(
+        Finding Colocated(IGrouping<int, PodObservation> shard, string kind, string place, Spread spread) => new(
             UrgencyOf(spread),
             Name,
             $"all pods of shard {shard.Key} share {kind} {place}: if it fails, no replica is left to take over",
@@ -76,7 +76,7 @@ static class PlacementCheck
     static string AdviseOnMove(Examination exam, string withoutTarget, int? shard = null)
     {
         var isAutomatic = MoveReplicas.IsAllowed(exam.View);
-        var moves = exam.View.GetOrDerive(nameof(MoveReplicas), MoveReplicas.Find);
+        var moves = exam.View.GetOrCompute(nameof(MoveReplicas), MoveReplicas.Find);
         if (moves.Find(move => move.Replica.Shard == (shard ?? move.Replica.Shard)) is not { } best)
         {
             return $"{withoutTarget}, {(isAutomatic ? "so that replicas can move" : "then run slotwise doctor again")}";

@@ -36,19 +36,19 @@ static class PodCheck
 
         foreach (var pod in seen.Pods)
         {
-            if (pod.Container?.LastState?.Terminated is { FinishedAt: { } at } end && seen.At - at < Recent)
+            if (pod.Container?.LastState?.Terminated is { FinishedAt: { } at } exit && seen.At - at < Recent)
             {
                 var when = $"{at.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
-                yield return MemoryKill.Is(end)
+                yield return OomKill.Is(exit)
                     ? new(
                         Urgency.Warning,
                         MemoryUseCheck.Name,
-                        $"{pod.Name} {MemoryKill.Words} at {when}",
-                        MemoryUseCheck.LeaveMoreRoom)
+                        $"{pod.Name} {OomKill.Message} at {when}",
+                        MemoryUseCheck.HeadroomAdvice)
                     : new(
                         Urgency.Note,
                         Name,
-                        $"the server of {pod.Name} ended at {when} with exit code {end.ExitCode} "
+                        $"the server of {pod.Name} ended at {when} with exit code {exit.ExitCode} "
                         + $"(restarts: {pod.Restarts})",
                         $"kubectl logs {pod.Name} -n {exam.Namespace} -c redis --previous says why");
             }

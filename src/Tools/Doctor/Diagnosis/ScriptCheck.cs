@@ -5,13 +5,13 @@ static class ScriptCheck
 {
     public static IEnumerable<Finding> Find(Examination exam) =>
         from pod in exam.View.Observation.Pods
-        where pod.ScriptKill is not null
+        where pod.ScriptKillCommand is not null
         select new Finding(
             Urgency.Critical,
             SlowCommandCheck.Name,
             $"{pod.Name} is running a long script, and answers all other commands with BUSY",
             "end the script. If it has written, the server answers UNKILLABLE: see docs/slow.md")
         {
-            Command = exam.Cli($"--pod {pod.Name}", pod.ScriptKill!),
+            Command = exam.CliCommandLine($"--pod {pod.Name}", pod.ScriptKillCommand!),
         };
 }

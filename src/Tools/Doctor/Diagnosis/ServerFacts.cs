@@ -21,7 +21,7 @@ public sealed record ServerFacts(RedisInfo Info)
     public long Number(string field) => Read(Info, field);
 
     /// <summary>By how much a counter of INFO rose between the two readings.</summary>
-    public long Rise(string field) => Earlier is null ? 0 : Math.Max(0, Number(field) - Read(Earlier, field));
+    public long Increase(string field) => Earlier is null ? 0 : Math.Max(0, Number(field) - Read(Earlier, field));
 
     /// <summary>Parses the first number of a line such as <c>errorstat_MOVED:count=3</c>.</summary>
     static long Read(RedisInfo info, string field) =>

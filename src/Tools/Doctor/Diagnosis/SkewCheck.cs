@@ -8,29 +8,29 @@ static class SkewCheck
 {
     const string Name = "skew";
     const string SplitTag = "spread those keys over several hash tags, or give the pods more: no slot can be split";
-    const int MostKeys = 5;
+    const int MaxKeys = 5;
 
     public static IEnumerable<Finding> Find(Examination exam)
     {
-        var (view, figures) = (exam.View, exam.View.Observation.Usage.Figures);
+        var (view, figures) = (exam.View, exam.View.Observation.Usage.Metrics);
         if (!exam.IsChanging && Skew.OfMemory(view.Masters) is { IsNotable: true } memory)
         {
-            var urgency = Weighing.MeasureOf(view) == RebalanceMeasure.Load ? Urgency.Note : Urgency.Warning;
-            yield return new(urgency, Name, memory.InBytes, Remedy(exam, RebalanceMeasure.Memory));
+            var urgency = UsageBalancing.MeasureOf(view) == RebalanceMeasure.Load ? Urgency.Note : Urgency.Warning;
+            yield return new(urgency, Name, memory.MemoryText, Remedy(exam, RebalanceMeasure.Memory));
         }
 
         if (!exam.IsChanging && Skew.OfLoad(view.Masters, figures) is { IsNotable: true } load)
         {
-            var problem = $"for a second, the load of shard {load.Shard} was {load.Distance}";
+            var problem = $"for a second, the load of shard {load.Shard} was {load.DeviationText}";
             yield return new(Urgency.Note, Name, problem, Remedy(exam, RebalanceMeasure.Load));
         }
 
-        foreach (var slot in figures?.Bytes.FindOversized(view.Spec.Shards, Skew.LeastBytes) ?? [])
+        foreach (var slot in figures?.Bytes.FindOversized(view.Spec.Shards, Skew.MinBytes) ?? [])
         {
             yield return Describe(figures!, slot, $"holds {ByteText.Of((long)figures!.Bytes[slot])}");
         }
 
-        foreach (var slot in figures?.Load?.FindOversized(view.Spec.Shards, Skew.LeastLoad) ?? [])
+        foreach (var slot in figures?.Load?.FindOversized(view.Spec.Shards, Skew.MinLoad) ?? [])
         {
             yield return Describe(
                 figures!, slot, $"has {100 * figures!.Load![slot] / figures.Load.Total:0} % of the load");
@@ -48,26 +48,26 @@ static class SkewCheck
     /// <summary>Lists the large keys that would block clients if these slots were migrated.</summary>
     public static IEnumerable<string> WarnOfLargeKeys(ClusterView view, SlotSet slots)
     {
-        var figures = view.Observation.Usage.Figures;
+        var figures = view.Observation.Usage.Metrics;
         var found =
             from slot in figures?.Notable ?? []
-            where slot.LargestKey > SlotMove.StallingKey && slots.Contains(slot.Stats.Slot)
+            where slot.LargestKey > SlotMove.BytesPerStallSecond && slots.Contains(slot.Stats.Slot)
             orderby slot.LargestKey descending
             select $"slot {slot.Stats.Slot} has a key of {ByteText.Of(slot.LargestKey)}: when it moves, the clients "
-                + $"of two shards may wait for {(double)slot.LargestKey / SlotMove.StallingKey:0} s";
+                + $"of two shards may wait for {(double)slot.LargestKey / SlotMove.BytesPerStallSecond:0} s";
         var suspected =
             from shard in figures?.Unexplained ?? []
-            where shard.Bytes > SlotMove.StallingKey && view.MasterOf(shard.Shard)?.Server.Slots.Overlaps(slots) == true
+            where shard.Bytes > SlotMove.BytesPerStallSecond && view.MasterOf(shard.Shard)?.Server.Slots.Overlaps(slots) == true
             select $"shard {shard.Shard} holds {ByteText.Of(shard.Bytes)} more than its sampled keys explain: if that "
                 + "is a large key, clients wait while it moves";
-        return found.Concat(suspected).Take(MostKeys);
+        return found.Concat(suspected).Take(MaxKeys);
     }
 
-    static string Remedy(Examination exam, RebalanceMeasure by) => Weighing.MeasureOf(exam.View) == by
+    static string Remedy(Examination exam, RebalanceMeasure by) => UsageBalancing.MeasureOf(exam.View) == by
         ? exam.OperatorWill("move slots", "look for large slots and keys, or raise spec.resources.limits.memory")
         : $"set spec.rebalance.by to {by}";
 
-    static Finding Describe(SlotFigures figures, int slot, string what)
+    static Finding Describe(SlotMetrics figures, int slot, string what)
     {
         var sample = figures.Notable.FirstOrDefault(one => one.Stats.Slot == slot && one.Sampled > 0);
         var keys = sample is null ? "" : $"; its largest sampled keys have {string.Join(", ", Sizes())}";

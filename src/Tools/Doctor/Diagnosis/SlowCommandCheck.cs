@@ -7,7 +7,7 @@ static class SlowCommandCheck
 {
     public const string Name = "commands";
 
-    const int MostFindings = 5;
+    const int MaxFindings = 5;
     const int Repeats = 3;
 
     /// <summary>The threshold for write or blocking commands: on a queue's one key, more are slow by chance.</summary>
@@ -29,13 +29,13 @@ static class SlowCommandCheck
             from entry in same
             group (Server: server, Entry: entry) by same.Key into calls
             orderby calls.Sum(call => call.Entry.Took.Ticks) descending
-            select calls).Take(MostFindings).ToList();
+            select calls).Take(MaxFindings).ToList();
         return groups.Select(calls => Describe(exam, [.. calls]))
-            .Concat(FindLoops(exam, groups.Select(calls => calls.Key.Name)));
+            .Concat(FindCostlyInTotal(exam, groups.Select(calls => calls.Key.Name)));
     }
 
     /// <summary>The command that reads the first part of a key of this type.</summary>
-    public static string ReadPart(string? type) => type switch
+    public static string PartialReadCommand(string? type) => type switch
     {
         "hash" => "HSCAN KEY 0 COUNT 100",
         "set" => "SSCAN KEY 0 COUNT 100",
@@ -49,7 +49,7 @@ static class SlowCommandCheck
     /// <summary>
     /// Whether the command itself is slow. Any command can enter the slow log on a CPU-starved server.
     /// </summary>
-    static bool IsSlowItself(ServerTraffic server, List<SlowEntry> same)
+    static bool IsSlowItself(ServerTraffic server, List<SlowLogEntry> same)
     {
         var call = same[0].Call;
         var field = $"cmdstat_{same[0].Call.Name}";
@@ -62,7 +62,7 @@ static class SlowCommandCheck
             || (!call.Flags.Contains("fast") && same.Exists(entry => entry.Took >= VerySlow));
     }
 
-    static Finding Describe(Examination exam, List<(ServerTraffic Server, SlowEntry Entry)> calls)
+    static Finding Describe(Examination exam, List<(ServerTraffic Server, SlowLogEntry Entry)> calls)
     {
         var (server, worst) = calls.GroupBy(call => call.Entry.Key)
             .MaxBy(same => same.Sum(call => call.Entry.Took.Ticks))!
@@ -73,7 +73,7 @@ static class SlowCommandCheck
         return new(
             ago < Present ? Urgency.Warning : Urgency.Note,
             Name,
-            $"{Call.TitleOf(worst.Call.Name)} of client {client} "
+            $"{CommandCall.TitleOf(worst.Call.Name)} of client {client} "
             + $"held up {Examination.Names(calls.Select(call => call.Server.Pod))} {Plural.Of(calls.Count, "time")}, "
             + $"for up to {calls.Max(call => call.Entry.Took).TotalMilliseconds:N0} ms, last "
             + $"{Math.Max(0, ago.TotalSeconds):0} s ago",
@@ -85,12 +85,12 @@ static class SlowCommandCheck
     }
 
     /// <summary>Commands that take much of a server's time, though no single call may reach the slow log.</summary>
-    static IEnumerable<Finding> FindLoops(Examination exam, IEnumerable<string> known) =>
+    static IEnumerable<Finding> FindCostlyInTotal(Examination exam, IEnumerable<string> known) =>
         from server in exam.Workload.Traffic.Servers
         from name in (server.Info.IsMaster ? server.Info.Commands : server.Reads).Except(known)
         let calls = server.Rate(name, "calls")
         let share = server.Rate(name, "usec") / 1e6
-        where calls > 2 && !Call.IsUpkeep(name) && (name == "keys" ? share > 0.02 : share > 0.25 && share > calls / 1e3)
+        where calls > 2 && !CommandCall.IsHousekeeping(name) && (name == "keys" ? share > 0.02 : share > 0.25 && share > calls / 1e3)
         orderby share descending
         group (Server: server, Calls: calls, Share: share) by name into loops
         let worst = loops.First()
@@ -99,7 +99,7 @@ static class SlowCommandCheck
         select new Finding(
             Urgency.Warning,
             Name,
-            $"{Call.TitleOf(loops.Key)}{(clients == "" ? "" : $" of client {clients}")} runs {worst.Calls:N0} times a "
+            $"{CommandCall.TitleOf(loops.Key)}{(clients == "" ? "" : $" of client {clients}")} runs {worst.Calls:N0} times a "
             + $"second on {worst.Server.Pod}, and takes {100 * worst.Share:0} % of its time",
             loops.Key == "keys" ? UseScan : "have the application do less in one call. This command finds the keys")
         {
@@ -107,7 +107,7 @@ static class SlowCommandCheck
         };
 
     static string? Scan(Examination exam, string pattern) =>
-        exam.Cli("--masters", "SCAN 0 MATCH KEY COUNT 100", pattern);
+        exam.CliCommandLine("--masters", "SCAN 0 MATCH KEY COUNT 100", pattern);
 
     static (string Remedy, string? Command) Advise(Examination exam, string name, string? key, string pod)
     {
@@ -124,12 +124,12 @@ static class SlowCommandCheck
         {
             ("keys", _) => (UseScan, Scan(exam, key ?? "*")),
             (_, { }) when type is not null => (
-                "have the application read the key in parts, as this command does", exam.Cli("", ReadPart(type), key)),
+                "have the application read the key in parts, as this command does", exam.CliCommandLine("", PartialReadCommand(type), key)),
             ("del", _) => (
-                "have servers free deleted keys in the background", exam.Configure("lazyfree-lazy-user-del", "yes")),
+                "have servers free deleted keys in the background", exam.ConfigPatchCommand("lazyfree-lazy-user-del", "yes")),
             _ => (
                 "have the application do less in one call. This command shows the calls with their arguments",
-                exam.Cli($"--pod {pod}", "SLOWLOG GET 10")),
+                exam.CliCommandLine($"--pod {pod}", "SLOWLOG GET 10")),
         };
     }
 }

@@ -15,7 +15,7 @@ static class VersionCheck
     public static IEnumerable<Finding> Find(Examination exam)
     {
         var releases = exam.View.Members.GroupBy(Describe).ToList();
-        if (releases.Count > 1 && RollState.Of(exam.View).Reason is null)
+        if (releases.Count > 1 && RolloutState.Of(exam.View).Reason is null)
         {
             yield return new(
                 Urgency.Warning,
@@ -38,17 +38,17 @@ static class VersionCheck
             }
 
             var hasIoThreads = release.Any(member => member.Server.HasIoThreads);
-            var faults = KnownFaults.All.Where(fault => fault.IsValkey == info.IsValkey);
-            foreach (var fault in faults.Where(fault => hasIoThreads || !fault.NeedsIoThreads))
+            var bugs = KnownBugs.All.Where(bug => bug.IsValkey == info.IsValkey);
+            foreach (var bug in bugs.Where(bug => hasIoThreads || !bug.NeedsIoThreads))
             {
-                if (Version.TryParse(NumberOf(info), out var version) && fault.FixFor(version) is { } fix)
+                if (Version.TryParse(NumberOf(info), out var version) && bug.FixFor(version) is { } fix)
                 {
                     yield return new(
-                        fault.IsAdvisory ? Urgency.Note : Urgency.Warning,
+                        bug.IsAdvisory ? Urgency.Note : Urgency.Warning,
                         Name,
-                        $"{release.Key}: {fault.Effect} ({fault.Source})",
+                        $"{release.Key}: {bug.Effect} ({bug.Source})",
                         $"set spec.image to {fix} or later"
-                        + (fault.IsAdvisory ? ", unless the vendor of your image has patched it" : ""));
+                        + (bug.IsAdvisory ? ", unless the vendor of your image has patched it" : ""));
                 }
             }
         }

@@ -27,7 +27,7 @@ static class VolumeCheck
             yield return new(Urgency.Warning, Name, $"the volume of {Names(nearlyFull)} is 80 % full or more", grow);
         }
 
-        var tight = exam.Servers.Where(server => server.Member.Server.Volume == VolumeLevel.Roomy
+        var tight = exam.Servers.Where(server => server.Member.Server.Volume == VolumeLevel.Normal
             && PeakOf(server.Facts) > CapacityOf(view.Observation.ClaimOf(server.Member.Pod.Name))).ToList();
         if (tight.Count > 0)
         {

@@ -22,8 +22,8 @@ sealed class DeafNodes : IRedisServers
             Task.FromException<IReadOnlyList<RespValue>>(new RedisConnectionException(endpoint, "connection refused"));
 
         public Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-            IReadOnlyList<RedisCommand> questions,
-            Func<IReadOnlyList<RespValue>, bool> holds,
+            IReadOnlyList<RedisCommand> queries,
+            Func<IReadOnlyList<RespValue>, bool> predicate,
             IReadOnlyList<RedisCommand> commands,
             TimeSpan timeout,
             CancellationToken cancellationToken) =>

@@ -211,7 +211,7 @@ public sealed class OwnPasswordTests
     public void The_old_password_of_exporters_is_valid_until_their_pods_are_replaced()
     {
         var world = ClusterCase.Formed(1, 1, spec => spec with { Metrics = new() { Enabled = true } });
-        var old = Credentials.InUse(Stored(world), Credentials.ExporterUser)!;
+        var old = Credentials.CurrentPassword(Stored(world), Credentials.ExporterUser)!;
         var pods = world.Servers;
 
         Set(world, "exporter-password", "new");
@@ -241,7 +241,7 @@ public sealed class OwnPasswordTests
         world.Change(spec => spec with { Access = access });
         var gateways = new Containers.Gateways(world.Kubernetes);
         world.RunUntil(() => gateways.Serving.Any(), within: 120);
-        var old = Credentials.InUse(Stored(world), GatewaySettings.User)!;
+        var old = Credentials.CurrentPassword(Stored(world), GatewaySettings.User)!;
 
         Set(world, "gateway-password", "new");
         world.RunUntil(
@@ -268,7 +268,7 @@ public sealed class OwnPasswordTests
     static V1Secret Stored(ClusterCase world) => world.Caches.Secrets.Get(new("default", Secret))!;
 
     static string[] InUse(ClusterCase world) =>
-        [.. Roles.Select(role => Credentials.InUse(Stored(world), $"slotwise-{role}")!)];
+        [.. Roles.Select(role => Credentials.CurrentPassword(Stored(world), $"slotwise-{role}")!)];
 
     /// <summary>With the line break that <c>echo</c> adds.</summary>
     static void Edit(ClusterCase world, string prefix)
@@ -286,7 +286,7 @@ public sealed class OwnPasswordTests
         server.Users!.LetsIn($"slotwise-{role}", password);
 
     static bool IsOver(ClusterCase world, string prefix) => InUse(world)[0] == $"{prefix}-operator"
-        && OwnLogin.ReadAll(Stored(world)).All(login => !login.IsBeingReplaced);
+        && SystemLogin.ReadAll(Stored(world)).All(login => !login.IsRotating);
 
     /// <summary>Every server would admit the operator, and every other server as its replica.</summary>
     static void AssertLogins(ClusterCase world) => Assert.All(world.Servers, server =>

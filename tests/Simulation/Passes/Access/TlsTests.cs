@@ -34,7 +34,7 @@ public sealed class TlsTests
 
         world.Change(spec => spec with { Tls = null });
         SettleWithCrashes(world);
-        world.Wait(ConfigMaps.FilesAreUpdatedWithin.TotalSeconds);
+        world.Wait(ConfigMaps.MaxFileSyncDelay.TotalSeconds);
         SettleWithCrashes(world);
 
         Assert.All(world.Servers, server => Assert.Null(server.Tls.Own));
@@ -69,7 +69,7 @@ public sealed class TlsTests
         world.Settle();
         Assert.All(world.Servers, server => Assert.Contains(Certificates.Named(Certificates.First).Root, server.Tls.Own!.Authorities, StringComparison.Ordinal));
 
-        world.Wait(ConfigMaps.FilesAreUpdatedWithin.TotalSeconds);
+        world.Wait(ConfigMaps.MaxFileSyncDelay.TotalSeconds);
         world.Settle();
         Assert.All(world.Servers, server => Assert.Equal(Certificates.Named(Certificates.OfSecondRoot).Root, server.Tls.Own!.Authorities));
     }

@@ -137,7 +137,7 @@ public sealed class BackupJobTests
         _world.Patch<RedisBackup>("first", """{"spec": {"pinned": true}}""");
         _world.Run(20);
 
-        Assert.Equal(["backup-1"], _jobs.LastTask!.Spare!.Pinned);
+        Assert.Equal(["backup-1"], _jobs.LastTask!.Exemptions!.Pinned);
     }
 
     [Theory]
@@ -149,7 +149,7 @@ public sealed class BackupJobTests
         _world.Settle();
         Ask("first");
         _world.RunUntil(() => States is ["Completed"]);
-        Assert.Null(_jobs.LastTask!.Spare!.LostAt);
+        Assert.Null(_jobs.LastTask!.Exemptions!.LostAt);
         var before = _world.Simulator.Time.GetUtcNow();
 
         _world.Forget(_world.Master(1).View.Slots);
@@ -165,7 +165,7 @@ public sealed class BackupJobTests
         _world.Settle();
         Ask("second");
         _world.RunUntil(() => States[1] == "Completed");
-        Assert.InRange(_jobs.LastTask.Spare.LostAt!.Value, before.AddSeconds(-1), _world.Simulator.Time.GetUtcNow());
+        Assert.InRange(_jobs.LastTask.Exemptions.LostAt!.Value, before.AddSeconds(-1), _world.Simulator.Time.GetUtcNow());
     }
 
     void Ask(string name) => _world.Create(new RedisBackup

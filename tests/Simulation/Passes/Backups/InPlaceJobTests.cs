@@ -219,7 +219,7 @@ public sealed class InPlaceJobTests
     public void A_server_that_restarts_from_the_prepared_file_is_opened_when_the_restore_is_withdrawn()
     {
         Start("first", Exact);
-        _world.RunUntil(() => WriteRecord.Read(Secret)!.StartsHidden);
+        _world.RunUntil(() => WriteRecord.Read(Secret)!.StartsUnreadable);
         _world.Wait(100);
         Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
         _world.End(_world.Replica(0));
@@ -235,14 +235,14 @@ public sealed class InPlaceJobTests
     public void Missing_asks_only_where_it_may_be_a_repetition()
     {
         var cluster = _world.Caches.Clusters.Get(ClusterCase.Key)!;
-        var lineage = SourceOwner.LineageOf(JobSecret.IdentityOf(cluster, live: null));
+        var lineage = RestoreSourceId.LineageOf(JobSecret.IdentityOf(cluster, live: null));
         _jobs.Source = $"orders-{lineage}{cluster.Metadata.CreationTimestamp!.Value.ToUnixTimeSeconds():x8}";
         Apply("own", Missing);
         Await("own", "Completed");
         Apply("exact", Exact);
         Await("exact", "AwaitingApproval");
 
-        var full = WriteRecord.Read(Secret)! with { Done = new(string.Join(' ', new int[DoneRestores.Most])) };
+        var full = WriteRecord.Read(Secret)! with { CompletedRestores = new(string.Join(' ', new int[CompletedRestores.Capacity])) };
         var text = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(full.ToJson()));
         _world.Patch<V1Secret>("orders-credentials", $$"""{"data": {"writes": "{{text}}"} }""");
         Apply("forgotten", Missing);
@@ -287,7 +287,7 @@ public sealed class InPlaceJobTests
 
         Await("first", end);
         Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
-        Assert.Equal(ClientUsers.Open.Users, ClientUsers.Read(Secret)!.Users);
+        Assert.Equal(ClientUsers.Unrestricted.Users, ClientUsers.Read(Secret)!.Users);
         _world.Run(5);
         var writes = _world.Writes;
         _world.Run(5);
@@ -404,7 +404,7 @@ public sealed class InPlaceJobTests
         Assert.Equal((finished, writes, false), (_jobs.Finished, _world.Writes, IsHalf));
         Assert.All(_world.Servers, server => Assert.True(server.Users!.LetClientsWrite));
         Assert.DoesNotContain(_world.Servers, server => server.Users!.IsOn(RestoreGrant.User));
-        Assert.DoesNotContain(_world.Caches.Claims.List(), InheritedFence.Annotation.IsOn);
+        Assert.DoesNotContain(_world.Caches.Claims.List(), InheritedReadOnly.Annotation.IsOn);
         Assert.Empty(_world.Kubernetes.Store.List<V1Job>());
     }
 }

@@ -41,7 +41,7 @@ sealed class JobModel
         {
             FindImage = (_, out image) => (image = "slotwise") is not null,
         };
-        var informers = world.Jobs.All.Concat(hasRestores ? world.Jobs.OfRestores : []);
+        var informers = world.Jobs.All.Concat(hasRestores ? world.Jobs.RestoreInformers : []);
         process.Start(() => Task.WhenAll(informers.Select(informer => informer.RunAsync(default))));
         Tick();
     }

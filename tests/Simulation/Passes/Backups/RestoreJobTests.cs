@@ -117,7 +117,7 @@ public sealed class RestoreJobTests
         _world.AssertWhole(2, 1);
         Assert.Equal((reason, 1, writes), (_world.Condition("Restored").Reason, _jobs.Finished, _world.Writes));
         Assert.All(_world.Servers, server => Assert.True(IsOpen(server)));
-        Assert.DoesNotContain(_world.Caches.Claims.List(), RestoreState.MayHoldHalf.Read);
+        Assert.DoesNotContain(_world.Caches.Claims.List(), RestoreState.MayBePartlyRestored.Read);
         Assert.Empty(_world.Kubernetes.Store.List<V1Job>());
     }
 }

@@ -101,7 +101,7 @@ sealed class Tenants
     public Forecast Foresee(int? shards = null)
     {
         var passes = 300;
-        return Rehearsal.Run(Glance(shards), World.Cluster, refuse: _ => null, mayGoOn: () => --passes > 0);
+        return PlanSimulation.Run(Glance(shards), World.Cluster, refuse: _ => null, mayContinue: () => --passes > 0);
     }
 
     void AssertRoom() =>

@@ -37,7 +37,7 @@ public sealed class CatchUpTests
     public void No_client_reads_from_the_order_until_the_restore_has_arrived()
     {
         StopHalfway();
-        Assert.All(_world.Servers, server => Assert.Contains(HalfMark.Trace, server.View.Keys.Functions));
+        Assert.All(_world.Servers, server => Assert.Contains(PartialRestoreMarker.TraceLibrary, server.View.Keys.Functions));
         Assert.Equal("Restoring", _world.Condition("Ready").Reason);
         _world.End(_world.Master(0));
         _world.Run(40);
@@ -55,7 +55,7 @@ public sealed class CatchUpTests
         _world.Delete<RedisCluster>("orders");
         _world.WaitUntil(() => _world.Caches.Pods.List().Count == 0, within: 200);
         Create();
-        _world.RunUntil(() => Orders?.HiddenFor == _request, within: 200);
+        _world.RunUntil(() => Orders?.ReadsBlockedFor == _request, within: 200);
         _world.Run(20);
         Report(isWhole: true);
         AssertReadable(takesWrites: false);
@@ -158,7 +158,7 @@ public sealed class CatchUpTests
 
     void Watch()
     {
-        _isHalf |= _request is not null && Orders?.HiddenFor == _request;
+        _isHalf |= _request is not null && Orders?.ReadsBlockedFor == _request;
         Assert.False(_isHalf && _world.Redis.Running.Any(server => server.Users!.LetClientsRead));
         if (Record?.CatchUp != _stored)
         {
@@ -170,7 +170,7 @@ public sealed class CatchUpTests
     void StopHalfway()
     {
         Report(isWhole: false);
-        _world.RunUntil(() => Orders!.HiddenFor == _request, within: 300);
+        _world.RunUntil(() => Orders!.ReadsBlockedFor == _request, within: 300);
         Watch();
         _world.Run(5);
     }
@@ -198,7 +198,7 @@ public sealed class CatchUpTests
     {
         _world.RunUntil(() => _world.Servers.All(server => server.Users!.LetClientsRead), within: 100);
         _world.Run(5);
-        Assert.False(Record!.HidesKeys);
+        Assert.False(Record!.DeniesReads);
         Assert.DoesNotContain(_world.Servers, InPlacePlay.IsMarked);
         Assert.All(_world.Servers, server => Assert.Equal(takesWrites, server.Users!.LetClientsWrite));
     }

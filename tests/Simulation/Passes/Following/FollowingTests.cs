@@ -53,7 +53,7 @@ public sealed class FollowingTests
         Promote(way: null);
 
         AssertRests(takesWrites: true);
-        Assert.Equal(new() { IsOver = true, KeepsClosed = Token }, Orders);
+        Assert.Equal(new() { IsPromoted = true, KeepsClosed = Token }, Orders);
     }
 
     [Fact]
@@ -310,7 +310,7 @@ public sealed class FollowingTests
     {
         Create(Source);
 
-        Report(FollowPhase.Promoted, change: report => report with { Unsaved = "old would take writes again" });
+        Report(FollowPhase.Promoted, change: report => report with { UnsavedConfigWarning = "old would take writes again" });
 
         Await("Following", "Promoted");
         Assert.Matches("left to do.*old would take writes again", _world.Condition("Following").Message);
@@ -325,7 +325,7 @@ public sealed class FollowingTests
         Assert.DoesNotContain(earlier.OrdersKey(), Secret("orders-slotwise-follower")!.Data!.Keys);
         Report(FollowPhase.Streaming);
         Await("Stalled", "FollowerSilent");
-        Assert.Contains(FollowerObjects.NeedsNewerImage, _world.Condition("Following").Message);
+        Assert.Contains(FollowerObjects.NewerImageHint, _world.Condition("Following").Message);
 
         Order(way: null, "NoFindings");
         Assert.Matches("7 keys stay behind.*--writers-stopped", _world.Condition("Promotable").Message);
@@ -337,7 +337,7 @@ public sealed class FollowingTests
         {
             _world.Change(spec => spec with { Follow = chosen with { Promote = way } });
             _world.RunUntil(() => Orders!.Generation == _world.Cluster.Metadata.Generation, within: 200);
-            Report(FollowPhase.Streaming, change: report => report with { IsShared = true, LeftBehind = 7 });
+            Report(FollowPhase.Streaming, change: report => report with { IsShared = true, ExcludedKeys = 7 });
             Await("Promotable", reason);
         }
     }
@@ -377,7 +377,7 @@ public sealed class FollowingTests
             SyncedAt = now,
             Phase = phase,
             Generation = Orders!.Generation,
-            FoundOpen = foundOpen,
+            WritableSourceWarning = foundOpen,
             Source = Source.Address,
             Token = phase >= FollowPhase.Decided ? Token : null,
         };

@@ -58,7 +58,7 @@ public sealed class ForecastTests
         var world = Settled(Changes[name].Before);
         var forecast = Foresee(world, Changes[name].After);
         Assert.Empty(forecast.Refusals);
-        Assert.Empty(forecast.WaitsLast);
+        Assert.Empty(forecast.RemainingWaits);
         Assert.True(forecast.IsComplete);
         Assert.NotEmpty(forecast.Actions);
         var (slots, keys) = (SlotsByShard(world), KeysByShard(world));
@@ -155,12 +155,12 @@ public sealed class ForecastTests
         world.Enlarge(200_000);
         world.Change(spec => spec with { Shards = 2 });
         world.Run(5);
-        Assert.NotNull(world.Note("orders-0", MovePace.Moving.Name));
+        Assert.NotNull(world.Note("orders-0", MovePace.CurrentMoves.Name));
 
         world.Change(spec => spec with { Shards = 3 });
         world.Settle();
 
-        Assert.Null(world.Note("orders-0", MovePace.Moving.Name));
+        Assert.Null(world.Note("orders-0", MovePace.CurrentMoves.Name));
         Assert.Null(Foresee(world, Same).MovePace);
     }
 
@@ -175,7 +175,7 @@ public sealed class ForecastTests
         var forecast = Foresee(world, Same);
         world.Settle();
 
-        Assert.NotEmpty(forecast.WaitsFirst);
+        Assert.NotEmpty(forecast.CurrentWaits);
         Assert.Equal(5, Disturbances(forecast).Count);
         Assert.Equal(Disturbances(forecast), Disturbances(world));
     }
@@ -190,7 +190,7 @@ public sealed class ForecastTests
 
         Assert.False(forecast.IsComplete);
         Assert.Null(forecast.Duration);
-        Assert.NotEmpty(forecast.WaitsFirst);
+        Assert.NotEmpty(forecast.CurrentWaits);
     }
 
     [Fact]
@@ -281,15 +281,15 @@ public sealed class ForecastTests
         var forecast = Foresee(world, Same);
 
         Assert.Equal([world.Master(0).Name, world.Replica(0).Name], Assert.Single(forecast.Actions).Pods);
-        Assert.Empty(forecast.WaitsLast);
+        Assert.Empty(forecast.RemainingWaits);
     }
 
     static Forecast Foresee(ClusterCase world, Change change, int passes = 500)
     {
-        var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor(ClusterCase.Operator), world.Simulator.Time) { WatchedSince = world.WatchedSince, Usage = null };
+        var observer = new ClusterObserver(world.Caches, world.Redis.NodesFor(ClusterCase.Operator), world.Simulator.Time) { ObservedSince = world.WatchedSince, Usage = null };
         ClusterObservation? observation = null;
         world.Simulator.Run(async () => observation = await observer.ObserveAsync(world.Cluster with { Spec = change(world.Cluster.Spec) }, CancellationToken.None));
-        return Rehearsal.Run(observation!, world.Cluster, refuse: _ => null, mayGoOn: () => --passes > 0);
+        return PlanSimulation.Run(observation!, world.Cluster, refuse: _ => null, mayContinue: () => --passes > 0);
     }
 
     /// <summary>Replacements and handovers in their order.</summary>

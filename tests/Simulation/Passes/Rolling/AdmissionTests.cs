@@ -148,7 +148,7 @@ public sealed class AdmissionTests
         world.Delete<V1ResourceQuota>("house");
         world.RunUntil(() => world.Caches.Pods.List().Count == 4, within: 5);
         world.Settle();
-        Assert.Null(world.Note("orders-1", ShardAnnotations.PodRefused.Name));
+        Assert.Null(world.Note("orders-1", ShardAnnotations.PodRefusedSince.Name));
     }
 
     [Theory]

@@ -138,7 +138,7 @@ public sealed class BadChangeProperties
         where server.View is { IsServing: true } and ({ IsInSync: true } or { Slots.IsEmpty: false })
         let pod = world.Caches.Pods.Get(ClusterCase.Key with { Name = server.Name })
         where pod is { Metadata.DeletionTimestamp: null } && Conditions.IsReady(pod)
-        let claim = VolumeClaims.IsAbsentFrom(pod.Spec)
+        let claim = VolumeClaims.UsesEmptyDir(pod.Spec)
             ? null
             : world.Caches.Claims.Get(ClusterCase.Key with { Name = $"data-{server.Name}" })
         let volume = $"{VolumeClaims.CapacityOf(claim)} {claim?.Spec?.StorageClassName}"

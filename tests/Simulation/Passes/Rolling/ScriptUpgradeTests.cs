@@ -19,7 +19,7 @@ public sealed class ScriptUpgradeTests
 
     static readonly PodScripts Mended = Changed("# mended\n", ConfigMaps.ProbeScript);
 
-    public static TheoryData<string> Scripts => [ConfigMaps.StartScript, ConfigMaps.ProbeScript, ConfigMaps.StopScript];
+    public static TheoryData<string> Scripts => [ConfigMaps.StartScript, ConfigMaps.ProbeScript, ConfigMaps.PreStopScript];
 
     [Theory]
     [InlineData(false)]

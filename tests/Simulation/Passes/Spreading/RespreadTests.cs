@@ -24,7 +24,7 @@ public sealed class RespreadTests
         Assert.Single(world.Failovers);
         Assert.Equal(3, MasterHosts(world).Distinct().Count());
         Assert.Equal("True", world.Condition("QuorumSafe").Status);
-        Assert.Null(world.Note("orders-0", CrowdedMasters.Annotation.Name));
+        Assert.Null(world.Note("orders-0", ColocatedMasters.Annotation.Name));
         world.AssertShape(3, 1);
     }
 

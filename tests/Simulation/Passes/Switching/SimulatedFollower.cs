@@ -18,7 +18,7 @@ sealed class SimulatedFollower : IDisposable
     readonly FollowTarget _target;
     readonly SourceFinder _source;
     readonly ReportKey _key;
-    (FollowBoard Board, Reporter Reporter, Switchover Switchover)? _work;
+    (FollowerStatus Board, Reporter Reporter, Switchover Switchover)? _work;
     (DateTimeOffset At, long Writes) _look;
     bool _isKilled;
 
@@ -85,7 +85,7 @@ sealed class SimulatedFollower : IDisposable
     {
         _work ??= TakeOver();
         var (board, _, switchover) = _work.Value;
-        board.TakeOrders(_world.Orders);
+        board.SetOrders(_world.Orders);
         switchover.Advance(board.Orders, mayBegin: false);
         if (board.Report.Phase == FollowPhase.Promoted)
         {
@@ -94,16 +94,16 @@ sealed class SimulatedFollower : IDisposable
 
         if (board.Feeds is not [{ IsRetired: false }])
         {
-            board.ListFeeds([new FeedState(_source.Find()[0], _ports, CancellationToken.None)]);
+            board.SetFeeds([new FeedState(_source.Find()[0], _ports, CancellationToken.None)]);
         }
 
         switchover.Advance(board.Orders, mayBegin: true);
     }
 
-    (FollowBoard, Reporter, Switchover) TakeOver()
+    (FollowerStatus, Reporter, Switchover) TakeOver()
     {
         var name = _world.Source.Name;
-        var board = new FollowBoard(name, _key.TakeOver(_world.Run) with { Source = name }, _ports);
+        var board = new FollowerStatus(name, _key.TakeOver(_world.Run) with { Source = name }, _ports);
         var context = new FollowContext(_ports, _target, board, _stop.Token);
         var reporter = new Reporter(context, _key, _stop.Cancel);
         var steps = new SwitchoverSteps(context, _source, reporter, new(_ports, _stop.Token), () => _world.Orders);

@@ -9,14 +9,14 @@ namespace Slotwise.Simulation.Passes.Switching;
 /// request and each wait.
 /// </summary>
 /// <param name="atPoint">Called wherever something may end.</param>
-sealed class SimulatedPorts(SwitchoverWorld world, Action atPoint) : IPorts
+sealed class SimulatedPorts(SwitchoverWorld world, Action atPoint) : IPlatform
 {
     /// <summary>The simulated servers have no hashes, so this field of the report has a key of its own.</summary>
     const string NumberKey = $"{{{FollowKeys.Report}}}follower";
 
     public DateTimeOffset Now => world.Now;
 
-    public void Rest(TimeSpan time, CancellationToken token)
+    public void Wait(TimeSpan time, CancellationToken token)
     {
         atPoint();
         world.Pass(time.TotalSeconds);

@@ -211,7 +211,7 @@ sealed class SwitchoverWorld(SwitchoverMachine machine, SourceKind kind, int see
                 _followers.Add(new SimulatedFollower(this));
             }
 
-            if (!Orders.IsOver)
+            if (!Orders.IsPromoted)
             {
                 _followers[^1].RunRound();
             }

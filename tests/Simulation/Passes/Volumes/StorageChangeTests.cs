@@ -165,7 +165,7 @@ public sealed class StorageChangeTests
             },
             within: 600);
         volumes.AssertSettles();
-        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorage.Annotation.IsOn);
+        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorageChange.Annotation.IsOn);
     }
 
     [Theory]
@@ -221,7 +221,7 @@ public sealed class StorageChangeTests
         world.Hide(world.Server("orders-0-1"));
         world.Run(20);
 
-        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorage.Annotation.IsOn);
+        Assert.DoesNotContain(world.Caches.ConfigMaps.List(), FailedStorageChange.Annotation.IsOn);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ sealed class VolumeCase
         {
             var pod = (before ?? after)!.Metadata.Name!["data-".Length..];
             if (before is { Metadata.DeletionTimestamp: null } && after is not { Metadata.DeletionTimestamp: null }
-                && !VolumeClaims.IsAbsentFrom(World.Kubernetes.Caches.Pods.Get(new("default", pod))?.Spec))
+                && !VolumeClaims.UsesEmptyDir(World.Kubernetes.Caches.Pods.Get(new("default", pod))?.Spec))
             {
                 Deleted.Add(pod);
                 var others = World.Servers.Where(server => server.Name != pod && server.Name[..^1] == pod[..^1]);

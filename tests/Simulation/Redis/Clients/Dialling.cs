@@ -66,7 +66,7 @@ static class Dialling
         var timer = world.Simulator.After(timeout, () =>
         {
             connection.Close();
-            result.TrySetException(new RedisTimeoutException(endpoint, Within($"no answer to {commands[0].Name}", timeout)) { MayHaveBeenCarriedOut = true });
+            result.TrySetException(new RedisTimeoutException(endpoint, Within($"no answer to {commands[0].Name}", timeout)) { MayHaveExecuted = true });
         });
         await using var registration = cancellationToken.UnsafeRegister(_ =>
         {
@@ -78,7 +78,7 @@ static class Dialling
         {
             return await result.Task ?? throw new RedisConnectionException(endpoint, $"the connection broke during {commands[0].Name}: the server closed it")
             {
-                MayHaveBeenCarriedOut = true,
+                MayHaveExecuted = true,
             };
         }
         finally

@@ -65,7 +65,7 @@ public sealed class DirectClient(RedisWorld world, string from)
             {
                 _owners.Remove(slot);
                 _connections.Remove(endpoint);
-                return new DirectAnswer(null, e.Message, e.MayHaveBeenCarriedOut, connection?.Process, null, 0);
+                return new DirectAnswer(null, e.Message, e.MayHaveExecuted, connection?.Process, null, 0);
             }
         }
     }

@@ -35,8 +35,8 @@ sealed class GateNode(RedisWorld world, string from, RedisEndpoint endpoint, Red
     }
 
     public Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-        IReadOnlyList<RedisCommand> questions,
-        Func<IReadOnlyList<RespValue>, bool> holds,
+        IReadOnlyList<RedisCommand> queries,
+        Func<IReadOnlyList<RespValue>, bool> predicate,
         IReadOnlyList<RedisCommand> commands,
         TimeSpan timeout,
         CancellationToken cancellationToken) => throw new NotSupportedException("a gate only tells what it waits for");

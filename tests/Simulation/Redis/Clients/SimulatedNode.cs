@@ -19,13 +19,13 @@ sealed class SimulatedNode(RedisWorld world, string from, RedisEndpoint endpoint
         InTurnAsync((connection, left) => Dialling.ExecuteAsync(world, connection, endpoint, commands, left(), cancellationToken), timeout, cancellationToken);
 
     public Task<IReadOnlyList<RespValue>?> ExecuteIfAsync(
-        IReadOnlyList<RedisCommand> questions,
-        Func<IReadOnlyList<RespValue>, bool> holds,
+        IReadOnlyList<RedisCommand> queries,
+        Func<IReadOnlyList<RespValue>, bool> predicate,
         IReadOnlyList<RedisCommand> commands,
         TimeSpan timeout,
         CancellationToken cancellationToken) =>
         InTurnAsync<IReadOnlyList<RespValue>?>(
-            async (connection, left) => holds(await Dialling.ExecuteAsync(world, connection, endpoint, questions, left(), cancellationToken))
+            async (connection, left) => predicate(await Dialling.ExecuteAsync(world, connection, endpoint, queries, left(), cancellationToken))
                 ? await Dialling.ExecuteAsync(world, connection, endpoint, commands, left(), cancellationToken)
                 : null,
             timeout,

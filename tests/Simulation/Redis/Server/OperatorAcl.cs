@@ -9,7 +9,7 @@ namespace Slotwise.Simulation.Redis.Server;
 /// </summary>
 static class OperatorAcl
 {
-    static readonly string[] Rules = [.. Credentials.OwnUsers("", "").Single(user => user.Name == Credentials.OperatorUser).RuleWords];
+    static readonly string[] Rules = [.. Credentials.SystemUsers("", "").Single(user => user.Name == Credentials.OperatorUser).RuleTokens];
     static readonly ConcurrentDictionary<string, bool> Verdicts = new(StringComparer.Ordinal);
 
     /// <param name="command">Such as <c>CLUSTER MEET</c>.</param>

@@ -125,7 +125,7 @@ public sealed class ServerTests
             {
                 cluster.World.Judge = seen => seen.Command.Name == "SET" ? interruption : Interruption.None;
                 var broken = await Assert.ThrowsAsync<RedisConnectionException>(() => cluster.AskAsync(0, "SET", key, "value"));
-                Assert.True(broken.MayHaveBeenCarriedOut);
+                Assert.True(broken.MayHaveExecuted);
                 Assert.Equal(interruption == Interruption.AfterEffect, cluster[0].View.Keys.TryGet(key, out _));
             }
         });
@@ -143,7 +143,7 @@ public sealed class ServerTests
             await Assert.ThrowsAsync<RedisConnectionException>(() => cluster.AskAsync(0, "PING"));
             cluster.World.RemoveAddress(cluster[0].Address);
             var silent = await Assert.ThrowsAsync<RedisTimeoutException>(() => cluster.AskAsync(0, "PING"));
-            Assert.False(silent.MayHaveBeenCarriedOut);
+            Assert.False(silent.MayHaveExecuted);
             Assert.NotNull(refused);
         });
     }

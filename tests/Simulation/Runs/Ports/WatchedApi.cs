@@ -71,11 +71,11 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
     static V1StatefulSet AsFirstRelease(V1StatefulSet set)
     {
         var first = TemplateVersions.ToFirstVersion(DiskRequest.Without(set.Spec!.Template, wanted: new()));
-        var annotations = first.Metadata!.Annotations!.Where(annotation => annotation.Key != PodAnnotations.Template.Name).ToDictionary();
+        var annotations = first.Metadata!.Annotations!.Where(annotation => annotation.Key != PodAnnotations.TemplateStamp.Name).ToDictionary();
         var words = JsonSerializer.SerializeToNode(
             PodTemplates.ForShard(first with { Metadata = first.Metadata with { Annotations = annotations.Count == 0 ? null : annotations } }, shard: 0) with { Whole = null },
             KubernetesJson.Default.V1PodTemplateSpec)!;
-        annotations[PodAnnotations.Template.Name] = ContentHash.Of(words);
+        annotations[PodAnnotations.TemplateStamp.Name] = ContentHash.Of(words);
         return set with { Spec = set.Spec with { Template = first with { Metadata = first.Metadata with { Annotations = annotations } } } };
     }
 

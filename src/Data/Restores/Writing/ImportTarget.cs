@@ -1,0 +1,42 @@
+using Slotwise.Data.Rdb;
+using Slotwise.Data.Servers;
+
+namespace Slotwise.Data.Restores.Writing;
+
+/// <summary>The RDB version and size limit that all masters of a cluster accept.</summary>
+/// <param name="MaxValueLength">The maximum length of a command argument.</param>
+/// <param name="Now">The servers' time, in Unix milliseconds.</param>
+sealed record ImportTarget(RdbVersion Version, long MaxValueLength, long Now)
+{
+    /// <summary>The selection of keys to import.</summary>
+    public KeyChoice Choice { get; init; } = KeyChoice.None;
+
+    public static async Task<ImportTarget> ReadAsync(IReadOnlyList<Server> masters, CancellationToken token)
+    {
+        var all = await Task.WhenAll(masters.Select(async master =>
+        {
+            // Every dump payload ends with the server's RDB version and a checksum.
+            var payload = await master.QueryAsync(ServerCommands.FunctionDump, token);
+            return BinaryPrimitives.ReadUInt16LittleEndian(payload.AsSpan(^10));
+        }));
+        var first =
+            masters.Count > 0 ? masters[0] : throw new TransferException(Failure.Interrupted, "no master answers");
+        var limits = await first.QueryAsync(
+            ServerCommands.ConfigGet("proto-max-bulk-len", "client-query-buffer-limit"), token);
+        return new ImportTarget(
+            new RdbVersion(all.Min()),
+            limits.Values.Min(limit => long.Parse(limit, CultureInfo.InvariantCulture)),
+            first.Info.ClockMilliseconds ?? 0);
+    }
+
+    public void AssertAccepts(long length)
+    {
+        if (length > MaxValueLength)
+        {
+            throw new TransferException(
+                Failure.UnsupportedData,
+                $"a value has {ByteText.Of(length)}, and servers take {ByteText.Of(MaxValueLength)} at once: "
+                + "raise proto-max-bulk-len and client-query-buffer-limit in spec.config");
+        }
+    }
+}

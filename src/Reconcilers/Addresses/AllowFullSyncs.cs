@@ -1,0 +1,37 @@
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Addresses;
+
+/// <summary>
+/// Lifts the <see cref="CopyHold"/>, so that a server serves full syncs again, once it is in sync or leads its shard.
+/// </summary>
+public static class AllowFullSyncs
+{
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from member in view.Members
+           where CopyHold.IsActive(member.Server) && (member.Server.IsInSync || Leads(view, member))
+           let delay = ConfigState.Of(view).StartupValue(CopyHold.DelayDirective) ?? "0"
+           where delay != CopyHold.InfiniteDelay
+           select new SetServerDirective(member.Reference, CopyHold.DelayDirective, delay),
+    ]);
+
+    /// <summary>
+    /// Whether the member leads its shard. One without slots counts only if the shard has no keys: its predecessor may
+    /// have imported some, and a replica may have their last copy.
+    /// </summary>
+    static bool Leads(ClusterView view, Member member) => view.LeaderOf(member.Shard) == member
+        && (!member.Server.Slots.IsEmpty || !MayShardHoldKeys(view, member.Shard));
+
+    static bool MayShardHoldKeys(ClusterView view, int shard) =>
+        view.Unreachable.Any(pod => ClusterNames.IsPodOf(view.Observation.Key.Name, shard, pod))
+        || view.Members.Any(other => other.Shard == shard && MayHoldKeysOfLostMaster(view, other));
+
+    static bool MayHoldKeysOfLostMaster(ClusterView view, Member replica) =>
+        replica.Server is { HoldsKeys: true } or { Info.IsLoading: true }
+        && replica.Server.Myself.MasterId is { } master
+        && view.Find(master) is null;
+}

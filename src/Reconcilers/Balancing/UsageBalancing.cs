@@ -1,0 +1,137 @@
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.State;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Balancing;
+
+/// <summary>
+/// Feeds usage data to the <see cref="WeightBalancer"/>, and decides when a skew justifies slot moves.
+/// </summary>
+public static class UsageBalancing
+{
+    /// <summary>The fraction of maxmemory above which a shard may soon reject writes.</summary>
+    public const double NearlyFull = 0.8;
+
+    /// <summary>
+    /// The fraction of headroom that a plan may use, because sizes are estimates and clients keep writing.
+    /// </summary>
+    const double UsableHeadroom = 0.95;
+
+    /// <summary>
+    /// The fraction of maxmemory that moves by load may fill, so that autoscaling does not add a shard.
+    /// </summary>
+    const double MaxFillByLoad = 0.7;
+
+    static readonly long UnmovableKeySize = SlotMove.BytesPerStallSecond * (long)SlotMove.StallLimit.TotalSeconds;
+    static readonly TimeSpan MinSkewDuration = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan MinUrgentSkewDuration = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Returns <c>spec.rebalance.by</c>, or Memory instead of Load if a master cannot report per-slot load.
+    /// </summary>
+    public static RebalanceMeasure MeasureOf(ClusterView view) =>
+        view.Spec.Rebalance.Measure is var by && by == RebalanceMeasure.Load && !view.Masters.All(master =>
+            master.Server.CountsSlotLoad || EnableSlotStats.IsPossible(view, master))
+            ? RebalanceMeasure.Memory
+            : by;
+
+    public static bool HasLastingMemorySkew(ClusterView view) =>
+        view.Observation.At - view.Observation.Usage.SkewedSince
+            >= (IsAnyMasterAbove(view, NearlyFull) ? MinUrgentSkewDuration : MinSkewDuration);
+
+    /// <summary>Returns the weighted moves for adding or removing shards; null if only slot counts apply.</summary>
+    public static IReadOnlyList<SlotTransfer>? PlanScaling(
+        ClusterView view, IReadOnlyList<ShardShare> shards, bool rebalance)
+    {
+        if (view.Observation.Usage.Metrics is not { } figures)
+        {
+            return null;
+        }
+
+        var by = MeasureOf(view);
+        var byLoad = by == RebalanceMeasure.Load && figures.Load?.Total > Skew.MinLoad && !IsAnyMasterAbove(view, 0.5);
+        var moves = GetOrPlan(view, $"scaling {rebalance}", shards, () =>
+        {
+            // Slots with large keys stay, unless a shard would then remain too heavy.
+            var pinningLargeKeys = BuildProblem(view, shards, byLoad, view.AllowsEviction);
+            var first = Plan(pinningLargeKeys);
+            var heaviest = SlotBalancer.After(shards, first ?? []).Max(shard => pinningLargeKeys.Weights.Of(shard.Slots));
+            return pinningLargeKeys.Pinned.IsEmpty || heaviest < 1.25 * pinningLargeKeys.Weights.Total / shards.Count(one => one.Stays)
+                ? first
+                : Plan(pinningLargeKeys with { Pinned = figures.WithKeysAbove(UnmovableKeySize) });
+        });
+        return moves is not null && (!rebalance || SlotBalancer.OwnersMatchSpec(SlotBalancer.After(shards, moves)))
+            ? moves
+            : null;
+
+        IReadOnlyList<SlotTransfer>? Plan(BalanceProblem problem) => by == RebalanceMeasure.Slots
+            ? WeightBalancer.PlanEqualCounts(problem, rebalance)
+            : WeightBalancer.PlanScaling(problem, rebalance);
+    }
+
+    /// <summary>
+    /// Returns the moves that reduce a lasting skew; null if there is none, or if they gain too little.
+    /// </summary>
+    public static IReadOnlyList<SlotTransfer>? PlanSkewCorrection(ClusterView view, IReadOnlyList<ShardShare> shards)
+    {
+        var (usage, by) = (view.Observation.Usage, MeasureOf(view));
+        var skew = by switch
+        {
+            RebalanceMeasure.Load => Skew.OfLoad(view.Masters, usage.Metrics),
+            RebalanceMeasure.Memory when HasLastingMemorySkew(view) && usage.Metrics?.At >= usage.SkewedSince =>
+                Skew.OfMemory(view.Masters),
+            _ => null,
+        };
+        return skew is not { IsNotable: true } ? null : GetOrPlan(view, "skew", shards, () =>
+        {
+            var problem = BuildProblem(view, shards, by == RebalanceMeasure.Load, mayEvict: false);
+            var (moves, gain) = WeightBalancer.Plan(problem);
+            var after = SlotBalancer.After(shards, moves);
+            var rest = Skew.Find([.. after.Select(shard => (shard.Shard, problem.Weights.Of(shard.Slots)))], 0);
+
+            // If the skew remains, require a larger gain, so that noise does not swap two heavy slots back and forth.
+            var minGain = rest is { IsNotable: true }
+                ? Math.Max(skew.Mean / 20, moves.Sum(move => problem.Weights.Of(move.Slots)) / 4)
+                : skew.Mean / 200;
+            return gain > minGain && SlotBalancer.OwnersMatchSpec(after) ? moves : null;
+        });
+    }
+
+    public static bool IsAnyMasterAbove(ClusterView view, double fraction) =>
+        view.Masters.Any(master => master.Server.Info.UsedMemory > fraction * MemoryHeadroom.CapacityOf(view, master));
+
+    /// <summary>Caches a plan until the next usage survey or move, as it takes up to some tenths of a second.</summary>
+    static IReadOnlyList<SlotTransfer>? GetOrPlan(
+        ClusterView view, string what, IReadOnlyList<ShardShare> shards, Func<IReadOnlyList<SlotTransfer>?> plan) =>
+        view.Cache.GetOrCompute(
+            $"{nameof(UsageBalancing)} {what} {shards.Count(shard => shard.Stays)}",
+            (view.Observation.Usage.Metrics!.At, view.AllowsEviction, string.Concat(shards)),
+            () => ValueTuple.Create(plan())).Item1;
+
+    static BalanceProblem BuildProblem(ClusterView view, IReadOnlyList<ShardShare> shards, bool byLoad, bool mayEvict)
+    {
+        var figures = view.Observation.Usage.Metrics!;
+
+        // An idle slot with keys gets a little weight, so that it is placed where there is memory for it.
+        var perByte = byLoad ? figures.Load!.Total / 1000 / Math.Max(1, figures.Bytes.Total) : 0;
+        var weights = byLoad ? new(slot => figures.Load![slot] + (perByte * figures.Bytes[slot])) : figures.Bytes;
+        return new(shards, weights, figures.Bytes, [.. shards.Select(HeadroomOf)])
+        {
+            Pinned = figures.WithKeysAbove(SlotMove.BytesPerStallSecond),
+        };
+
+        double HeadroomOf(ShardShare shard)
+        {
+            var master = view.LeaderOf(shard.Shard);
+            if (MemoryHeadroom.CapacityOf(view, master ?? view.Masters[0]) is not { } capacity || mayEvict)
+            {
+                return long.MaxValue;
+            }
+
+            var headroom = UsableHeadroom * (MemoryHeadroom.OfShard(view, master) ?? (NearlyFull * capacity));
+            var coming = figures.Bytes.Of(shard.Slots.Except(master?.Server.Slots ?? SlotSet.Empty));
+            var most = byLoad ? (MaxFillByLoad * capacity) - (master?.Server.Info.UsedMemory ?? 0) : headroom;
+            return Math.Max(0, Math.Min(headroom, most) - coming);
+        }
+    }
+}

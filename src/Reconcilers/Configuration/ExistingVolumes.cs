@@ -1,0 +1,65 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Configuration;
+
+/// <summary>
+/// Supports the check of <see cref="MemoryLimit"/> for a cluster that is created on existing volumes. The size of their
+/// keys is unknown until they are loaded, so the servers start with <c>maxmemory 0</c>, which evicts nothing.
+/// </summary>
+public static class ExistingVolumes
+{
+    /// <summary>
+    /// Before version 7.4, a server has one hash table for all keys and one for their TTLs. A full server does not grow
+    /// them, but loading does. That adds up to one pointer for each key in each table.
+    /// </summary>
+    const int TableGrowthPerKey = 16;
+
+    /// <summary>Covers the writes of clients between the end of loading and the check.</summary>
+    const int TolerancePercent = 2;
+
+    /// <summary>Whether any PVC is older than the cluster.</summary>
+    public static bool Exist(ClusterView view) => view.GetOrCompute(nameof(ExistingVolumes), view =>
+        view.Observation.Objects.Claims.Any(claim =>
+            claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp));
+
+    /// <summary>Whether the server still has the <c>maxmemory 0</c> with which it loaded its keys.</summary>
+    public static bool IsUnlimited(ClusterView view, Member member) => member.Server.Info.MaxMemory == 0 && Exist(view);
+
+    /// <summary>
+    /// Whether the keys need more than this <c>maxmemory</c>. The volume does not record the former value, and a full
+    /// cache can be slightly above that value after loading. So a small excess is tolerated.
+    /// </summary>
+    public static bool KeysExceed(Member master, long maxMemory)
+    {
+        var info = master.Server.Info;
+        var tableGrowth = master.Version is { Major: 7, Minor: < 4 } ? info.KeyCount * TableGrowthPerKey : 0;
+        return info.KeyMemory - tableGrowth > maxMemory + (maxMemory / 100 * TolerancePercent);
+    }
+
+    /// <summary>
+    /// Whether a server is up before its shard's master has loaded. That server must not get a <c>maxmemory</c> yet,
+    /// because it may sync too many keys from the master and evict them after a failover.
+    /// </summary>
+    public static bool AwaitMaster(ClusterView view) =>
+        view is { Observation.WasFormed: false, AllowsEviction: false }
+        && view.Members.Any(member => IsUnlimited(view, member) && view.MasterOf(member.Shard) is null);
+
+    /// <summary>Whether redis.conf must keep <c>maxmemory 0</c>, as an unresponsive master may be too full.</summary>
+    public static bool KeepFileUnlimited(ClusterView view) =>
+        Exist(view)
+        && view is { AllowsEviction: false, ServedSlots.IsFull: false }
+        && ConfigState.Of(view).StartupValue(MemoryLimit.Directive) == "0";
+
+    /// <summary>Reports a server that was OOM-killed while loading its existing volume; null if none was.</summary>
+    public static Refusal? RefuseOutOfMemory(ClusterView view) =>
+        !view.Observation.WasFormed
+        && Exist(view)
+        && view.Observation.Pods.FirstOrDefault(pod => pod is { Server: null, RanOutOfMemory: true }) is { } killed
+            ? new Refusal(
+                "InsufficientMemory",
+                $"{killed.Name} {OomKill.Message} while it loaded the keys on its existing volume. "
+                + "Raise spec.resources.limits.memory to the limit of the cluster that wrote them. "
+                + "The keys stay on the volume, and a server cannot evict any before it has loaded them all")
+            : null;
+}

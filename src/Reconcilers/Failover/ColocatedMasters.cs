@@ -1,0 +1,13 @@
+namespace Slotwise.Reconcilers.Failover;
+
+/// <summary>An annotation for masters that share a node or zone: a hash of their IDs, and since when.</summary>
+public sealed record ColocatedMasters(string MastersHash, DateTimeOffset Since)
+{
+    public static readonly Annotation<ColocatedMasters> Annotation =
+        new("slotwise.dev/respread", StoredOn.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
+
+    public override string ToString() => $"{MastersHash} {Since.UtcDateTime:O}";
+
+    static ColocatedMasters? Parse(string text) =>
+        text.Split(' ') is [var roles, var time] && Codecs.Time.Parse(time) is { } since ? new(roles, since) : null;
+}

@@ -1,0 +1,57 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>The result of the last probe of one server. Values that it reports are from its last reply.</summary>
+public sealed record ProbeSample(ServerReference Server)
+{
+    public Reachability Reachability { get; init; }
+
+    /// <summary>Whether the server was <see cref="Reachability.Busy"/> since its last answer.</summary>
+    public bool WasBusy { get; init; }
+
+    /// <summary>
+    /// Whether the last reply is so recent that it came after any outage that has been detected by now.
+    /// </summary>
+    public bool IsFresh { get; init; }
+
+    public NodeId Id { get; init; }
+
+    public RedisInfo Info { get; init; } = RedisInfo.Parse("");
+
+    /// <summary>The server's min-replicas-to-write; null before the first reply.</summary>
+    public int? MinReplicas { get; init; }
+
+    /// <summary>
+    /// Whether the server has the directives, and the operator the ACL permissions, that a fence needs.
+    /// </summary>
+    public bool IsPrepared { get; init; }
+
+    /// <summary>Whether the pod is terminating, or the server has cluster-replica-no-failover set.</summary>
+    public bool IsIneligible { get; init; }
+
+    /// <summary>How long the replication offset has been unchanged.</summary>
+    public TimeSpan OffsetUnchangedFor { get; init; }
+
+    /// <summary>See <see cref="ResponseTimes"/>.</summary>
+    public TimeSpan FenceClosesWithin { get; init; } = Fence.StopsUnmeasuredWithin;
+
+    public bool Answers => Reachability == Reachability.Answers;
+
+    public override string ToString() => Server.Pod;
+}
+
+public enum Reachability
+{
+    NotProbed,
+    Answers,
+
+    /// <summary>The connection broke, was refused or timed out.</summary>
+    Unresponsive,
+
+    /// <summary>The node is reachable, but the server does not reply, or replies with an error.</summary>
+    Busy,
+
+    /// <summary>The node is unreachable: it neither accepts nor refuses connections.</summary>
+    NodeUnreachable,
+}

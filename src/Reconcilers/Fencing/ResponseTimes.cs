@@ -1,0 +1,37 @@
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>
+/// Tracks a server's recent response times to estimate how late its fence may close. A master recounts its good
+/// replicas after one second's worth of timer ticks, and running commands delay each tick as they delay a probe.
+/// </summary>
+public sealed class ResponseTimes
+{
+    /// <summary>The number of samples kept: three seconds' worth, unless the server is busy.</summary>
+    const int Kept = 15;
+
+    const int DefaultHz = 10;
+
+    readonly Queue<TimeSpan> _times = [];
+
+    /// <summary>
+    /// The longest time from a replica's last acknowledgement to the last write that the master accepts.
+    /// </summary>
+    public TimeSpan FenceClosesWithin { get; private set; } = Fence.StopsUnmeasuredWithin;
+
+    /// <summary>Records the duration of a probe, whose INFO reply supplies the server's hz.</summary>
+    public void Add(TimeSpan took, RedisInfo info)
+    {
+        _times.Enqueue(took);
+        if (_times.Count > Kept)
+        {
+            _times.Dequeue();
+        }
+
+        // Redis uses integer milliseconds per tick. The last acknowledgement and the last reply add two more waits.
+        var waits = (1000 / (1000 / (info.Hz ?? DefaultHz))) + 2;
+
+        // A probe waits for half a command on average, but a tick can wait for a full one every time.
+        var delay = TimeSpan.FromSeconds(2 * waits * _times.Average(time => time.TotalSeconds));
+        FenceClosesWithin = Fence.StopsWritesWithin + (delay > Fence.Margin ? delay - Fence.Margin : TimeSpan.Zero);
+    }
+}

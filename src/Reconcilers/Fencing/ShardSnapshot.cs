@@ -1,0 +1,140 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Fencing;
+
+/// <summary>
+/// A snapshot of one shard, which decides the next fence action. It is pure, like the reconcile rules.
+/// </summary>
+/// <param name="Servers">The probe results of the shard's pods that have an address, by ordinal.</param>
+/// <param name="Annotation">The cached fence annotation of the shard's StatefulSet.</param>
+public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnnotation? Annotation)
+{
+    /// <summary>The time without replication traffic that shows a missed ping. Masters send one every second.</summary>
+    static readonly TimeSpan MissedPing = TimeSpan.FromSeconds(1.2);
+
+    /// <summary>
+    /// The delay before a fence is raised, so that a preStop hook that has lifted it is noticed first, and a flapping
+    /// replica causes few annotation writes.
+    /// </summary>
+    static readonly TimeSpan RaiseDelay = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// The delay before a fence is lifted for a broken link. After a short outage, TCP retransmits within this time, so
+    /// a flapping link keeps its fence.
+    /// </summary>
+    static readonly TimeSpan LiftDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>Whether the spec asks for fences, and is not paused.</summary>
+    public bool IsWanted { get; init; } = true;
+
+    /// <summary>
+    /// Whether spec.config sets min-replicas-to-write to the fence's value, which is then never lifted.
+    /// </summary>
+    public bool IsSetByUser { get; init; }
+
+    /// <summary>Whether a step is about to interrupt replication.</summary>
+    public bool IsHeld { get; init; }
+
+    /// <summary>Whether an earlier request to lift the fence may still arrive.</summary>
+    public bool MayBeLifted { get; init; }
+
+    /// <summary>A fenced master that this operator has replaced, and that has not answered since.</summary>
+    public ServerReference? Replaced { get; init; }
+
+    /// <summary>The responsive replicas, highest replication offset first.</summary>
+    public IEnumerable<ProbeSample> Replicas => Servers.Where(server => server is { Answers: true, Info.IsReplica: true })
+        .OrderByDescending(replica => replica.Info.ReplicaOffset);
+
+    /// <summary>
+    /// The fenced master, if its node is unreachable and all its replicas answer; otherwise null. A master that was
+    /// busy before is excluded: it does not recount its replicas, so its fence may close too late.
+    /// </summary>
+    public ProbeSample? UnreachableMaster =>
+        Servers.Except(Replicas).ToList() is [{ Reachability: Reachability.NodeUnreachable, WasBusy: false, MinReplicas: null or Fence.MinReplicas } master]
+        && !Servers.Any(server => server.IsIneligible)
+        && Annotation?.Proof == Proof
+            ? master
+            : null;
+
+    /// <summary>
+    /// A hash of the replicas' run IDs and replication IDs, which changes if any of the servers restarts.
+    /// </summary>
+    string Proof => ContentHash.Of(string.Concat(
+        Replicas.Select(replica => replica.Info.RunId + replica.Info.ReplicationId).Order(StringComparer.Ordinal)));
+
+    /// <summary>Returns the next action on the fence; null if none is needed.</summary>
+    public FenceAction? Decide()
+    {
+        if (Servers.Any(server => server.Reachability == Reachability.NotProbed))
+        {
+            return null;
+        }
+
+        if (!IsSetByUser && Replicas.FirstOrDefault(replica => replica.MinReplicas == Fence.MinReplicas) is { } demoted)
+        {
+            return new(FenceChange.ClearReplica, demoted.Server);
+        }
+
+        if (IsWanted && UnreachableMaster is { } lost)
+        {
+            var haveMissedPing = Replicas.All(replica => replica.OffsetUnchangedFor >= MissedPing);
+            return haveMissedPing ? new(FenceChange.ReplaceMaster, lost.Server) : null;
+        }
+
+        return Servers.Where(server => server is { Answers: true, Info.IsMaster: true })
+            .Select(Decide)
+            .FirstOrDefault(action => action is not null);
+    }
+
+    FenceAction? Decide(ProbeSample master)
+    {
+        var own = Replicas.Where(replica => replica.Info.ReplicationId == master.Info.ReplicationId).ToList();
+        var linked = own.FindAll(replica => replica.Info.IsMasterLinkUp);
+        var isFollowed = linked.Count > 0
+            && master.Info.Replicas.Any(link => link is { Port: > 0, State: "online", LagSeconds: <= 1 });
+        var isDue = IsWanted && !IsHeld && isFollowed && master.IsPrepared
+            && !Servers.Any(server => server is { Answers: true, IsIneligible: true });
+        if (master.MinReplicas == Fence.MinReplicas && !isDue && !IsSetByUser)
+        {
+            var isCut = !isFollowed && own.Exists(IsWaitingForLink)
+                && master.Info.Replicas.All(link => link.State == "online");
+            return new(FenceChange.Lift, master.Server) { After = isCut ? LiftDelay : TimeSpan.Zero };
+        }
+
+        // Any other pod or replication client could keep the fence open from the master's side of a partition.
+        var isProven = master.MinReplicas == Fence.MinReplicas && !MayBeLifted
+            && linked.Count == Servers.Count - 1
+            && !Fence.HasForeignReplicas(master.Info, linked.Count)
+            && linked.TrueForAll(replica => replica.IsPrepared);
+        var annotation = IsWanted ? new FenceAnnotation(master.Id, isProven ? Proof : null) : null;
+        if (annotation != Annotation && (isFollowed || Annotation?.Master == master.Id || Servers.Count == 1))
+        {
+            return new(FenceChange.Record, master.Server) { Annotation = annotation };
+        }
+
+        return master.MinReplicas == 0 && isDue ? new(FenceChange.Raise, master.Server) { After = RaiseDelay } : null;
+    }
+
+    /// <summary>Whether a disconnected replica was in sync before, and so can be elected.</summary>
+    static bool IsWaitingForLink(ProbeSample replica) =>
+        replica.Info is { IsMasterSyncInProgress: false, TimeSinceMasterIo: not null };
+}
+
+public sealed record FenceAction(FenceChange Change, ServerReference Server)
+{
+    /// <summary>How long the decision must stay the same before the action runs.</summary>
+    public TimeSpan After { get; init; }
+
+    /// <summary>The annotation that <see cref="FenceChange.Record"/> writes; null removes it.</summary>
+    public FenceAnnotation? Annotation { get; init; }
+}
+
+public enum FenceChange
+{
+    Raise,
+    Record,
+    Lift,
+    ClearReplica,
+    ReplaceMaster,
+}

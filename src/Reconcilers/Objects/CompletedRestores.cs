@@ -1,0 +1,39 @@
+using System.Text.Json.Serialization;
+using Slotwise.Kubernetes.Apply;
+
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>The latest RedisRestores that a cluster completed, so that GitOps can reapply them harmlessly.</summary>
+/// <param name="Hashes">Space-separated hashes of each restore's name and spec, the oldest first.</param>
+public sealed record CompletedRestores(string Hashes)
+{
+    public const int Capacity = 100;
+
+    public static readonly CompletedRestores None = new("");
+
+    /// <summary>Whether the list is at capacity, so that an unlisted restore may have completed too.</summary>
+    [JsonIgnore]
+    public bool IsFull => Entries.Length >= Capacity;
+
+    string[] Entries => Hashes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    public bool Contains(RedisRestore restore)
+    {
+        var hash = HashOf(restore.Metadata.Name!, RestoreRun.SpecHashOf(restore));
+        return Entries.Count(word => word == hash) > Entries.Count(word => word == $"-{hash}");
+    }
+
+    /// <summary>
+    /// Adds a completed restore. If release 4 hashes its spec differently, that hash is added too, so that a rollback
+    /// does not repeat the restore without <c>spec.except</c>. A copy with a minus, which release 4 ignores, cancels it
+    /// for later releases.
+    /// </summary>
+    public CompletedRestores Add(RestoreRun run)
+    {
+        string[] released =
+            run.LegacySpecHash is { } order ? [HashOf(run.Name, order), $"-{HashOf(run.Name, order)}"] : [];
+        return new(string.Join(' ', Entries.Concat(released).Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
+    }
+
+    static string HashOf(string name, string order) => ContentHash.Of($"{name} {order}");
+}

@@ -1,0 +1,29 @@
+namespace Slotwise.Reconcilers.Objects;
+
+/// <summary>
+/// The text whose hash identifies a store in reports. RedisBackups keep that hash and older images compute it, so the
+/// text must stay exactly as the records' ToString printed it at commit f3a98a99.
+/// </summary>
+static class StoreFingerprint
+{
+    public static string TextOf(BackupStore store)
+    {
+        var volume = store.Volume is { } claim ? $"BackupVolume {{ ClaimName = {claim.ClaimName} }}" : "";
+        var bucket = store.S3 is { } s3
+            ? $"BackupBucket {{ Bucket = {s3.Bucket}, Endpoint = {s3.Endpoint}, Region = {s3.Region}, "
+                + $"PathStyle = {s3.PathStyle}, CredentialsSecret = {Secret(s3.CredentialsSecret?.Name)}, "
+                + $"CaSecret = {Secret(s3.CaSecret?.Name)} }}"
+            : "";
+
+        // Another key or endpoint may lead to another account.
+        var container = store.Azure is { } azure
+            ? $"BackupContainer {{ Container = {azure.Container}, "
+                + $"CredentialsSecret = {Secret(azure.CredentialsSecret?.Name)} }}"
+                + $"{azure.Endpoint}{azure.CredentialsSecret?.ConnectionStringKey}"
+            : "";
+        return $"BackupStore {{ Volume = {volume}, S3 = {bucket}, Azure = {container}, Prefix = {store.Prefix}, "
+            + "EncryptionSecret =  }";
+    }
+
+    static string Secret(string? name) => name is null ? "" : $"SecretReference {{ Name = {name} }}";
+}

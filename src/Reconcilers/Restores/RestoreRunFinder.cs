@@ -1,0 +1,35 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Restores;
+
+/// <summary>
+/// Finds the run of a RedisRestore. Restores never queue, because a second one was requested against the keys as they
+/// were before the first.
+/// </summary>
+/// <param name="secret">The cluster's credentials Secret.</param>
+public sealed class RestoreRunFinder(RedisCluster cluster, V1Secret secret, JobObservation jobs, DateTimeOffset now)
+{
+    readonly RestoreRun? _current = WriteRecord.Read(secret)?.Restore;
+
+    /// <summary>Returns the cluster's current run, or one that finished without a Job; null while pending.</summary>
+    public RestoreRun? Find(RequestedRestore order) =>
+        _current?.IsOf(order.Resource) == true ? _current
+        : (order.FindEarlyResult(cluster, secret, jobs) ?? RefuseSecond(order)) is { } result
+            ? RestoreRun.Begin(order.Resource, cluster, now) with { Stage = RestoreStage.Ended, Result = result }
+        : null;
+
+    JobReport? RefuseSecond(RequestedRestore order)
+    {
+        if (_current is not { Stage: < RestoreStage.Ending } run
+            || jobs.Restores!.FirstOrDefault(one => one.IsUnfinished && run.IsOf(one.Resource)) is not { } first)
+        {
+            return null;
+        }
+
+        var givesWay = run.Stage == RestoreStage.AwaitingApproval && !run.IsApprovedBy(first.Resource);
+        return givesWay && order.Spec.DryRun != true ? null : new JobReport(
+            "AnotherRestore",
+            $"spec.cluster: RedisRestore {run.Name} is running on {order.Spec.Cluster}: wait until it finishes or "
+            + "delete it, and create this restore again");
+    }
+}

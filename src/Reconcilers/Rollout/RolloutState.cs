@@ -1,0 +1,231 @@
+using System.Text.Json;
+using Slotwise.Kubernetes.Json;
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Masters;
+using Slotwise.Reconcilers.Modules;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Rollout;
+
+/// <summary>The pods and templates of each shard that differ from the spec. The rules decide what to do.</summary>
+public sealed class RolloutState
+{
+    readonly ClusterView _view;
+    readonly ILookup<int, ShardRollout> _byIndex;
+    readonly ILookup<string?, Member> _byStamp;
+    readonly ILookup<string?, ShardRollout> _byLiveStamp;
+    readonly OrderedDictionary<(string? Restart, V1ResourceRequirements? Resources), string> _resizedStamps = [];
+
+    RolloutState(ClusterView view, TemplateStamps stamps, IReadOnlyList<ShardRollout> shards)
+    {
+        _view = view;
+        Stamps = stamps;
+        Shards = shards;
+        _byIndex = shards.ToLookup(shard => shard.Shard);
+        _byLiveStamp = shards.ToLookup(shard => shard.LiveStamp);
+        _byStamp = view.Members.ToLookup(member => stamps.Of(member.Pod.Pod.Metadata));
+    }
+
+    /// <summary>Compares the templates of pods and StatefulSets.</summary>
+    public TemplateStamps Stamps { get; }
+
+    /// <summary>The desired shards that have a StatefulSet, by index.</summary>
+    public IReadOnlyList<ShardRollout> Shards { get; }
+
+    /// <summary>The shards that are being removed. Only their broken pods get new volumes.</summary>
+    public IEnumerable<ShardRollout> SurplusShards =>
+        from shard in _view.SurplusShards
+        let set = _view.StatefulSet(shard)
+        where set is { Metadata.DeletionTimestamp: null, Spec.Replicas: > 0 }
+        select OfShard(_view, Stamps, shard, set);
+
+    /// <summary>How many pods are still to be replaced.</summary>
+    public int PodsLeft => Shards.Sum(shard => shard.Outdated.Count);
+
+    /// <summary>The reason for the pending update; null if nothing is outdated.</summary>
+    public string? Reason => Shards.FirstOrDefault(shard => shard.NeedsUpdate)?.Reason;
+
+    public static RolloutState Of(ClusterView view) => view.GetOrCompute(nameof(RolloutState), Compute);
+
+    /// <summary>Returns the shard's update state; null if the shard is surplus or has no StatefulSet.</summary>
+    public ShardRollout? Find(int shard) => _byIndex[shard].FirstOrDefault();
+
+    /// <summary>The first shard whose StatefulSet has the template with this stamp; null if none has.</summary>
+    public ShardRollout? FindWithTemplate(string? stamp) => _byLiveStamp[stamp].FirstOrDefault();
+
+    static RolloutState Compute(ClusterView view)
+    {
+        var stamps = new TemplateStamps(view.Observation.Objects.StatefulSets.Where(view.IsOurs));
+        return new RolloutState(view, stamps,
+        [
+            .. from shard in Enumerable.Range(0, view.Spec.Shards)
+               let set = view.StatefulSet(shard)
+               where set is { Metadata.DeletionTimestamp: null, Spec: not null }
+               select OfShard(view, stamps, shard, set),
+        ]);
+    }
+
+    static ShardRollout OfShard(ClusterView view, TemplateStamps stamps, int shard, V1StatefulSet set)
+    {
+        var cluster = view.Observation.Cluster;
+        var live = set.Spec!.Template;
+        var (shared, template) = (live, new Lazy<V1PodTemplateSpec>(live));
+        var isCurrent = true;
+        if (InvalidSpec.Of(view).Count == 0)
+        {
+            // Removing the restart annotation must not trigger a restart, so the template keeps its last value.
+            var restart = RestartOf(cluster.Metadata) ?? RestartOf(live.Metadata);
+            var chosen = view.GetOrCompute(
+                restart is null ? nameof(ChooseExtras) : $"{nameof(ChooseExtras)} {restart}",
+                view => ChooseExtras(view, stamps, restart));
+            shared = SharedTemplateOf(view, chosen);
+            template = shard == 0 ? new(shared) : new(() => PodTemplates.Build(cluster, shard, chosen));
+            isCurrent = stamps.Of(live.Metadata) == stamps.Of(shared.Metadata) && !TemplateDrift.WasEdited(view, set);
+        }
+
+        var wanted = view.Spec.NodesPerShard;
+        var pods = view.Observation.PodsOf(shard).Where(pod => pod.Ordinal < wanted).ToList();
+        var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
+        List<VolumeReplacement> replacements = [.. pods.Select(pod => VolumeReplacement.Of(view, pod)).OfType<VolumeReplacement>()];
+        var needsNewSet = VolumeChange.NeedsNewSet(view, set)
+            || (replacements.Count > 0 && VolumeClaims.SizeOf(set) < view.Spec.Storage?.Size);
+        return new ShardRollout(shard, set, stamps, shared, template, isCurrent, pods, lacksPods)
+        {
+            VolumeReplacements = replacements,
+            RecreateReason = needsNewSet ? VolumeChange.Describe(set, view.Spec.Storage) : null,
+
+            // Without a replica, the new pod would load the same volume and need the removed module again.
+            WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).PodsWithLeftovers : [],
+        };
+    }
+
+    /// <summary>Returns the desired template's extras, and registers the stamp that release 1 gave it.</summary>
+    static TemplateExtras ChooseExtras(ClusterView view, TemplateStamps stamps, string? restart)
+    {
+        var extras = Extras(view, restart);
+        var former = view.Cache.GetOrCompute(
+            $"{nameof(PodTemplates.FirstReleaseStampFor)} {CacheKeyOf(view, extras)}",
+            extras,
+            () => PodTemplates.FirstReleaseStampFor(view.Observation.Cluster, extras));
+        stamps.Register(former, PodTemplates.StampOf(SharedTemplateOf(view, extras).Metadata)!);
+        return WithScripts(view, stamps, extras);
+    }
+
+    /// <summary>Returns shard 0's template, which stands for all shards wherever their labels do not matter.</summary>
+    static V1PodTemplateSpec SharedTemplateOf(ClusterView view, TemplateExtras extras) => view.Cache.GetOrCompute(
+        $"{nameof(SharedTemplateOf)} {CacheKeyOf(view, extras)}",
+        extras,
+        () => PodTemplates.Build(view.Observation.Cluster, 0, extras));
+
+    /// <summary>Returns a cache key suffix for the template variants that one reconcile may need at once.</summary>
+    static string CacheKeyOf(ClusterView view, TemplateExtras extras) =>
+        (extras.ScriptSet == 0 ? "first " : "later ")
+        + (extras.Restart == RestartOf(view.Observation.Cluster.Metadata) ? "" : extras.Restart);
+
+    /// <summary>Returns the extras with the number of the script set that pods should run.</summary>
+    static TemplateExtras WithScripts(ClusterView view, TemplateStamps stamps, TemplateExtras extras)
+    {
+        var scripts = ScriptState.Of(view);
+        var stamp = PodTemplates.StampOf(SharedTemplateOf(view, extras).Metadata)!;
+        var number = scripts.Choose(
+            set => scripts.PodsAndTemplates.Any(made => stamps.Of(made) == PodTemplates.WithScriptSet(stamp, set)),
+            needsNewRoots: TlsState.Of(view).WillLockOut);
+        return extras with { ScriptSet = number };
+    }
+
+    /// <summary>Returns the stamp that the desired template would have with these resources and script set 0.</summary>
+    public string StampWith(ShardRollout shard, V1ResourceRequirements? resources)
+    {
+        var restart = RestartOf(shard.SharedTemplate.Metadata);
+        if (_resizedStamps.TryGetValue((restart, resources), out var known))
+        {
+            return known;
+        }
+
+        var (cluster, extras) = (_view.Observation.Cluster, Extras(_view, restart));
+        var other = cluster with { Spec = cluster.Spec with { Resources = resources! } };
+        var amounts = JsonSerializer.Serialize(other.Spec.Resources, KubernetesJson.Default.V1ResourceRequirements);
+        return _resizedStamps[(restart, resources)] = _view.Cache.GetOrCompute(
+            $"{nameof(StampWith)} {amounts}",
+            extras,
+            () => PodTemplates.StampOf(PodTemplates.Build(other, 0, extras).Metadata)!);
+    }
+
+    /// <summary>Whether a pod of the template with this stamp is ready and serving, so others will work too.</summary>
+    public bool IsProven(string? stamp) =>
+        SupportedMembersWithStamp(stamp).Any(member => ServerHealth.IsFullyReady(_view, member));
+
+    /// <summary>
+    /// Whether a server of the template with this stamp responds. It need not be ready: after a full outage, no server
+    /// is ready until most are back.
+    /// </summary>
+    public bool HasStarted(string? stamp) => SupportedMembersWithStamp(stamp).Any();
+
+    /// <summary>Returns the servers whose pods were created from the template with this stamp.</summary>
+    public IEnumerable<Member> MembersWithStamp(string? stamp) => _byStamp[stamp];
+
+    /// <summary>Returns the servers of the template with this stamp, except those of an unsupported version.</summary>
+    IEnumerable<Member> SupportedMembersWithStamp(string? stamp) => MembersWithStamp(stamp).Where(member =>
+        stamp is not null && member.Version?.IsSupported != false);
+
+    /// <summary>
+    /// Returns the template for a shard that has no StatefulSet: the desired one if it works somewhere, else the newest
+    /// that does. So a bad image keeps no shard from being recreated.
+    /// </summary>
+    public V1PodTemplateSpec TemplateForNewShard(int shard)
+    {
+        var cluster = _view.Observation.Cluster;
+        var wanted = TemplateOf(cluster, shard);
+        if (IsProven(PodTemplates.StampOf(wanted.Metadata)))
+        {
+            return wanted;
+        }
+
+        var proven = Shards
+            .Where(other => IsProven(other.LiveStamp))
+            .Where(other => (VolumeClaims.TemplateOf(other.Set) is null) == (cluster.Spec.Storage is null))
+            .OrderByDescending(other => other.IsTemplateCurrent)
+            .FirstOrDefault();
+        if (proven is null)
+        {
+            return wanted;
+        }
+
+        // Prefer a template built from the spec. A cached live one lacks the fields that the API models do not know.
+        return PodTemplates.ForShard(proven.IsTemplateCurrent ? proven.SharedTemplate : proven.Set.Spec!.Template, shard);
+    }
+
+    /// <summary>Builds the pod template for the given cluster's spec, with the currently desired extras.</summary>
+    public V1PodTemplateSpec TemplateOf(RedisCluster other, int shard) =>
+        PodTemplates.Build(other, shard, WithScripts(_view, Stamps, Extras(_view, RestartOf(other.Metadata))));
+
+    static TemplateExtras Extras(ClusterView view, string? restart) =>
+        new(restart, ConfigState.Of(view).StartupOnlyLines)
+        {
+            IsTlsOnly = TlsState.Of(view).IsTlsOnly,
+            Modules = ModuleState.Of(view).Lines,
+            OmitsRunAsUser = OmitsRunAsUser(view),
+            ServersUid = view.Observation.ServersUid,
+            ExporterRotations =
+                SystemLogin.Read(view.Observation.CredentialsSecret, Credentials.ExporterUser)?.Rotations ?? 0,
+        };
+
+    /// <summary>
+    /// Whether to omit runAsUser for OpenShift. A cluster that already runs as the operator's usual user keeps that
+    /// user, so that no pod restarts.
+    /// </summary>
+    static bool OmitsRunAsUser(ClusterView view)
+    {
+        var (seen, sets) = (view.Observation, view.Observation.Objects.StatefulSets);
+        var wasOmitted = ScriptState.Of(view).PodsAndTemplates.Any(PodAnnotations.OmitsRunAsUser.Read);
+        return (wasOmitted || (seen.Environment is { IsOpenShift: true } && !HasRunAsDefaultUser()))
+            && !PodTemplates.SetsRunAsUser(view.Spec);
+
+        bool HasRunAsDefaultUser() => (seen.Pods.Count > 0 || seen.WasFormed)
+            && sets.All(set => set.Spec?.Template.Spec?.SecurityContext?.RunAsUser == RedisPod.UserId);
+    }
+
+    static string? RestartOf(V1ObjectMeta? metadata) => RedisClusterAnnotations.Restart.Read(metadata);
+}

@@ -1,0 +1,88 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+using Slotwise.Redis.SlotMoves;
+
+namespace Slotwise.Reconcilers.Slots;
+
+/// <summary>
+/// Scans a master for <see cref="FragileKeyScanner"/>, which a migration would damage, before its slots move.
+/// </summary>
+/// <param name="Leaving">The slots that will leave the master, for any target.</param>
+/// <param name="Series">The search for time series with compaction rules; null without that module.</param>
+/// <param name="Streams">The search for streams with deleted pending entries; null if keys move one by one.</param>
+public sealed record FragileKeySearch(SlotSet Owned, SlotSet Leaving, FragileKeyScanner? Series, FragileKeyScanner? Streams)
+{
+    public const string AvoidKeyByKey =
+        "XACK the pending entries of deleted messages in that slot's streams, which make the slot move key by key";
+
+    static readonly TimeSpan SearchAgainAfter = TimeSpan.FromSeconds(10);
+    static readonly RedisCommand<RedisInfo> Calls = ServerCommands.Info("commandstats");
+
+    public bool HasTimeSeries => Series is not null;
+
+    /// <summary>Returns the search that this source needs; null if no key can be damaged.</summary>
+    public static FragileKeySearch? For(ClusterView view, Member source, SlotMoveMethod method, SlotSet leaving)
+    {
+        var (server, process) = (source.Server, source.Server.Info.RunId);
+        var series = server.Info.Modules.Contains("timeseries")
+            ? view.Cache.GetOrCompute($"series {source.Shard}", process, FragileKeyScanner.SeriesWithRules)
+            : null;
+        var streams = method == SlotMoveMethod.SetSlot ? null
+            : view.Cache.GetOrCompute($"streams {source.Shard}", process, FragileKeyScanner.StreamsWithDeletedPending);
+        return server.HoldsKeys && (series ?? streams) is not null ? new(server.Slots, leaving, series, streams) : null;
+    }
+
+    /// <returns>The move, narrowed so that it damages no key; or the step's outcome if nothing can move now.</returns>
+    public async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowAsync(
+        MoveSlots move, StepContext context, CancellationToken token)
+    {
+        var (opened, objection) = await context.OpenAsync(move.Source.Server, token);
+        await using var source = opened;
+        if (source is null)
+        {
+            return (null, StepOutcome.Skipped(objection));
+        }
+
+        var counts = await source.ExecuteAsync([SimpleKeyTypes.CoverAllKeys], StepContext.ReplyTimeout, token);
+        if (SimpleKeyTypes.CoverAllKeys.Read(counts[0]))
+        {
+            return (move, null);
+        }
+
+        var borrow =
+            TemporaryPermissions.Grant($"~* +scan +xinfo|stream +xpending +xrange{(HasTimeSeries ? " +ts.info" : "")}");
+        var replies = await source.ExecuteAsync([borrow, Calls], StepContext.ReplyTimeout, token);
+        replies[0].ThrowIfError();
+        var calls = Calls.Read(replies[1]);
+        var newRules = calls["cmdstat_ts.createrule"] ?? calls["cmdstat_TS.CREATERULE"] ?? "";
+
+        // Time series are searched last, so that their result is the more recent one.
+        var streams = await FindAsync(Streams, Leaving, version: "");
+        var series = await FindAsync(Series, Owned, newRules);
+        await source.ExecuteAsync([TemporaryPermissions.Revoke], StepContext.ReplyTimeout, token);
+        if (series is { IsEmpty: false })
+        {
+            return (null, Refuse(move, series));
+        }
+
+        if (series is null || streams is null)
+        {
+            return (null, new StepOutcome(StepResult.Done, $"searched keys of {move.Source} before they move"));
+        }
+
+        var others = move.Slots.Except(streams);
+        return (others.IsEmpty ? move with { Method = SlotMoveMethod.SetSlot } : move with { Slots = others }, null);
+
+        async Task<SlotSet?> FindAsync(FragileKeyScanner? keys, SlotSet scope, string version) => keys is null
+            ? SlotSet.Empty
+            : await keys.FindAsync(source, move.Slots, scope, version, context.Time, token);
+    }
+
+    static StepOutcome Refuse(MoveSlots move, SlotSet slots)
+    {
+        var message = $"no slot moves from {move.Source} to {move.Target}: time series would lose their compaction "
+            + $"rules, as in slot {slots.First()}. Revert the change, or delete the rules with TS.DELETERULE and "
+            + $"create them again afterwards (SCAN 0 TYPE {ModuleCommands.TimeSeriesType} and TS.INFO list them)";
+        return StepOutcome.Refused(message, "WouldLoseRules") with { RetryAfter = SearchAgainAfter };
+    }
+}

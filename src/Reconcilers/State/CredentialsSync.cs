@@ -1,0 +1,35 @@
+namespace Slotwise.Reconcilers.State;
+
+/// <summary>
+/// Checks whether a pod's mount of the credentials Secret is current, as its container would restart from those files.
+/// A kubelet replaces all files of a Secret atomically. One of them holds a version stamp, which the readiness probe
+/// reports in the server's process title (volume.sh).
+/// </summary>
+public static class CredentialsSync
+{
+    /// <summary>
+    /// How long after a refresh request the files count as current, if the pod's scripts report no stamp. A kubelet
+    /// updates them at once when the pod changes, and otherwise at its next pod sync, within 90 s.
+    /// </summary>
+    static readonly TimeSpan AssumedSyncDelay = TimeSpan.FromSeconds(100);
+
+    public static bool IsSynced(ClusterView view, PodObservation pod)
+    {
+        var isTrusted = ReportedStampOf(pod) is null && view.Observation.FindNode(pod.NodeName) is not { IsReady: false };
+        var maxDelay = isTrusted ? AssumedSyncDelay : ConfigMaps.MaxFileSyncDelay;
+        return StampOf(view) is { } stamp
+            && (ReportedStampOf(pod) == stamp || RequestedAt(view, pod) + maxDelay <= view.Observation.At);
+    }
+
+    /// <summary>Returns the Secret's stamp as the pod's probe reports it; null if it reports none.</summary>
+    public static string? ReportedStampOf(PodObservation pod) =>
+        pod.Server?.Config.GetValueOrDefault(VolumeReport.Directive)?.Split(' ') is [_, _, _, "files", var stamp, ..]
+            ? stamp
+            : null;
+
+    /// <summary>Returns when a refresh to the current Secret was requested for the pod; null if never.</summary>
+    public static DateTimeOffset? RequestedAt(ClusterView view, PodObservation pod) =>
+        FileSyncRequest.Credentials.Read(pod.Pod) is { } request && request.Stamp == StampOf(view) ? request.At : null;
+
+    public static string? StampOf(ClusterView view) => CredentialKeys.Stamp.Read(view.Observation.CredentialsSecret);
+}

@@ -1,0 +1,160 @@
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>
+/// Checks by a dry run whether the API server would admit the pods that a StatefulSet will create. A StatefulSet
+/// accepts any template: LimitRanges, quotas, Pod Security and webhooks only check its pods. If the operator lacks the
+/// permission for the dry run, the pods count as admitted.
+/// </summary>
+/// <param name="Name">The name of the pod to check.</param>
+public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
+{
+    /// <summary>The retry interval after a rejection, as no watch reports changes of admission policies.</summary>
+    static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>The most characters to quote from a rejection, as a webhook may return a long report.</summary>
+    const int MaxMessageLength = 1000;
+
+    /// <summary>
+    /// The pods that must fit into the quotas, in the order of their creation. Each replaces the pod that has its name
+    /// now.
+    /// </summary>
+    public IReadOnlyList<string> PodsForQuota { get; init; } = [Name];
+
+    /// <summary>The pod template to check, if the StatefulSet does not have that template yet.</summary>
+    public V1PodTemplateSpec? Template { get; init; }
+
+    /// <summary>Whether the pod also gets a new PVC. Its quota is not checked, as the old PVC still counts.</summary>
+    public bool HasNewClaim { get; init; }
+
+    /// <summary>Returns a refusal if the pod's replacement would be rejected; null if it may be deleted.</summary>
+    public async Task<StepOutcome?> FindRefusalAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Set.Namespace, Set.Name, cancellationToken);
+        var spec = set.Spec! with { Template = Template ?? set.Spec.Template };
+        return await FindRefusalAsync(set with { Spec = spec }, context, cancellationToken);
+    }
+
+    /// <summary>Checks the pod's replacement against the given StatefulSet, as it would be after a change.</summary>
+    public Task<StepOutcome?> FindRefusalAsync(V1StatefulSet set, StepContext context, CancellationToken token) =>
+        EvaluateAsync(
+            async () => HasNewClaim
+                && await CheckClaimAsync(set, context.Kubernetes, token) is { } refusal
+                && ExceededQuota.Read(refusal) is null
+                    ? refusal
+                    : await CheckPodAsync(set, context.Kubernetes, token),
+            $"no pod is replaced, as the API server would refuse the replacement of {Name}",
+            "Correct the spec or that rule, or revert the change",
+            context.Time);
+
+    /// <summary>Returns why a missing pod is not created; null if both it and its PVC would be admitted.</summary>
+    public Task<StepOutcome?> ExplainMissingAsync(
+        V1StatefulSet set, bool hasClaim, StepContext context, CancellationToken token) =>
+        EvaluateAsync(
+            async () => (hasClaim ? null : await CheckClaimAsync(set, context.Kubernetes, token))
+                ?? await CheckPodAsync(set, context.Kubernetes, token),
+            $"{Name} cannot be created, as the API server refuses it",
+            "Correct the spec or that rule",
+            context.Time);
+
+    static async Task<StepOutcome?> EvaluateAsync(Func<Task<string?>> check, string what, string remedy, TimeProvider time)
+    {
+        var start = time.GetTimestamp();
+        string? message;
+        try
+        {
+            message = await check();
+        }
+        catch (KubernetesUnreachableException e) when (time.GetElapsedTime(start) > RetryInterval)
+        {
+            message = $"{e.Message}, as when an admission webhook hangs";
+        }
+
+        if (message is null)
+        {
+            return null;
+        }
+
+        // Back off after a slow check: a hung webhook blocks the reconcile, and a failover may await the next one.
+        var backoff = 5 * time.GetElapsedTime(start);
+        var line = message[..Math.Min(message.Length, MaxMessageLength)].ReplaceLineEndings(" ").TrimEnd(' ', '.');
+        return StepOutcome.Refused($"{what}: {line}. {remedy}", "PodRefused") with
+        {
+            RetryAfter = backoff > RetryInterval ? backoff : RetryInterval,
+        };
+    }
+
+    async Task<string?> CheckClaimAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token) =>
+        StatefulSetPods.ClaimFor(set, Name) is { } claim
+            ? (await DryRunAsync<V1PersistentVolumeClaim>(api, claim, token)).Refusal
+            : null;
+
+    async Task<string?> CheckPodAsync(V1StatefulSet set, IKubernetesApi api, CancellationToken token)
+    {
+        // Quotas are checked last, and only the first exceeded one is reported. Its usage includes the old pod.
+        var (admitted, refusal) = await DryRunAsync<V1Pod>(api, StatefulSetPods.PodFor(set, Name), token);
+        var exceeded = ExceededQuota.Read(refusal);
+        if (exceeded is null && (refusal is not null || PodsForQuota.Count <= 1))
+        {
+            return refusal;
+        }
+
+        var quotas = await ListQuotasAsync(api, token);
+        if (exceeded is null && quotas.Count > 0 && admitted is null)
+        {
+            // The name was taken, so the answer did not show what admission adds to the pod.
+            var unnamed = StatefulSetPods.PodFor(set, Name);
+            unnamed["metadata"]!.AsObject().Remove("name");
+            (admitted, _) = await DryRunAsync<V1Pod>(api, unnamed, token);
+        }
+
+        if (exceeded is null && (quotas.Count == 0 || admitted is null))
+        {
+            return null;
+        }
+
+        var cluster = set.Metadata.Labels?.GetValueOrDefault(RedisClusterLabels.Cluster);
+        var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster}", Limit = null };
+        var pods = (await api.ListAsync<V1Pod>(Set.Namespace, options, token)).Items;
+        var outgoing = PodsForQuota.Select(name => pods.FirstOrDefault(pod => pod.Metadata.Name == name)).ToList();
+        var incoming = admitted?.Spec ?? PodQuotaUsage.Estimate(set.Spec!.Template.Spec!, outgoing.FirstOrDefault()?.Spec);
+        return QuotaCheck.FindRefusal(quotas, exceeded, incoming, outgoing);
+    }
+
+    async Task<IReadOnlyList<V1ResourceQuota>> ListQuotasAsync(IKubernetesApi api, CancellationToken token)
+    {
+        try
+        {
+            return (await api.ListAsync<V1ResourceQuota>(Set.Namespace, new ListOptions { Limit = null }, token)).Items;
+        }
+        catch (KubernetesApiException e) when (e.IsForbidden)
+        {
+            return [];
+        }
+    }
+
+    /// <returns>Two nulls if the name is taken, or if the dry run is not permitted or supported.</returns>
+    async Task<(T? Admitted, string? Refusal)> DryRunAsync<T>(
+        IKubernetesApi api, JsonObject obj, CancellationToken token)
+        where T : class, IKubernetesObject<T>
+    {
+        try
+        {
+            return (await api.DryRunCreateAsync<T>(Set.Namespace, obj, token), null);
+        }
+        catch (KubernetesApiException e)
+            when (e.IsAlreadyExists || Mentions(e, "cannot create resource") || Mentions(e, "does not support dry run"))
+        {
+            return (null, null);
+        }
+        catch (KubernetesApiException e)
+            when (e is { IsInvalid: true } or { IsForbidden: true, IsNamespaceTerminating: false }
+                || Mentions(e, "webhook")
+                || Mentions(e, "denied request"))
+        {
+            // A webhook or a policy chooses its own code, and a webhook that is down causes a 500.
+            return (null, e.Message);
+        }
+    }
+
+    static bool Mentions(KubernetesApiException e, string message) => e.Message.Contains(message, StringComparison.Ordinal);
+}

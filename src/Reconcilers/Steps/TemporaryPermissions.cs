@@ -1,0 +1,25 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>
+/// Temporarily grants the operator's user a command that the ACL file cannot allow: servers of an earlier release run
+/// with another file, and a server fails to start if the file names a command of a missing module.
+/// </summary>
+public static class TemporaryPermissions
+{
+    public static RedisCommand Revoke { get; } = new("ACL", "SETUSER", Credentials.OperatorUser, "clearselectors");
+
+    /// <summary>Builds the command that grants the rules, replacing any left by an interrupted step.</summary>
+    public static RedisCommand Grant(string rules) =>
+        new("ACL", "SETUSER", Credentials.OperatorUser, "clearselectors", $"({rules})");
+
+    /// <summary>Wraps a command in the ACL SETUSER commands that grant and revoke the permission for it.</summary>
+    public static RedisCommand[] Wrap(RedisCommand query) =>
+        [Grant($"+{query.Name.Replace(' ', '|')}"), query, Revoke];
+
+    /// <summary>Runs a command with a temporary permission; null if another server has that address.</summary>
+    public static async Task<RespValue?> QueryWithPermissionAsync(
+        this StepContext context, ServerReference server, RedisCommand query, CancellationToken cancellationToken) =>
+        (await context.ExecuteAsync(server, _ => null, Wrap(query), cancellationToken)).Replies?[1];
+}

@@ -1,0 +1,39 @@
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Steps;
+
+/// <summary>Makes kubelets promptly update a mounted Secret in the pods of a follower or an archiver.</summary>
+public static class WorkerSecretSync
+{
+    /// <summary>The delay before a second refresh, as the first may precede the kubelet's Secret update.</summary>
+    static readonly TimeSpan SecondRefreshDelay = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns the requeue interval if a pod's second refresh is pending; otherwise null.</summary>
+    public static TimeSpan? FindInterval(ClusterView view)
+    {
+        IEnumerable<V1Pod> pods = [.. view.Observation.Follower.Pods ?? [], .. view.Observation.Archiver?.Pods ?? []];
+        var requests = from pod in pods
+                    where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+                    select FileSyncRequest.Files.Read(pod);
+        return requests.Any(request => request?.At is not null) ? SecondRefreshDelay : null;
+    }
+
+    /// <summary>Whether a running pod may lack this Secret version, as it has not had both refreshes yet.</summary>
+    public static bool MayBeStale(V1Pod pod, V1Secret secret) =>
+        pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+        && FileSyncRequest.Files.Read(pod) != new FileSyncRequest(secret.Metadata.ResourceVersion ?? "");
+
+    /// <summary>Annotates the pod, so that its kubelet updates the files now instead of within a minute.</summary>
+    public static IStep[] RequestRefresh(V1Pod pod, V1Secret secret, DateTimeOffset now)
+    {
+        var version = secret.Metadata.ResourceVersion ?? "";
+        var what = $"refresh the files of {pod.Metadata.Name}";
+        var previous = FileSyncRequest.Files.Read(pod);
+        var request = previous?.Stamp != version ? new FileSyncRequest(version, now)
+            : (now - previous.At)?.Duration() >= SecondRefreshDelay ? new FileSyncRequest(version)
+            : null;
+        return request is null || pod is not { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+            ? []
+            : [new AnnotatePod(ObjectReference.Of(pod), FileSyncRequest.Files.To(request), what, new(StepResult.Done, what))];
+    }
+}

@@ -1,0 +1,11 @@
+namespace Slotwise.Reconcilers.Telemetry;
+
+/// <summary>Stores each cluster's metrics for export. Several reconciles call it concurrently.</summary>
+public interface IMetricsStore
+{
+    ClusterMetricValues? Find(NamespacedName cluster);
+
+    void Set(NamespacedName cluster, ClusterMetricValues figures);
+
+    void Forget(NamespacedName cluster);
+}

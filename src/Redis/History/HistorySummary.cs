@@ -1,0 +1,45 @@
+namespace Slotwise.Redis;
+
+/// <summary>Summarizes an archived history. Times are whole seconds, and lists are sorted oldest first.</summary>
+public sealed record HistorySummary(
+    IReadOnlyList<HistoryRange> Ranges,
+    IReadOnlyList<HistoryGap> Gaps,
+    IReadOnlyList<HistoryFlush> Flushes,
+    IReadOnlyList<HistoryHold> Held)
+{
+    public static HistorySummary Empty { get; } = new([], [], [], []);
+
+    /// <summary>The restorable second that was stored last.</summary>
+    public DateTimeOffset? ArchivedUntil { get; init; }
+
+    /// <summary>Null unless some slots are archived beyond <see cref="ArchivedUntil"/>.</summary>
+    public MixedRestorePoint? Mixed { get; init; }
+}
+
+/// <summary>A restore point with each slot's newest data, for when no second is archived for all slots.</summary>
+/// <param name="OlderSlots">The slots that are more than two seconds older than <paramref name="At"/>.</param>
+public sealed record MixedRestorePoint(string Id, DateTimeOffset At, string OlderSlots, DateTimeOffset OldestAt)
+{
+    const int MaxRanges = 8;
+
+    public string Describe()
+    {
+        var ranges = OlderSlots.Split(',');
+        var shown = string.Join(',', ranges.Take(MaxRanges)) + (ranges.Length > MaxRanges ? " and more" : "");
+        var slots = OlderSlots is "" ? "some slots" : $"slots {shown}";
+        return $"{slots} may lack writes after {HistoryTime.Format(OldestAt)}";
+    }
+}
+
+/// <summary>An inclusive range of seconds that can be restored.</summary>
+public sealed record HistoryRange(DateTimeOffset From, DateTimeOffset To);
+
+/// <summary>The seconds between two ranges.</summary>
+public sealed record HistoryGap(DateTimeOffset From, DateTimeOffset To, string Cause);
+
+/// <param name="At">When the archiver received a FLUSHALL or FLUSHDB.</param>
+/// <param name="Before">A restorable second that precedes it in the stream.</param>
+public sealed record HistoryFlush(DateTimeOffset At, DateTimeOffset? Before);
+
+/// <summary>The last second before keys were lost. It is exempt from retention.</summary>
+public sealed record HistoryHold(string Id, DateTimeOffset At, long Keys);

@@ -1,0 +1,42 @@
+namespace Slotwise.Redis;
+
+/// <summary>
+/// A function library that marks an exact restore as incomplete. Every master has it from before the first key changes
+/// until the result is verified and replicated. It is replicated and persisted with the keys.
+/// </summary>
+public static class PartialRestoreMarker
+{
+    public const string Library = "slotwise_restoring";
+
+    /// <summary>A second library that outlives the mark, so a standby can detect a restore that it missed.</summary>
+    public const string TraceLibrary = "slotwise_exact";
+
+    /// <summary>
+    /// The ACL rules that restrict clients during the restore. PSYNC is denied too, because standbys and CLI backups
+    /// use it to read as ordinary clients.
+    /// </summary>
+    public const string DenyRules = "resetkeys -@write -@read -psync -sync";
+
+    static readonly byte[] StartOfCode = Encoding.ASCII.GetBytes($"#!lua name={Library}\n");
+
+    public static RedisCommand<bool> Read { get; } =
+        new(reply => !reply.Items.IsEmpty, "FUNCTION", "LIST", "LIBRARYNAME", Library);
+
+    public static RedisCommand Write { get; } = new(
+        "FUNCTION", "LOAD", "REPLACE", $"#!lua name={Library}\nredis.register_function('{Library}', function() end)");
+
+    public static RedisCommand Remove { get; } = new("FUNCTION", "DELETE", Library);
+
+    /// <param name="id">A hash that is unique to this restore.</param>
+    public static RedisCommand[] Begin(string id)
+    {
+        var code = $"#!lua name={TraceLibrary}\nredis.register_function('{TraceLibrary}', function() return '{id}' end)";
+        return [Write, new("FUNCTION", "LOAD", "REPLACE", code)];
+    }
+
+    /// <summary>Lifts and restores maxmemory in the same packet, as a full server rejects FUNCTION LOAD.</summary>
+    public static RedisCommand[] BeginWhenFull(string id, string maxMemory) =>
+        [ServerCommands.ConfigSet("maxmemory", "0"), .. Begin(id), ServerCommands.ConfigSet("maxmemory", maxMemory)];
+
+    public static bool IsLibraryCode(ReadOnlySpan<byte> word) => word.StartsWith(StartOfCode);
+}

@@ -1,0 +1,66 @@
+namespace Slotwise.Redis.SlotMoves;
+
+/// <summary>
+/// Chooses how many keys a Valkey server migrates in one job. At the end of a job the server blocks while it deletes
+/// them. Small jobs keep that pause short, but each one forks and waits for several timer ticks. If this state is lost,
+/// sizing restarts from the initial value.
+/// </summary>
+public sealed class JobSizer
+{
+    const long InitialKeys = 100_000;
+
+    /// <summary>The minimum. With fewer keys, a long pause has another cause, which more jobs would repeat.</summary>
+    const long MinKeys = 8000;
+
+    /// <summary>Limits growth per job, because short pauses are measured imprecisely.</summary>
+    const int MaxGrowth = 2;
+
+    /// <summary>A job's fixed cost grows with the server's size, and is many times its fork time.</summary>
+    const int ForksPerPause = 20;
+
+    /// <summary>The minimum time to delete a key. Clients gain nothing from a pause shorter than the fork.</summary>
+    static readonly TimeSpan ForkPerKey = TimeSpan.FromMicroseconds(1);
+
+    /// <summary>The target pause for a small server.</summary>
+    static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The target pause for a large server: half the time after which it counts as unresponsive.</summary>
+    static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(750);
+
+    (SlotSet Slots, long Keys)? _last;
+    long _keysPerShortPause = InitialKeys;
+
+    /// <summary>Splits the slots into the fewest equal jobs, and returns the first, with at least one slot.</summary>
+    /// <param name="keys">The key count of each slot.</param>
+    /// <param name="fork">How long the server's last fork took.</param>
+    public SlotSet TakeNext(SlotSet slots, IReadOnlyList<long> keys, TimeSpan fork)
+    {
+        var shortPauses = Math.Min(1 + (ForksPerPause * fork / ShortPause), LongPause / ShortPause);
+        var maxKeys = (long)Math.Max(_keysPerShortPause * shortPauses, fork / ForkPerKey);
+        var jobs = Math.Max(1, Math.Ceiling((double)keys.Sum() / maxKeys));
+        var share = keys.Sum() / jobs;
+        var taken = 1;
+        var sum = keys[0];
+        while (taken < keys.Count && sum <= share && sum + keys[taken] <= maxKeys)
+        {
+            sum += keys[taken++];
+        }
+
+        _last = (slots.Take(taken), sum);
+        return _last.Value.Slots;
+    }
+
+    /// <summary>Adjusts the job size to how long the server blocked at the end of the last job.</summary>
+    public void Adjust(SlotSet slots, TimeSpan pause)
+    {
+        if (_last is not { } last || last.Slots != slots)
+        {
+            return;
+        }
+
+        var factor = Math.Min(ShortPause / pause, MaxGrowth);
+        var fitting = (long)(last.Keys * factor);
+        _keysPerShortPause = Math.Max(fitting, factor < 1 ? MinKeys : _keysPerShortPause);
+        _last = null;
+    }
+}

@@ -1,0 +1,57 @@
+namespace Slotwise.Redis.SlotMoves;
+
+/// <summary>
+/// Spreads SETSLOT batches over several connections to one server, whose identity was verified on each. Valkey 8.0
+/// blocks a connection until the replicas confirm a change, so thousands of empty slots would take minutes. Commands
+/// for one slot stay in order on one connection; all other commands use the first connection.
+/// </summary>
+public sealed class ParallelSession(IReadOnlyList<IRedisSession> sessions) : IRedisSession
+{
+    public const int Connections = 8;
+
+    /// <summary>Fewer slots than this are migrated faster than extra connections can be opened.</summary>
+    public const int MinSlots = 32;
+
+    /// <summary>
+    /// The most slots that get their replies in time while writes are throttled, when a connection completes one
+    /// SETSLOT per pause. A normal group would time out, and be opened and closed again forever.
+    /// </summary>
+    public const int MaxThrottledSlots = 4 * Connections;
+
+    public RedisEndpoint Endpoint => sessions[0].Endpoint;
+
+    public async Task<IReadOnlyList<RespValue>> ExecuteAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (!commands.All(IsAboutSlot))
+        {
+            return await sessions[0].ExecuteAsync(commands, timeout, cancellationToken);
+        }
+
+        // Distribute by rank, because the slot numbers left by an interrupted batch are not evenly spread.
+        var slots = commands.Select(Slot).Distinct().Order().ToList();
+        var shares = Enumerable.Range(0, commands.Count)
+            .ToLookup(index => slots.BinarySearch(Slot(commands[index])) % sessions.Count);
+        var replies = new RespValue[commands.Count];
+        await Task.WhenAll(shares.Select(async share =>
+        {
+            var answers = await sessions[share.Key].ExecuteAsync([.. share.Select(index => commands[index])], timeout, cancellationToken);
+            foreach (var (index, answer) in share.Zip(answers))
+            {
+                replies[index] = answer;
+            }
+        }));
+        return replies;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var session in sessions)
+        {
+            await session.DisposeAsync();
+        }
+    }
+
+    static bool IsAboutSlot(RedisCommand command) => command.Name is "CLUSTER SETSLOT" or "CLUSTER COUNTKEYSINSLOT";
+
+    static int Slot(RedisCommand command) => int.Parse(command.ArgumentText(2), System.Globalization.CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using Slotwise.Tools.Live;
+
+namespace Slotwise.Tools.Backups;
+
+/// <summary>Passes key names from a restore Job to the CLI via the pod log. No status may contain them.</summary>
+sealed class KeyWarningLog(LiveApi api, NamespacedName cluster, TextWriter terminal)
+{
+    const string Prefix = "Warning: ";
+    const int Lines = 100;
+
+    /// <summary>The delay that lets the CLI poll the log. The operator deletes a Job once it has reported.</summary>
+    static readonly TimeSpan ReadDelay = TimeSpan.FromSeconds(5);
+
+    readonly HashSet<string> _shown = [];
+
+    /// <summary>Logs the messages that contain key names. Runs in the Job.</summary>
+    public static async Task WriteAsync(IEnumerable<string> messages, CancellationToken token)
+    {
+        if (messages.Where(KeyText.HasKeyNames).ToList() is [_, ..] naming)
+        {
+            // Without this file, Kubernetes copies the log of a killed pod into the pod's status.
+            await File.WriteAllTextAsync(JobCommand.ReportFile, "before its report", token);
+            naming.ForEach(message => Console.WriteLine(Prefix + message));
+            await Task.Delay(ReadDelay, token);
+        }
+    }
+
+    /// <summary>Prints each logged message once. Runs in the CLI.</summary>
+    public async Task ShowAsync(string restore, CancellationToken token)
+    {
+        try
+        {
+            var pods = await api.ListAsync<V1Pod>(cluster, RedisClusterLabels.Job, token);
+            foreach (var pod in pods.Where(pod => RestoreOf(pod) == restore).Select(pod => NamespacedName.Of(pod)))
+            {
+                var log = await api.RequestAsync(
+                    (client, limit) => client.ReadLogAsync(pod, JobObjects.Container, Lines, false, limit), token);
+                var lines = log.Split('\n').Where(line => line.StartsWith(Prefix, StringComparison.Ordinal));
+                lines.Where(_shown.Add).ToList().ForEach(terminal.WriteLine);
+            }
+        }
+        catch (Exception error) when (ErrorText.TryDescribe(error) is not null)
+        {
+            // The pod has not started, or the user may not read logs. The status still warns.
+        }
+    }
+
+    static string? RestoreOf(V1Pod pod) => (
+        from container in pod.Spec!.Containers
+        from variable in container.Env ?? []
+        where variable.Name == JobTask.Variable
+        select JsonSerializer.Deserialize(variable.Value!, JobJson.Default.JobTask)?.InPlace?.Name).FirstOrDefault();
+}

@@ -1,0 +1,81 @@
+using Slotwise.Tools.Doctor.Diagnosis;
+using Slotwise.Tools.Live;
+using Slotwise.Tools.Traps;
+
+namespace Slotwise.Tools.Doctor;
+
+/// <summary>
+/// Everything that the doctor read from a cluster, with the answers by pod. The obstacle says in one line why the
+/// examination is incomplete, or is null.
+/// </summary>
+sealed record DoctorReadings(Examination Examination, IReadOnlyDictionary<string, ServerAnswers> Answers, string? WhyIncomplete)
+{
+    /// <summary>The interval between two readings of a server's counters.</summary>
+    static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
+
+    public static async Task<DoctorReadings> CollectAsync(
+        LiveCluster live, string context, int? monitor, CancellationToken cancellationToken)
+    {
+        var cluster = await live.ReadResourceAsync(cancellationToken);
+        var view = await live.ObserveUncheckedAsync(cluster, cancellationToken);
+        var servers = new DoctorQueries(live.Redis, view);
+        var (budgets, policies) = (ListAsync<V1PodDisruptionBudget>(), ListAsync<V1NetworkPolicy>());
+        var neighbours = Neighbours.ReadAsync(live.Api, cluster, cancellationToken);
+        var operators = OperatorPods.FindAsync(live.Api, live.Name, cancellationToken);
+        var answers = await servers.QueryAllAsync(cancellationToken);
+        var workload = Workload.ReadAsync(live, view, monitor, cancellationToken);
+
+        // A hung server has already used up the time that a user will wait, so skip the second reading.
+        var obstacle = live.FindUnreachableError(view) ?? LiveCluster.FindHungServer(view);
+        var hasOperator = true;
+        if (obstacle is null)
+        {
+            var window = Task.Delay(answers.Count > 0 ? Window : TimeSpan.Zero, cancellationToken);
+            obstacle = await live.FindMissingOperatorAsync(view, cancellationToken);
+            hasOperator = obstacle is null;
+            await window;
+            answers = await servers.QueryAgainAsync(answers, cancellationToken);
+        }
+
+        if (view.Members.FirstOrDefault(member => !answers.ContainsKey(member.Pod.Name)) is { } late)
+        {
+            obstacle ??= $"the server in pod {late} answered and then stopped answering: try again";
+        }
+
+        var examination = new Examination(await WithAllNodesAsync(live, view, cancellationToken))
+        {
+            Context = context,
+            HasOperator = hasOperator,
+            Operators = await operators,
+            Neighbours = await neighbours,
+            Workload = await workload,
+            Facts = answers.ToDictionary(answer => answer.Key, answer => answer.Value.Facts),
+            Budgets = (await budgets).Items,
+            Policies = (await policies).Items,
+        };
+        return new DoctorReadings(examination, answers, obstacle);
+
+        Task<KubernetesList<T>> ListAsync<T>()
+            where T : class, IKubernetesObject<T> => live.Api.RequestAsync(
+                (client, token) => client.ListAsync<T>(view.Observation.Key.Namespace, new() { Limit = null }, token),
+                cancellationToken);
+    }
+
+    /// <summary>
+    /// Adds all nodes. Other commands read only the nodes of the cluster's pods, missing empty zones.
+    /// </summary>
+    static async Task<ClusterView> WithAllNodesAsync(LiveCluster live, ClusterView view, CancellationToken token)
+    {
+        try
+        {
+            var all = new ListOptions { Limit = null, ResourceVersion = "0" };
+            var nodes = await live.Api.RequestAsync((client, limit) => client.ListAsync<V1Node>(null, all, limit), token);
+            return new(view.Observation.WithAllNodes(new(nodes.Items)));
+        }
+        catch (Exception error) when (error is KubernetesApiException or UserErrorException)
+        {
+            // The nodes are only needed for placement advice.
+            return view;
+        }
+    }
+}

@@ -1,4 +1,0 @@
-namespace Slotwise.Tools.PortForward;
-
-/// <summary>A pod's server is unreachable. That may be transient, and another pod may answer.</summary>
-sealed class PodAwayException(string message, Exception? innerException = null) : Exception(message, innerException);
