@@ -117,7 +117,7 @@ sealed class Multiplexer
         {
             // Send a raw command: the library's CLUSTER NODES method would reapply a stale CLUSTER SLOTS reply.
             var server = _redis.GetServer(member.Address);
-            await server.ClusterSlotsAsync(Library.CommandFlags.FireAndForget); // for FewRightsStream
+            await server.ClusterSlotsAsync(Library.CommandFlags.FireAndForget); // for RestrictedUserStream
             var reply = await server.ExecuteAsync("CLUSTER", "NODES").WaitAsync(QueryTimeout, cancellationToken);
             return new Membership(ClusterNodesTable.Parse(LibraryConversions.TextOf(reply)), member.Endpoint);
         }

@@ -3,6 +3,7 @@ using Slotwise.Reconcilers.Addresses;
 using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Balancing;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Encryption;
 using Slotwise.Reconcilers.Failover;
@@ -10,15 +11,15 @@ using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Forming;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.Provisioning;
 using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Storage;
-using Slotwise.Reconcilers.Trials;
 using Slotwise.Reconcilers.Users;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers;
 

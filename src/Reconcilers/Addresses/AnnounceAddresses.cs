@@ -66,7 +66,7 @@ public static class AnnounceAddresses
     }
 
     /// <summary>
-    /// Whether the member's current pod is recorded. NodeTrace detects a restart by the initial bus port, so that port
+    /// Whether the member's current pod is recorded. ServerTrace detects a restart by the initial bus port, so that port
     /// must not change earlier.
     /// </summary>
     static bool IsRecorded(ClusterView view, Member member) =>

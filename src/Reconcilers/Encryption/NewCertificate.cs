@@ -1,5 +1,5 @@
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Encryption;
 

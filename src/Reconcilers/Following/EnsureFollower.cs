@@ -76,7 +76,7 @@ public static class EnsureFollower
                 KeepsClosed = record.SourceToken,
                 WatchesSource = record is { SourceToken: null, WritableSourceWarning: null },
 
-                // InheritedFence handles a source in this namespace.
+                // InheritedReadOnly handles a source in this namespace.
                 Former = record is { Stage: FollowStage.Promoted, IsReadOnly: false, Follow.Cluster: null }
                     ? record.FormerSource
                     : null,

@@ -40,7 +40,7 @@ public sealed record WriteBudget(BudgetKind Kind, MemoryTracker Server, long Siz
     /// <summary>Whether the budget is used up, so that the next writes may get the server OOM-killed.</summary>
     public bool IsExhausted { get; init; }
 
-    /// <summary>For a fork that cannot be aborted: the estimated <c>ServerTrack.Work</c> that still fits.</summary>
+    /// <summary>For a fork that cannot be aborted: the estimated <c>MemoryTracker.Work</c> that still fits.</summary>
     public double? WorkLeft { get; init; }
 
     /// <summary>Returns the factor by which writes may speed up. Below 1, they must be throttled.</summary>

@@ -8,8 +8,8 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Users;
+using Slotwise.Reconcilers.Volumes;
 using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Provisioning;

@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Provisioning;
 

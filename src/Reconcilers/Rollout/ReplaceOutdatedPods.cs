@@ -2,6 +2,7 @@ using Slotwise.Reconcilers.Masters;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Rollout;
 

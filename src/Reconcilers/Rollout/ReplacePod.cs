@@ -2,6 +2,7 @@ using System.Net;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Rollout;
 

@@ -2,6 +2,7 @@ using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Rollout;
 

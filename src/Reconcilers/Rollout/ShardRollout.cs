@@ -4,6 +4,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Rollout;
 

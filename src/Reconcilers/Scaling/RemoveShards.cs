@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Scaling;
 

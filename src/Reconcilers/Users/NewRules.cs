@@ -1,7 +1,7 @@
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Trials;
 
 namespace Slotwise.Reconcilers.Users;
 

@@ -1,6 +1,6 @@
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Trials;
 using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Users;

@@ -52,7 +52,7 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
 
     /// <summary>
     /// Whether a replica of an unresponsive master may be promoted with the partial-restore marker. Replicas are not
-    /// queried for the marker: it is inferred from a second function library, beside <c>HalfMark.Trace</c>.
+    /// queried for the marker: it is inferred from a second function library, beside <c>PartialRestoreMarker.Trace</c>.
     /// </summary>
     bool MayTakeOverWithMarker(Member replica) =>
         replica.Server is { Myself.MasterId: { } id, Info.FunctionLibraries: > 1 } && view.Find(id) is null;

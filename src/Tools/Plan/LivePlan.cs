@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Storage;
+using Slotwise.Reconcilers.Volumes;
 using Slotwise.Tools.Doctor;
 using Slotwise.Tools.Live;
 using Slotwise.Tools.Traps;

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Modules;
 using Slotwise.Reconcilers.Planning;
@@ -7,8 +8,7 @@ using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.Scaling;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Trials;
-using PassPlan = Slotwise.Reconcilers.Planning.Plan;
+using ReconcilePlan = Slotwise.Reconcilers.Planning.Plan;
 
 namespace Slotwise.Tools.Plan;
 
@@ -39,7 +39,7 @@ public sealed class PlanSimulation
         _movePace = MovePace.Of(_first);
     }
 
-    PassPlan FirstPlan => field ??= Rules.Plan(_first);
+    ReconcilePlan FirstPlan => field ??= Rules.Plan(_first);
 
     /// <param name="observation">The live cluster, with the resource as it would be after the change.</param>
     /// <param name="present">The resource as it is.</param>
@@ -86,7 +86,7 @@ public sealed class PlanSimulation
         return live.Where(refusal => !copied.Any(other => other.Reason == refusal.Reason));
     }
 
-    Forecast Run(Func<ClusterView, PassPlan> planReconcile, Func<bool> mayContinue)
+    Forecast Run(Func<ClusterView, ReconcilePlan> planReconcile, Func<bool> mayContinue)
     {
         if (SlotPlan.Of(_first) is null && !_first.Spec.Paused)
         {
@@ -134,7 +134,7 @@ public sealed class PlanSimulation
     }
 
     /// <returns>Whether anything changed.</returns>
-    bool Execute(ClusterView view, PassPlan plan, ProjectedCluster cluster)
+    bool Execute(ClusterView view, ReconcilePlan plan, ProjectedCluster cluster)
     {
         var steps = plan.Steps.Where(step => Refuse(view, step) is null).OrderBy(step => step.Stage).ToList();
         var actions = RecordActions(view, steps);
@@ -203,7 +203,7 @@ public sealed class PlanSimulation
             .FirstOrDefault(refusal => refusal is not null)
         : _refuse(step);
 
-    Forecast Conclude(ClusterView view, PassPlan plan, string? whyIncomplete) => new()
+    Forecast Conclude(ClusterView view, ReconcilePlan plan, string? whyIncomplete) => new()
     {
         Actions = _actions,
         Refusals = [.. plan.Refusals.Union(plan.Steps.Select(step => Refuse(view, step))).OfType<Refusal>()],

@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Slots;
-using PassPlan = Slotwise.Reconcilers.Planning.Plan;
+using ReconcilePlan = Slotwise.Reconcilers.Planning.Plan;
 
 namespace Slotwise.Tools.Plan;
 
@@ -18,7 +18,7 @@ sealed class SlotMoveFastPath
     /// <summary>Whether a skipped rule had something to plan, which invalidates the rehearsal so far.</summary>
     public bool HasMissed { get; private set; }
 
-    public PassPlan Plan(ClusterView view)
+    public ReconcilePlan Plan(ClusterView view)
     {
         var owners = view.Masters.Count(master => !master.Server.Slots.IsEmpty);
         if (owners == _owners && Rules.PlanMoves(view) is var moves && OnlyMoves(moves))
@@ -39,6 +39,6 @@ sealed class SlotMoveFastPath
         _unchecked = null;
     }
 
-    static bool OnlyMoves(PassPlan plan) =>
+    static bool OnlyMoves(ReconcilePlan plan) =>
         plan is { Steps: [_, ..], Waits: [], Refusals: [] } && plan.Steps.All(step => step is MoveSlots);
 }

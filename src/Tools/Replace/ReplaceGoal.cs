@@ -1,5 +1,5 @@
 using Slotwise.Reconcilers.Masters;
-using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Tools.Replace;
 

@@ -8,7 +8,7 @@ public sealed class StructureTests
 {
     [Theory]
     [InlineData("Sources", @"Data\.Following")]
-    [InlineData("Following/Translating", @"Data\.(Following\.(?!Translating)|Servers)|IPorts|Token|Source(Log|Master)")]
+    [InlineData("Following/Translating", @"Data\.(Following\.(?!Translating)|Servers)|IPlatform|Token|Source(Log|Master)")]
     [InlineData("Following/Applying", @"Data\.(Following\.(State|Feeds|Switching)|Sources)")]
     [InlineData("Following/State", @"Following\.(Feeds|Switching)")]
     [InlineData("Following/Feeds", @"Following\.Switching")]
@@ -21,7 +21,7 @@ public sealed class StructureTests
     [InlineData("Servers")]
     [InlineData("Following")]
     public void Clock_and_connections_are_passed_in_and_no_setter_is_public(string folder) => Assert.Empty(Find(
-        folder, @"UtcNow|Stopwatch|Task\.Delay|WaitOne|SystemPorts|RedisConnection\.Connect|public .* get; set;"));
+        folder, @"UtcNow|Stopwatch|Task\.Delay|WaitOne|SystemPlatform|RedisConnection\.Connect|public .* get; set;"));
 
     static IEnumerable<string> Find(string folder, string pattern) =>
         from file in Directory.GetFiles(

@@ -1,11 +1,11 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Configuration;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
-using Slotwise.Reconcilers.Trials;
 using static Slotwise.Reconcilers.Tests.Configuration.GivenConfig;
 
 namespace Slotwise.Reconcilers.Tests.Configuration;

@@ -1,10 +1,10 @@
 using System.Text;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
-using Slotwise.Reconcilers.Trials;
 using Slotwise.Testing;
 
 namespace Slotwise.Reconcilers.Tests.Encryption;

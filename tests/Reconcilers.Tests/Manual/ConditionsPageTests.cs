@@ -42,7 +42,7 @@ public sealed partial class ConditionsPageTests
         "RecreateStatefulSets.cs: ReplaceStatefulSet.Reason", "ReplaceStatefulSet.cs: Reason",
         "RedisClusterController.cs: outcome.Event ?? \"Refused\"", "RedisClusterController.cs: reason",
         "RefusedSteps.cs: tried.Step.Description", "ReplaceOutdatedPods.cs: Updating",
-        "ReplaceStuckPods.cs: pod.StartProblem!.Reason", "ScalingGates.cs: $\"{plan.Kind}\"",
+        "ReplaceStuckPods.cs: pod.StartProblem!.Reason", "MovePreconditions.cs: $\"{plan.Kind}\"",
         "SettleContestedSlots.cs: item.Key.Reason", "WaitForPods.cs: ReasonOf(pod)", "WaitForPods.cs: WaitingForPods",
     ];
 

@@ -14,7 +14,7 @@ static partial class SourceReasons
     /// <summary>The CamelCase strings that are no reasons, by file. Most are words of Kubernetes.</summary>
     public static readonly (string File, string[] Words)[] NoReasons =
     [
-        ("AdoptEndingPods.cs", ["StatefulSet"]),
+        ("AdoptTerminatingPods.cs", ["StatefulSet"]),
         ("AnnounceAddresses.cs", ["Service"]),
         ("BackupPlan.cs", ["Stalled", "True", "Following", "Promotable"]),
         ("RestoreCluster.cs", ["Stalled"]),
@@ -27,7 +27,7 @@ static partial class SourceReasons
         ("FollowerObjects.cs", ["Opaque", "Exists", "NoExecute"]),
         ("FollowerObservation.cs", ["ReplicaFailure", "PodScheduled", "False"]),
         ("ZoneSpread.cs", ["ScheduleAnyway", "Exists"]),
-        ("WorkerFiles.cs", ["Running"]),
+        ("WorkerSecretSync.cs", ["Running"]),
         ("ArchiverObjects.cs", ["Opaque", "RollingUpdate"]),
         ("ArchiverObservation.cs", ["ReadWriteOncePod", "Failed", "ReplicaFailure"]),
         ("ArchiveStatus.cs", ["NeedsBase"]),
@@ -52,24 +52,24 @@ static partial class SourceReasons
         ("GatewayObjects.cs", ["Opaque", "RollingUpdate", "RuntimeDefault", "FallbackToLogsOnError"]),
         ("GatewayObservation.cs", ["Ready", "True"]),
         ("GrowVolumes.cs", ["Bound", "True"]),
-        ("HostObservation.cs", ["Ready", "True", "False", "ExternalIP", "InternalIP"]),
+        ("NodeObservation.cs", ["Ready", "True", "False", "ExternalIP", "InternalIP"]),
         ("AddVolumes.cs", ["Failed", "Succeeded"]),
-        ("HostFit.cs", ["PreferNoSchedule", "Exists", "In", "NotIn", "DoesNotExist", "Gt", "Lt"]),
+        ("NodeFit.cs", ["PreferNoSchedule", "Exists", "In", "NotIn", "DoesNotExist", "Gt", "Lt"]),
         ("JobEvictions.cs", ["Ignore", "DisruptionTarget", "True"]),
-        ("NodeWait.cs", ["PodScheduled", "True", "Pending"]),
+        ("SchedulingWait.cs", ["PodScheduled", "True", "Pending"]),
         ("ReplaceStuckPods.cs", ["Bound"]),
-        ("UsualStart.cs", ["PersistentVolumeClaim"]),
+        ("NormalStartup.cs", ["PersistentVolumeClaim"]),
         ("KeepServersInService.cs", ["Ready"]),
-        ("MakeRoomForPods.cs", ["Insufficient"]),
+        ("FreeCapacityForPods.cs", ["Insufficient"]),
 
-        // Only the message of this wait is reported, by ScalingGates, under the reason of the operation that it holds.
+        // Only the message of this wait is reported, by MovePreconditions, under the reason of the operation that it holds.
         ("PlanBuilder.cs", ["Healing"]),
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
         ("PodObservation.cs", ["ReadinessGatesNotReady"]),
-        ("PodUsage.cs", ["Always", "Exists", "DoesNotExist", "In", "Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "PriorityClass"]),
+        ("PodQuotaUsage.cs", ["Always", "Exists", "DoesNotExist", "In", "Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "PriorityClass"]),
         ("Policies.cs", ["Ingress"]),
         ("ProjectedCluster.cs", ["Bound"]),
-        ("ProjectedNode.cs", ["Ready", "True"]),
+        ("ProjectedServer.cs", ["Ready", "True"]),
 
         // The actions of events.
         ("RedisClusterController.cs", ["Start", "Reconcile", "Report"]),
@@ -78,7 +78,7 @@ static partial class SourceReasons
         ("ReplacePasswords.cs", ["Running"]),
         ("ReplaceStatefulSet.cs", ["Orphan", "Bound"]),
         ("Progress.cs", ["True"]),
-        ("CanaryFailure.cs", ["ContainerCreating", "ContainersNotReady"]),
+        ("CanaryPodFailure.cs", ["ContainerCreating", "ContainersNotReady"]),
         ("RollBackStorage.cs", ["Bound"]),
         ("ReportExporters.cs", ["Pending", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("RequestCertificate.cs", ["Ready", "False"]),
@@ -88,7 +88,7 @@ static partial class SourceReasons
         ("Services.cs", ["ClusterIP", "None", "PreferDualStack"]),
         ("StatefulSets.cs", ["Parallel", "OnDelete", "Retain", "ReadWriteOnce"]),
         ("StatusReport.cs", ["True", "False"]),
-        ("TrialJudge.cs", ["Failed", "Succeeded", "Unknown", "ContainerStatusUnknown"]),
+        ("CanaryEvaluator.cs", ["Failed", "Succeeded", "Unknown", "ContainerStatusUnknown"]),
         ("UnreadyPods.cs", ["Ready", "ReadinessGatesNotReady", "CrashLoopBackOff", "ContainerCreating", "PodInitializing"]),
         ("WaitForPods.cs", ["ContainerCreating", "PodInitializing", "PodScheduled", "False", "Bound"]),
     ];

@@ -1,4 +1,4 @@
-using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
 

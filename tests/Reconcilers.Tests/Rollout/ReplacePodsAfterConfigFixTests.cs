@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Objects;
+using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;

@@ -1,6 +1,6 @@
 using Slotwise.Entities;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.Tests.Observed;
 using static Slotwise.Reconcilers.Tests.Encryption.GivenTls;
 

@@ -1,8 +1,8 @@
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Tests.Storage;
 

@@ -2,8 +2,8 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Volumes;
 using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Storage;

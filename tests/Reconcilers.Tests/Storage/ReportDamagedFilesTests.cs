@@ -1,8 +1,8 @@
 using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Failover;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Volumes;
 
 namespace Slotwise.Reconcilers.Tests.Storage;
 

@@ -2,9 +2,9 @@ using Slotwise.Kubernetes.Stored;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Rollout;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Storage;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Reconcilers.Tests.Rollout;
+using Slotwise.Reconcilers.Volumes;
 using Slotwise.Tools.Plan;
 
 namespace Slotwise.Reconcilers.Tests.Storage;

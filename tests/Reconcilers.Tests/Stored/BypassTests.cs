@@ -12,7 +12,7 @@ public sealed class BypassTests
 {
     const string RawAnnotations = @"\bAnnotations\b|""annotations""";
 
-    const string RawSecrets = @"(?<!FileRequest\.)Credentials\.Read\(|(?i:secret|live|stored|desired|\))[?!]?\.Data\b";
+    const string RawSecrets = @"(?<!FileSyncRequest\.)Credentials\.Read\(|(?i:secret|live|stored|desired|\))[?!]?\.Data\b";
 
     const string ReadMessages =
         @"(?i:message|description|result|problem|trouble|why\w*|refusal|reason|\bwords)[?!]*"
@@ -29,14 +29,14 @@ public sealed class BypassTests
     public void Annotations_are_read_and_written_by_their_declarations() => Assert.Empty(Find(
         RawAnnotations,
         // the declarations' own means
-        "V1ObjectMeta Annotation NoteChange:5",
+        "V1ObjectMeta Annotation AnnotationChange:5",
         // annotations of users and of other programs
         "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects TemplateVersions:2",
-        "RedisPod ExternalServices ChangeTemplate PodAdditions RepeatedRestore",
+        "RedisPod ExternalServices ChangeTemplate PodOverrides RepeatedRestore",
         "CommonMetadata:4 CommonMetadataRules:3 LabelClaims VolumeClaims V1StorageClass",
         // all annotations at once, to copy, compare or drop them
-        "ObjectApplier DesiredState Redaction CanonicalTemplate LiveObjects RefusedSteps TakeOverObject:2",
-        "NamedSecretValues SavedStatefulSet:3 ClusterInformers ProjectedCluster ProjectedObjects"));
+        "ObjectApplier DesiredState Redaction CanonicalTemplate LiveObjects RefusedSteps AdoptObject:2",
+        "ReferencedSecretCache SavedStatefulSet:3 ClusterInformers ProjectedCluster ProjectedObjects"));
 
     [Fact]
     public void Keys_of_the_credentials_are_read_and_written_by_their_declarations() => Assert.Empty(Find(
@@ -47,7 +47,7 @@ public sealed class BypassTests
         "ReplacePasswords",
         // other Secrets
         "OperatorPresence ClusterSecrets:2 CertificateReader:2 JobSecret ExposeServers RestoreCluster ServeJobs",
-        "BackupPlan:2 NamedSecretValues GatewayObservation KeepFollower GivenCertificate:2 UserState:3",
+        "BackupPlan:2 ReferencedSecretCache GatewayObservation EnsureFollower GivenCertificate:2 UserState:3",
         "PublishBinding BackupSource InPlaceJob ReferenceCheck ResourceFile",
         // all keys at once
         "Redaction Bundle NameCollisions ApplyCredentials:2"));
@@ -56,20 +56,20 @@ public sealed class BypassTests
     public void No_fact_is_taken_from_a_sentence_of_ours() => Assert.Empty(Find(
         ReadMessages,
         // what releases have written
-        "ReleasedWords:3",
+        "StablePhrases:3",
         // the words of Kubernetes
-        "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals NewPods ReplaceStatefulSet ApplyExternalService:3",
-        "LackingPrograms:2 UsualStart:2 HostObservation ReplaceStuckPods ReplacePod MakeRoomForPods:2 ReportExporters",
+        "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals PodAdmissionCheck ReplaceStatefulSet ApplyExternalService:3",
+        "MissingPrograms:2 NormalStartup:2 NodeObservation ReplaceStuckPods ReplacePod FreeCapacityForPods:2 ReportExporters",
         // the words of servers and of their settings
-        "ClusterWriter BusProtection LastWords:2 UserState ReplacePasswords WaitForPods ReportFullServers",
-        "ConfigFile:3 ConfigureServers:3 ProjectedNode ReplayLog ServerCommands",
+        "ClusterWriter BusProtection TerminationLog:2 UserState ReplacePasswords WaitForPods ReportMaxClients",
+        "ConfigFile:3 ConfigureServers:3 ProjectedServer ReplayLog ServerCommands",
         // the words of Kestrel
         "CommandHost",
         // only cut into lines, or shortened
-        "JobObservation KeyLossCheck ClusterText PromoteRun OrderedRestore"));
+        "JobObservation KeyLossCheck ClusterText PromoteRun RedisRestoreRun"));
 
     [Theory]
-    [InlineData(RawAnnotations, "set.Metadata.Annotations?.ContainsKey(ShardNotes.Formed.Name)")]
+    [InlineData(RawAnnotations, "set.Metadata.Annotations?.ContainsKey(ShardAnnotations.Formed.Name)")]
     [InlineData(RawAnnotations, """new JsonObject { ["annotations"] = notes }""")]
     [InlineData(RawSecrets, """Credentials.Read(secret, "stamp")""")]
     [InlineData(RawSecrets, """seen.CredentialsSecret!.Data!["stamp"]""")]

@@ -1,10 +1,10 @@
 using System.Text;
 using Slotwise.Entities;
 using Slotwise.Kubernetes.Models;
+using Slotwise.Reconcilers.Canaries;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.Tests.Observed;
-using Slotwise.Reconcilers.Trials;
 using Slotwise.Reconcilers.Users;
 using static Slotwise.Reconcilers.Tests.Users.GivenAccess;
 

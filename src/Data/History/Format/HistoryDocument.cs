@@ -60,5 +60,5 @@ sealed class SlotSetConverter : JsonConverter<SlotSet>
     RespectRequiredConstructorParameters = true,
     Converters = [typeof(SlotSetConverter)])]
 [JsonSerializable(typeof(HistoryIndex))]
-[JsonSerializable(typeof(SegmentMetadata), TypeInfoPropertyName = "Segment")]
+[JsonSerializable(typeof(SegmentMetadata))]
 sealed partial class HistoryFormatJson : JsonSerializerContext;

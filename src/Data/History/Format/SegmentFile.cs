@@ -21,7 +21,7 @@ static class SegmentFile
 
     public static byte[] EncodeHeader(SegmentMetadata metadata, long bytesOfBlocks)
     {
-        var compressed = HistoryDocument.Serialize(metadata, HistoryFormatJson.Default.Segment);
+        var compressed = HistoryDocument.Serialize(metadata, HistoryFormatJson.Default.SegmentMetadata);
         using var head = new MemoryStream();
         using var writer = new BinaryWriter(head);
         writer.Write(Magic);
@@ -116,7 +116,7 @@ static class SegmentFile
     }
 
     static SegmentMetadata Parse(byte[] metadata, StoredFile file) =>
-        HistoryDocument.Read(new MemoryStream(metadata), HistoryFormatJson.Default.Segment, file.Name);
+        HistoryDocument.Read(new MemoryStream(metadata), HistoryFormatJson.Default.SegmentMetadata, file.Name);
 
     static void AssertIntact(byte[] metadata, StoredFile file)
     {

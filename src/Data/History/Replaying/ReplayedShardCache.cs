@@ -94,7 +94,7 @@ sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, Encr
         var (name, bytes) = replayed.File.Stored;
         var metadata = new CachedShardMetadata(shard, name, bytes, replayed.File.Sha256!, replayed.Findings);
         using var compressed = new MemoryStream();
-        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(metadata, CachedShardJson.Default.Metadata));
+        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(metadata, CachedShardJson.Default.CachedShardMetadata));
         FileCodec.Encode(plain, compressed, key);
         TransferException.Catch(() => store.Put($"{Prefix}{Now}.{shard}{MetadataSuffix}", compressed.ToArray(), token));
     }
@@ -125,7 +125,7 @@ sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, Encr
         {
             using var stored = store.Read(file, token);
             using var plain = FileCodec.Decode(stored, key);
-            return JsonSerializer.Deserialize(plain, CachedShardJson.Default.Metadata);
+            return JsonSerializer.Deserialize(plain, CachedShardJson.Default.CachedShardMetadata);
         }
         catch (Exception error) when (error is JsonException or TransferException { IsTransient: false })
         {
@@ -142,5 +142,5 @@ sealed record CachedShardMetadata(int Shard, string File, long Bytes, string Sha
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(CachedShardMetadata), TypeInfoPropertyName = "Metadata")]
+[JsonSerializable(typeof(CachedShardMetadata))]
 sealed partial class CachedShardJson : JsonSerializerContext;

@@ -1,0 +1,82 @@
+using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Configuration;
+using Slotwise.Reconcilers.Encryption;
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Rollout;
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.PodReplacement;
+
+/// <summary>
+/// Replaces a pod whose server does not start, as soon as its configuration files have been corrected. In
+/// CrashLoopBackOff, it would wait up to five minutes for its next start. A server that hangs before it listens, or
+/// whose certificate fails every TLS handshake, would never read the new files.
+/// </summary>
+public static class ReplacePodsAfterConfigFix
+{
+    /// <summary>The restarts from which the kubelet's crash backoff takes longer than creating a new pod.</summary>
+    const int RestartThreshold = 3;
+
+    /// <summary>The time within which a server that has no keys to load must respond.</summary>
+    static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
+
+    public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
+    [
+        .. from shard in RolloutState.Of(view).Shards
+           from pod in shard.Pods
+           where pod is { Server: null, IsTerminating: false }
+           where FailsToStart(view, shard, pod) || AreFilesAboutToChange(view)
+           from step in PlanPod(view, shard, pod)
+           select step,
+    ]);
+
+    static bool FailsToStart(ClusterView view, ShardRollout shard, PodObservation pod) =>
+        pod is { HasExited: true, Restarts: >= RestartThreshold } || HangsInNewCluster(view, shard, pod);
+
+    /// <summary>Whether a new cluster's files are about to be corrected, maybe before a hang is detectable.</summary>
+    static bool AreFilesAboutToChange(ClusterView view) =>
+        !view.Observation.WasFormed
+        && ConfigState.Of(view).File is { } file
+        && view.GetOrCompute(nameof(AreFilesAboutToChange), view =>
+            !file.SequenceEqual(ConfigFile.Next(view)) || TlsState.Of(view).NextConfig() != TlsState.Of(view).Config);
+
+    /// <summary>Whether a new cluster's server hangs. In a formed cluster, it might have keys only in memory.</summary>
+    static bool HangsInNewCluster(ClusterView view, ShardRollout shard, PodObservation pod) =>
+        pod is { IsRunning: true, IsLoading: false, IsAtGate: false }
+        && view.Observation.At - pod.StartedAt > StartTimeout
+        && !view.Observation.HadAllSlotsAssigned
+        && (view.MasterOf(pod.Shard) is not null
+            || MemberAnnotation.ReadAll(shard.Set).All(annotation => annotation.PodUid != pod.Uid || pod.HasExitedSince(annotation.Restarts)));
+
+    static IEnumerable<IStep> PlanPod(ClusterView view, ShardRollout shard, PodObservation pod)
+    {
+        // The start after the recorded one may still have read the old files: a kubelet takes a minute to sync them.
+        if (FailedStart.Annotation.Read(pod.Pod) is not var (restarts, files)
+            || (restarts != pod.Restarts && (restarts != pod.Restarts - 1 || files == HashOfFiles(view)))
+            || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))
+        {
+            var what = $"record the files of {pod.Name}, which does not answer";
+            var annotation = FailedStart.Annotation.To(new(pod.Restarts, HashOfFiles(view)));
+            return [new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what))];
+        }
+
+        // The new pod must not be created from a template that is still being canary-tested.
+        var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
+        var isCorrected = FailsToStart(view, shard, pod) && files != HashOfFiles(view);
+        return isCorrected && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
+            ? [RolloutSteps.Replace(view, shard, pod) with { Reason = "it does not start, and its files have changed" }]
+            : [];
+    }
+
+    /// <summary>Hashes redis.conf, tls.conf and the ACL rules. Passwords are left out: they crash no server.</summary>
+    static string HashOfFiles(ClusterView view)
+    {
+        var files = view.ConfigMap?.Data;
+        var users = ClientUsers.Read(view.Observation.CredentialsSecret)?.Users ?? [];
+        return ContentHash.Of(new JsonArray(
+            files?.GetValueOrDefault(ConfigMaps.RedisConfKey),
+            files?.GetValueOrDefault(TlsConfig.Key),
+            string.Join(' ', users.Select(user => user.RulesHash))));
+    }
+}

@@ -1,0 +1,101 @@
+using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.State;
+
+namespace Slotwise.Reconcilers.Volumes;
+
+/// <summary>
+/// Reports, with a remedy, damaged data files that a pod's dataset.sh does not repair by itself: either they are the
+/// last copy of a shard, or the pod's scripts do not detect the damage.
+/// </summary>
+public static class ReportDamagedFiles
+{
+    /// <summary>The restarts to allow for self-repair, as the scripts check files only after a failed start.</summary>
+    const int RestartsToHeal = 2;
+
+    public static RuleResult Plan(ClusterView view) => RuleResult.Of(
+    [
+        .. from pod in view.Observation.Pods
+           where pod is { Server: null, IsTerminating: false }
+           let advice = StablePhrases.DamageOf(pod) is { } damage ? AdviseOnDetectedDamage(view, pod, damage)
+               : AdviseOnCrash(view, pod)
+           where advice is not null
+           select new Refusal("DamagedFiles", advice),
+    ]);
+
+    static string? AdviseOnDetectedDamage(ClusterView view, PodObservation pod, FileDamage damage)
+    {
+        var problem = $"{damage.File} of {pod.Name} is damaged";
+        if (damage.LacksDiskSpace)
+        {
+            return $"{problem}, and its volume has no room for a repair: raise spec.storage.size";
+        }
+
+        var value = damage.IsNodesConf ? LostTable.Describe(view, pod, damage.NodeId) : damage.NodeId.ToString();
+        if (value is null || !IsBestCopy(view, pod))
+        {
+            return null;
+        }
+
+        var unreachable = Siblings(view, pod)
+            .Where(other => other.Server is null && StablePhrases.DamageOf(other) is null)
+            .Select(other => $"Bring {other.Name} back if you can, as it may have an intact copy. ");
+        var effect = damage.IsNodesConf ? "with all its keys"
+            : IsSnapshot(damage) ? "with what can be read, which may be few keys, so that a backup may have more"
+            : "with every write that can still be read";
+        return $"{problem}, and no other server has the keys of shard {pod.Shard}. {string.Concat(unreachable)}"
+            + $"To start it {effect}, run: kubectl annotate pod {pod.Name} -n {view.Observation.Key.Namespace} "
+            + $"--overwrite {PodAnnotations.StartEmpty}={value}";
+    }
+
+    static bool IsSnapshot(FileDamage damage) => Path.GetExtension(damage.File) == ".rdb";
+
+    /// <summary>
+    /// Whether the pod has its shard's best copy: no sibling has keys or is starting, and among damaged pods the last
+    /// master wins.
+    /// </summary>
+    static bool IsBestCopy(ClusterView view, PodObservation pod) => Siblings(view, pod).All(other => other switch
+    {
+        { Server: { } server } => !server.HoldsKeys && server.Slots.IsEmpty,
+        _ when StablePhrases.DamageOf(other) is not null =>
+            (WasMaster(view, pod), -pod.Ordinal).CompareTo((WasMaster(view, other), -other.Ordinal)) > 0,
+        _ => !other.IsStarting,
+    });
+
+    static string? AdviseOnCrash(ClusterView view, PodObservation pod)
+    {
+        if (pod is not { Restarts: >= RestartsToHeal, IsAtGate: false, Container.Started: not true }
+            || TerminationLog.FindDamagedFile(pod.LastExit) is not { } file)
+        {
+            return null;
+        }
+
+        var (ns, cluster) = view.Observation.Key;
+        var problem = $"{pod.Name} does not start, as its {file} is damaged";
+        if (view.MasterOf(pod.Shard) is { Server: { HoldsKeys: true, Slots.IsEmpty: false } } master)
+        {
+            var claim = view.Observation.ClaimOf(pod.Name) is { } found
+                ? $"kubectl delete pvc {found.Metadata.Name} -n {ns} --wait=false && "
+                : "";
+            return $"{problem}. {master} has the keys of its shard. "
+                + $"To copy them, run: {claim}kubectl delete pod {pod.Name} -n {ns}";
+        }
+
+        return view.Spec.Storage is not null && HasEarlierScripts(view, pod)
+            ? $"{problem}, and may be the last copy: keep its PVC. To give all pods the scripts that repair it, run: "
+                + $"kubectl annotate rediscluster.redis.slotwise.dev {cluster} -n {ns} --overwrite "
+                + $"{RedisClusterAnnotations.Restart}={pod.Uid}"
+            : $"{problem}, and may be the last copy: delete neither its pod nor its PVC. Its log names what it cannot "
+                + "read, such as a command. To correct that below /data, run: "
+                + $"kubectl debug {pod.Name} -n {ns} -it --copy-to={pod.Name}-repair --same-node "
+                + "--share-processes=false --profile=restricted --container=redis -- sh";
+    }
+
+    static bool HasEarlierScripts(ClusterView view, PodObservation pod) => ScriptState.Of(view).Stored.Any(set =>
+        set.Number == PodTemplates.ScriptSetOf(pod.Pod.Metadata) && set.Scripts.Hash != view.Observation.Scripts.Hash);
+
+    static bool WasMaster(ClusterView view, PodObservation pod) =>
+        view.MemberAnnotations.Any(annotation => annotation.Pod == pod.Name && annotation.IsMaster);
+
+    static IEnumerable<PodObservation> Siblings(ClusterView view, PodObservation pod) =>
+        view.Observation.Pods.Where(other => other.Shard == pod.Shard && other.Name != pod.Name);
+}

@@ -1,0 +1,58 @@
+using Slotwise.Reconcilers.State;
+using Slotwise.Reconcilers.Steps;
+
+namespace Slotwise.Reconcilers.Volumes;
+
+/// <summary>Records the attempt in a pod annotation, and sends BGREWRITEAOF to the pod's server.</summary>
+public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, AofRepair Annotation) : IRepair
+{
+    static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "persistence");
+
+    /// <summary>Empty, so that a rewrite that fails in every reconcile blocks no other step on the server.</summary>
+    public IReadOnlyList<ServerReference> Servers => [];
+
+    public int Stage => Stages.Redis;
+
+    public StepLabel Label => new("rewrite-aof", Server.Pod);
+
+    public string Description => $"rewrite the append-only file of {Server}";
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        await Pod.AnnotateAsync<V1Pod>(context.Kubernetes, AofRepair.Annotation.To(Annotation), cancellationToken);
+        var answer = await context.ExecuteAsync(
+            Server, [Info], FindObstacle, TemporaryPermissions.Wrap(ServerCommands.RewriteAof), cancellationToken);
+        if (answer.Replies is [{ ErrorCode: "NOPERM" }, ..])
+        {
+            answer = await SendAsClientAsync(context, cancellationToken);
+        }
+
+        var done = StepOutcome.Done("RewritingAof", $"{Server} rewrites its append-only file, as its volume was full");
+        return StepOutcome.Of(answer, $"{Server} does not rewrite its append-only file", done);
+    }
+
+    string? FindObstacle(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers) => Info.Read(answers[0]) switch
+    {
+        var info when info.RunId != Annotation.RunId => $"{Server} has restarted",
+        { IsAofWriteOk: false } => $"the volume of {Server} is full again",
+        { IsAofBehind: true } => $"{Server} has begun a rewrite by itself",
+        _ => null,
+    };
+
+    /// <summary>Sends the command as a client. On release 1's servers, only clients have the ACL permission.</summary>
+    async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsClientAsync(
+        StepContext context, CancellationToken cancellationToken)
+    {
+        var (session, reason) = await context.OpenAsClientAsync(Server, cancellationToken);
+        if (session is null)
+        {
+            return (null, reason);
+        }
+
+        await using (session)
+        {
+            RedisCommand[] commands = [ServerCommands.RewriteAof];
+            return (await session.ExecuteAsync(commands, StepContext.ReplyTimeout, cancellationToken), "");
+        }
+    }
+}
