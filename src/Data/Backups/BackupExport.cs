@@ -87,7 +87,8 @@ public sealed class BackupExport(IStore store, Manifest backup, EncryptionKey? k
         });
         var header = new byte[HeaderLength];
         using var first = new MemoryStream(header, 0, plain.ReadAtLeast(header, HeaderLength, false));
-        using var reader = new RdbReader(new SourceStream(to => (first.Position < first.Length ? first : plain).Read(to)));
+        using var reader =
+            new RdbReader(new SourceStream(to => (first.Position < first.Length ? first : plain).Read(to)));
         using var undecided = new MemoryStream();
         kept.Write(header);
 

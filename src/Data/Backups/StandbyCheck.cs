@@ -22,7 +22,8 @@ static class StandbyCheck
 
         // Check again afterwards, because a restore of the source may arrive while the servers fork.
         await cut.MakeAsync();
-        return await master.QueryAsync(FollowReport.Read, token) is { } later && later.SawRestoreAt != report.SawRestoreAt
+        return await master.QueryAsync(FollowReport.Read, token) is { } later
+            && later.SawRestoreAt != report.SawRestoreAt
             ? throw Incomplete()
             : $"it is of a standby, which had all writes until {at:yyyy-MM-dd HH:mm:ss} UTC and maybe some later ones";
     }

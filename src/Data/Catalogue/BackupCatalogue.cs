@@ -34,7 +34,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     public Manifest Find(string id) => ListFolders(id).Exists(folder => $"{folder.Key}" == id && HasManifest(folder))
         ? Read(id)
         : throw new TransferException(
-            Failure.NoSuchBackup, $"{store.Location} has no backup {id}: check the prefix, and see slotwise backup list");
+            Failure.NoSuchBackup,
+            $"{store.Location} has no backup {id}: check the prefix, and see slotwise backup list");
 
     /// <summary>Lists all backups with the ID prefix, oldest first. The manifests omit the file names.</summary>
     internal List<ListedBackup> ListWithErrors(string prefix) =>

@@ -38,7 +38,8 @@ public sealed record ProtectedBackups(
 
     /// <param name="own">The backups of one cluster, oldest first.</param>
     /// <param name="archived">The backups in an archive tier, which keep their pins and holds.</param>
-    public static ProtectedBackups Of(List<Manifest> own, ProtectionOrders orders, IReadOnlyList<BackupId>? archived = null)
+    public static ProtectedBackups Of(
+        List<Manifest> own, ProtectionOrders orders, IReadOnlyList<BackupId>? archived = null)
     {
         var recordIndex = own.FindLastIndex(backup => backup.Spared is not null);
         var last = recordIndex < 0 ? new ProtectedBackups([], []) : own[recordIndex].Spared!;
@@ -53,7 +54,8 @@ public sealed record ProtectedBackups(
             }
         }
 
-        if (orders.LostAt != last.LostAt && own.FindLast(one => one.TakenAt < orders.LostAt) is { Keys: > 0 } beforeLoss)
+        if (orders.LostAt != last.LostAt
+            && own.FindLast(one => one.TakenAt < orders.LostAt) is { Keys: > 0 } beforeLoss)
         {
             held.Add(beforeLoss.Id);
         }
@@ -67,7 +69,10 @@ public sealed record ProtectedBackups(
         var pinned = last.Pinned.Union(isRecordArchived ? archivedIds : [])
             .Except(orders.Unpinned).Except(orders.Released).Union(orders.Pinned);
         return new ProtectedBackups(
-            [.. archivedIds.Intersect(held), .. candidates.Intersect(LimitHolds(candidates)).Select(backup => backup.Id)],
+            [
+                .. archivedIds.Intersect(held),
+                .. candidates.Intersect(LimitHolds(candidates)).Select(backup => backup.Id),
+            ],
             [.. archivedIds.Concat(own.Select(backup => backup.Id)).Intersect(pinned)],
             fellAt,
             orders.LostAt ?? last.LostAt);

@@ -39,7 +39,9 @@ public sealed record Retention(int? Last, int? Days)
 
         // A pinned backup cannot start the unbroken range, because backups after it may have been deleted.
         var oldest = own.Except(old).ExceptBy(exempt.Pinned, one => one.Id).MinBy(one => one.TakenAt) ?? own[^1];
-        var older = catalogue.ListFolders($"{owner.Name}-").Where(BackupCatalogue.HasManifest).Select(folder => folder.Key)
+        var older = catalogue.ListFolders($"{owner.Name}-")
+            .Where(BackupCatalogue.HasManifest)
+            .Select(folder => folder.Key)
             .Where(id => owner.Owns(id) && !id.IsPinned && id.StartedAt < oldest.TakenAt);
         return new RetainedBackups(
             oldest.TakenAt,

@@ -100,7 +100,8 @@ public sealed class Comparison : IDisposable
         {
             var inSource = _source.Read(keys, expiryCutoff: 0);
             var inTarget = _target.Read(keys, expiryCutoff: 0);
-            _suspects.UnionWith(keys.Where(key => !_reported.ContainsKey(key) && Compare(key, inSource, inTarget) != ""));
+            _suspects.UnionWith(
+                keys.Where(key => !_reported.ContainsKey(key) && Compare(key, inSource, inTarget) != ""));
             Progress.AddBytes(inSource.Values.Sum(state => state.Length));
             count += counted;
             if (_suspects.Count > MaxListed && RecheckSuspects() > MaxListed)
@@ -151,7 +152,8 @@ public sealed class Comparison : IDisposable
             foreach (var key in _suspects)
             {
                 found[key] =
-                    Compare(key, before, inTarget) is var verdict && (verdict == "" || Compare(key, before, after) == "")
+                    Compare(key, before, inTarget) is var verdict
+                    && (verdict == "" || Compare(key, before, after) == "")
                     ? verdict
                     : null;
             }
@@ -200,7 +202,8 @@ public sealed class Comparison : IDisposable
                     var input = new RdbInput(new MemoryStream(answer.Items[1].Bytes.ToArray()));
                     var type = input.TakeUpTo(1) is [var code] ? KeyReader.TypesOf(owner.Info).TypeOf(code) : null;
                     var dumped = new DumpedKey([], expiry < 0 ? null : expiry, Position: null);
-                    inTarget[key] = KeyState.Of(dumped with { Value = type is null ? null : new(input, type.Value) }, cutoff);
+                    inTarget[key] =
+                        KeyState.Of(dumped with { Value = type is null ? null : new(input, type.Value) }, cutoff);
                 }
             }
         }
@@ -215,7 +218,9 @@ public sealed class Comparison : IDisposable
     static string? Compare(string key, Dictionary<string, KeyState> source, Dictionary<string, KeyState> target) =>
         !source.TryGetValue(key, out var inSource) || !target.TryGetValue(key, out var inTarget) ? null
         : inTarget.Type is null
-            ? inSource.Type is null || inSource.Expiry <= Platform.Now.ToUnixTimeMilliseconds() ? "" : "only in the source"
+            ? inSource.Type is null || inSource.Expiry <= Platform.Now.ToUnixTimeMilliseconds()
+                ? ""
+                : "only in the source"
         : inSource.Type is null ? "only in the cluster"
         : inSource.Type != inTarget.Type ? $"a {inSource.Type} in the source, and a {inTarget.Type} in the cluster"
         : inSource.Hash != inTarget.Hash ? "another value"

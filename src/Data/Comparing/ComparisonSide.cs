@@ -8,13 +8,15 @@ sealed record KeyState(string? Type, UInt128 Hash, long? Expiry, long Length, Re
 {
     public static KeyState Of(DumpedKey key, long expiryCutoff)
     {
-        var (type, hash) = key.Value is { } value ? new ValueDigest(value.Input, expiryCutoff).Read(value.Type) : default;
+        var (type, hash) =
+            key.Value is { } value ? new ValueDigest(value.Input, expiryCutoff).Read(value.Type) : default;
         return new KeyState(type == "hash" && hash == 0 ? null : type, hash, key.Expiry, key.Length, key.Position);
     }
 }
 
 /// <summary>Reads keys from the masters of the source or the target. Key names are Latin-1 strings.</summary>
-sealed class ComparisonSide(Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find, CancellationToken token) : IDisposable
+sealed class ComparisonSide(
+    Func<IEnumerable<(ServerAddress Address, SlotSet Slots)>> find, CancellationToken token) : IDisposable
 {
     readonly List<(Server Server, KeyReader Reader, SlotSet Slots)> _masters = [];
 
@@ -49,7 +51,8 @@ sealed class ComparisonSide(Func<IEnumerable<(ServerAddress Address, SlotSet Slo
     }
 
     /// <summary>Reads the state of keys, omitting those whose slots are migrating.</summary>
-    public Dictionary<string, KeyState> Read(IReadOnlyCollection<string> keys, long expiryCutoff, bool withPosition = false)
+    public Dictionary<string, KeyState> Read(
+        IReadOnlyCollection<string> keys, long expiryCutoff, bool withPosition = false)
     {
         foreach (var (address, slots) in _masters.Count == 0 ? find() : [])
         {

@@ -8,7 +8,7 @@ namespace Slotwise.Data.Comparing;
 /// Computes a hash of a value that does not depend on the server's encoding or element order. It is the sum of the
 /// elements' hashes, so the value is never buffered.
 /// </summary>
-/// <param name="expiryCutoff">Hash fields that expire before this time are left out: one side may have dropped them.</param>
+/// <param name="expiryCutoff">Hash fields that expire earlier are skipped: one side may have deleted them.</param>
 sealed class ValueDigest(RdbInput input, long expiryCutoff)
 {
     const int IdLength = 16;

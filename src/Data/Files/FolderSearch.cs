@@ -66,7 +66,8 @@ sealed class FolderSearch(string location, List<ListedFile> listed, FileOpener o
 
     /// <summary>Returns the folder of a Slotwise backup; null if there is none.</summary>
     string? FindBackup() =>
-        _files.Where(file => FileNames.IsBackupFile(file.BaseName)).Select(file => file.Folder).Distinct().ToList() switch
+        _files.Where(file => FileNames.IsBackupFile(file.BaseName))
+            .Select(file => file.Folder).Distinct().ToList() switch
         {
             [] => null,
             [var folder] => _byName.ContainsKey(folder + Manifest.FileName)
@@ -142,7 +143,8 @@ sealed class FolderSearch(string location, List<ListedFile> listed, FileOpener o
         var name = FileNames.Uncompressed(file.BaseName);
         if (name == "dump.rdb")
         {
-            return aof.Folder == $"{file.Folder}appendonlydir/" || FileNames.Uncompressed(aof.BaseName) == "appendonly.aof";
+            return aof.Folder == $"{file.Folder}appendonlydir/"
+                || FileNames.Uncompressed(aof.BaseName) == "appendonly.aof";
         }
 
         var stem = aof.BaseName.Split(".aof")[0].Replace("appendonly", "dump", StringComparison.Ordinal);
@@ -160,10 +162,11 @@ sealed class FolderSearch(string location, List<ListedFile> listed, FileOpener o
         foreach (var standard in chosen.Where(file => FileNames.IsDefaultName(file.BaseName)))
         {
             var workingDir = WorkingDirOf(standard);
-            if (chosen.Find(one => one != standard && one.Name.StartsWith(workingDir, StringComparison.Ordinal)) is { } other)
+            if (chosen.Find(one => one != standard && one.Name.StartsWith(workingDir, StringComparison.Ordinal))
+                is { } other)
             {
-                throw Refuse($"a server would load {standard.Name}, and its folder also has {other.Name}: name the files "
-                    + "to read, or archive only those");
+                throw Refuse($"a server would load {standard.Name}, and its folder also has {other.Name}: name the "
+                    + "files to read, or archive only those");
             }
         }
     }
@@ -185,13 +188,14 @@ sealed class FolderSearch(string location, List<ListedFile> listed, FileOpener o
     /// <summary>
     /// Adds data from nodes.conf, but only for default file names: others may be from another server.
     /// </summary>
-    Provenance AddTopology(Provenance known, ListedFile file) => !FileNames.IsDefaultName(file.BaseName) ? known : known with
-    {
-        IsFullDataSet = true,
-        Shard = _byName.GetValueOrDefault(WorkingDirOf(file) + FileNames.NodesConf) is { } nodes
-            ? opener.Parse(nodes, TopologyFiles.ParseConf)
-            : null,
-    };
+    Provenance AddTopology(Provenance known, ListedFile file) =>
+        !FileNames.IsDefaultName(file.BaseName) ? known : known with
+        {
+            IsFullDataSet = true,
+            Shard = _byName.GetValueOrDefault(WorkingDirOf(file) + FileNames.NodesConf) is { } nodes
+                ? opener.Parse(nodes, TopologyFiles.ParseConf)
+                : null,
+        };
 
     void WarnOfUnused(IEnumerable<ListedFile> files)
     {

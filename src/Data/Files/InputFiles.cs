@@ -142,7 +142,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
 
         ListedFile? Find(string name) => FileListing.Find(store, name, token);
 
-        // Looks for a manifest that lists this file. After an upgrade from Redis 6, the base keeps its old name.
+        // Finds a manifest that lists this file. After an upgrade from Redis 6, the base keeps its old name.
         RdbFile? FindContainingAof()
         {
             var name = FileNames.ManifestOf(file.BaseName)
@@ -150,7 +150,9 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
             var containing = name is not null && Find(file.Folder + name) is { } manifest
                 ? opener.OpenManifest(manifest, Find)
                 : null;
-            return containing?.Provenance.AofParts.Any(part => part.Stored.Name == file.Name) == true ? containing : null;
+            return containing?.Provenance.AofParts.Any(part => part.Stored.Name == file.Name) == true
+                ? containing
+                : null;
         }
 
         ListedFile? FindAdjacentAof() => file.BaseName == "dump.rdb"

@@ -13,7 +13,8 @@ abstract class ReadOnlyStore(string location) : IStore
         Files.Where(file => file.Name.StartsWith(prefix, StringComparison.Ordinal)).Select(file => file.Stored);
 
     public long SizeOf(string name, CancellationToken token) =>
-        Files.FirstOrDefault(file => file.Name == name)?.Size ?? throw TransferException.Damaged("is missing").WithLocation(name);
+        Files.FirstOrDefault(file => file.Name == name)?.Size
+            ?? throw TransferException.Damaged("is missing").WithLocation(name);
 
     public abstract Stream Read(StoredFile file, CancellationToken token);
 

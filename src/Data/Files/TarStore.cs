@@ -99,7 +99,7 @@ sealed class TarStore : ReadOnlyStore
     }
 
     /// <summary>
-    /// Reuses or opens a cursor. A spare is kept, as an AOF base may come after its incremental parts.
+    /// Reuses or opens a cursor. An extra is kept, as an AOF base may come after its incremental parts.
     /// </summary>
     TarCursor TakeCursor(int before)
     {

@@ -80,7 +80,12 @@ public sealed class Follower(
     {
         if ((foundOpen, former) != _reported)
         {
-            key.WriteAfterPromotion(new FollowReport(run) { Phase = FollowPhase.Promoted, WritableSourceWarning = foundOpen, Former = former });
+            key.WriteAfterPromotion(new FollowReport(run)
+            {
+                Phase = FollowPhase.Promoted,
+                WritableSourceWarning = foundOpen,
+                Former = former,
+            });
             _reported = (foundOpen, former);
         }
     }

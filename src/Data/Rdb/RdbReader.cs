@@ -204,7 +204,7 @@ sealed class RdbReader : IDisposable
 }
 
 /// <param name="IsAofPreamble">Set by servers before 7.0, whose AOF commands follow in the same file.</param>
-/// <param name="ReplicationId">The replication ID that a master shares with its replicas, or null without replicas.</param>
+/// <param name="ReplicationId">The ID that a master shares with its replicas, or null without replicas.</param>
 readonly record struct RdbOrigin(
     bool IsAofBase, bool IsAofPreamble, string? ReplicationId, long Offset, DateTimeOffset? SavedAt);
 

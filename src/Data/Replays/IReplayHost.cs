@@ -23,7 +23,9 @@ public interface IReplayHost
     /// <returns>The server's exit code.</returns>
     int Run(CancellationToken token);
 
-    /// <summary>Opens a file in the working directory. It stays readable after <see cref="ReleaseDirectory"/>.</summary>
+    /// <summary>
+    /// Opens a file in the working directory. It stays readable after <see cref="ReleaseDirectory"/>.
+    /// </summary>
     FileStream OpenFile(string name, CancellationToken token);
 
     /// <summary>Releases the working directory.</summary>

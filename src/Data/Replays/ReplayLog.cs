@@ -59,7 +59,7 @@ sealed class ReplayLog
         }
     }
 
-    /// <param name="isModuleCommand">Identifies module commands, which a master may replicate even if they failed.</param>
+    /// <param name="isModuleCommand">Identifies module commands, which may be replicated even if they failed.</param>
     /// <returns>A warning for each command that was skipped.</returns>
     /// <exception cref="IOException">Writes may be missing from the server's keys.</exception>
     public List<string> CheckFailures(Func<string, bool> isModuleCommand) =>

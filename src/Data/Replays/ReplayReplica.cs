@@ -20,7 +20,8 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         [
             .. from one in ReplaySettings.Read(settings)
                where present.GetValueOrDefault(one.Name, one.Value) != one.Value
-               where Send(ServerCommands.ConfigSet(one.Name, one.Value)).IsError && ReplaySettings.IsModuleSetting(one.Name)
+               where Send(ServerCommands.ConfigSet(one.Name, one.Value)).IsError
+                   && ReplaySettings.IsModuleSetting(one.Name)
                select $"{one.Name} {one.Value}",
         ];
     }

@@ -35,7 +35,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 
     public bool HasClusterMode { get; init; }
 
-    /// <summary>The memory limit. Exceeding it stops the server with an <see cref="MemoryLimitException"/>.</summary>
+    /// <summary>The memory limit. Exceeding it stops the server with a <see cref="MemoryLimitException"/>.</summary>
     public long? MemoryLimit { get; init; }
 
     /// <exception cref="IOException">The server has failed.</exception>

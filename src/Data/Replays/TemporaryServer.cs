@@ -61,7 +61,10 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
             var log = new ReplayLog();
             log.Read(host.OpenFile(IReplayHost.Log, token));
             List<string> warnings =
-                [.. log.CheckFailures(isModuleCommand: _ => false), .. file.Uncertain.All.Select(UncertainKeys.Describe)];
+            [
+                .. log.CheckFailures(isModuleCommand: _ => false),
+                .. file.Uncertain.All.Select(UncertainKeys.Describe),
+            ];
             return exitCode == 0 && log.HasSaved
                 ? new ReplayResult(host.OpenFile("dump.rdb", token), file.Checksum, [.. file.ModuleData], warnings)
                 : throw log.Explain(exitCode);

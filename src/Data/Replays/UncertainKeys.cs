@@ -10,7 +10,8 @@ sealed class UncertainKeys(KeyChoice choice)
 
     readonly SortedDictionary<string, SortedSet<string>> _byCause = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<UncertainKeyGroup> All => [.. _byCause.Select(one => new UncertainKeyGroup(one.Key, [.. one.Value]))];
+    public IReadOnlyList<UncertainKeyGroup> All =>
+        [.. _byCause.Select(one => new UncertainKeyGroup(one.Key, [.. one.Value]))];
 
     public static string DescribeUntimed(string command) => $"{command} is replicated without its time";
 
@@ -19,7 +20,8 @@ sealed class UncertainKeys(KeyChoice choice)
     [
         .. from uncertain in groups
            group uncertain.Keys by uncertain.Cause into same
-           select new UncertainKeyGroup(same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(MaxKeys)]),
+           select new UncertainKeyGroup(
+               same.Key, [.. same.SelectMany(keys => keys).Order(StringComparer.Ordinal).Take(MaxKeys)]),
     ];
 
     public static string Describe(UncertainKeyGroup uncertain)
@@ -29,7 +31,8 @@ sealed class UncertainKeys(KeyChoice choice)
         var length = 0;
         var shown = uncertain.Keys.Take(MaxShown)
             .TakeWhile((key, at) => (length += key.Length) < MaxShownLength || at == 0).ToList();
-        var count = $"{(uncertain.Keys.Count == MaxKeys ? "at least " : "")}{Plural.WithSeparators(uncertain.Keys.Count, "key")}";
+        var count = $"{(uncertain.Keys.Count == MaxKeys ? "at least " : "")}"
+            + $"{Plural.WithSeparators(uncertain.Keys.Count, "key")}";
         var names = KeyText.FormatNames(shown, isAll: shown.Count == uncertain.Keys.Count);
         return $"{count} {names} may differ from their original values, as {uncertain.Cause}";
     }

@@ -105,7 +105,9 @@ sealed class ConnectedCluster(IPlatform platform) : IAsyncDisposable, IDisposabl
             var node = (await server.QueryAsync(ClusterCommands.Nodes, token)).Myself!;
 
             // Ignore a master whose cluster state is not ok: a partitioned or restarted one may have been replaced.
-            return node.IsMaster && !(await server.QueryAsync(ClusterCommands.Info, token)).IsOk ? null : (server, node);
+            return node.IsMaster && !(await server.QueryAsync(ClusterCommands.Info, token)).IsOk
+                ? null
+                : (server, node);
         }
         catch (TransferException error)
         {

@@ -12,7 +12,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
         Codes.Where(library => !FollowKeys.IsOwnLibrary(Encoding.Latin1.GetBytes(library.Value)));
 
     /// <summary>The id in <see cref="PartialRestoreMarker.TraceLibrary"/>; null without one.</summary>
-    public string? LastRestore => Codes.GetValueOrDefault(PartialRestoreMarker.TraceLibrary)?.Split('\'') is [.., var id, _] ? id : null;
+    public string? LastRestore =>
+        Codes.GetValueOrDefault(PartialRestoreMarker.TraceLibrary)?.Split('\'') is [.., var id, _] ? id : null;
 
     /// <summary>
     /// Whether the server belongs to a RedisCluster. A restore or promotion adds a library there, so its follower must
@@ -53,7 +54,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
         foreach (var master in masters)
         {
             // Keep the operator's restore marks, which this cluster's own standbys need.
-            var present = Read(master, token).Codes.ExceptBy([PartialRestoreMarker.Library, PartialRestoreMarker.TraceLibrary], one => one.Key);
+            var present = Read(master, token).Codes
+                .ExceptBy([PartialRestoreMarker.Library, PartialRestoreMarker.TraceLibrary], one => one.Key);
             foreach (var other in present.Except(wanted))
             {
                 master.Run(new("FUNCTION", "DELETE", other.Key), token);

@@ -26,7 +26,9 @@ sealed record Shard(Server Master, ClusterNode Node, IReadOnlyList<Server> Repli
     {
         var goal = await Master.QueryAsync(Replication, token);
         var platform = Master.Platform;
-        for (var deadline = platform.Now + timeout; platform.Now < deadline; await platform.DelayAsync(PollInterval, token))
+        for (var deadline = platform.Now + timeout;
+            platform.Now < deadline;
+            await platform.DelayAsync(PollInterval, token))
         {
             var has = await replica.QueryAsync(Replication, token);
             if (has.IsMasterLinkUp && has.ReplicationId == goal.ReplicationId && has.ReplicaOffset >= goal.MasterOffset)

@@ -28,7 +28,7 @@ sealed class SlotRouter(
 
     public Server? OwnerOf(int slot) => _owners.BySlot[slot];
 
-    /// <param name="mastersId">The required lineup of masters; null to accept any.</param>
+    /// <param name="mastersId">The required <see cref="MastersId"/>; null to accept any masters.</param>
     public RespValue[] Run(
         IEnumerable<(int Slot, RedisCommand Command)> commands, CancellationToken token, string? mastersId = null)
     {

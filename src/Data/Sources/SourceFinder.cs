@@ -167,7 +167,8 @@ sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, Cancella
                where master is { IsMaster: true, Slots.IsEmpty: false }
                orderby master.Slots.First()
                let replicas = table.Nodes.Where(node => node.MasterId == master.Id && !node.HasFailed && node.Port > 0)
-               select new SourceShard($"{master.Id}", AddressFor(master), [.. replicas.Select(AddressFor)], master.Slots),
+               select new SourceShard(
+                   $"{master.Id}", AddressFor(master), [.. replicas.Select(AddressFor)], master.Slots),
         ];
         return table.CoveredSlots.IsFull
             ? shards
@@ -190,7 +191,9 @@ sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, Cancella
         var prefersNames = table.Nodes.Select(node => node.Hostname).Where(name => name != "").Intersect(hosts).Any();
         if (table.Myself is { Hostname: not "", Ip: not "" } own)
         {
-            _usesNames = ReachesServer(own, prefersNames) ? prefersNames : ReachesServer(own, !prefersNames) ? !prefersNames : null;
+            _usesNames = ReachesServer(own, prefersNames) ? prefersNames
+                : ReachesServer(own, !prefersNames) ? !prefersNames
+                : null;
         }
 
         return _usesNames ?? prefersNames;

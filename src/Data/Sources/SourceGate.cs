@@ -3,15 +3,16 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Sources;
 
 /// <summary>
-/// Closes a source for writes by raising min-replicas-to-write, the <see cref="ReadOnlyMarker"/>. It also closes replicas,
-/// which may be promoted later. This is the only code that modifies a source.
+/// Makes a source read-only ("closes" it) by raising min-replicas-to-write, the <see cref="ReadOnlyMarker"/>. It also
+/// closes replicas, which may be promoted later. This is the only code that modifies a source.
 /// </summary>
 sealed class SourceGate : IDisposable
 {
     /// <summary>If this setting is 0, a server ignores min-replicas-to-write.</summary>
     const string MaxLag = "min-replicas-max-lag";
 
-    static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetMarker = ServerCommands.ConfigGet("min-replicas-*");
+    static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetMarker =
+        ServerCommands.ConfigGet("min-replicas-*");
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> BusPort =
         ServerCommands.ConfigGet("cluster-port");
 
@@ -21,12 +22,14 @@ sealed class SourceGate : IDisposable
     readonly CancellationToken _token;
 
     /// <param name="name">The connection name, or null for a gate that only closes the source permanently.</param>
-    public SourceGate(IReadOnlyList<SourceShard> shards, GateClientName? name, IPlatform platform, CancellationToken token)
+    public SourceGate(
+        IReadOnlyList<SourceShard> shards, GateClientName? name, IPlatform platform, CancellationToken token)
         : this(shards.SelectMany(shard => shard.Servers), name, platform, token)
     {
     }
 
-    public SourceGate(IEnumerable<ServerAddress> servers, GateClientName? name, IPlatform platform, CancellationToken token)
+    public SourceGate(
+        IEnumerable<ServerAddress> servers, GateClientName? name, IPlatform platform, CancellationToken token)
     {
         _token = token;
         Task.WhenAll(servers.Select(address => ConnectAsync(address, name, platform))).Await();
@@ -35,7 +38,10 @@ sealed class SourceGate : IDisposable
     /// <summary>The error for a server that could not be connected, or null if all were.</summary>
     public TransferException? ConnectError { get; private set; }
 
-    /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>; null if <see cref="ClosePermanently"/> has found none.</summary>
+    /// <summary>
+    /// See <see cref="FollowReport.WritableSourceWarning"/>; null if <see cref="ClosePermanently"/> found no writable
+    /// server.
+    /// </summary>
     public string? FoundOpen { get; private set; }
 
     /// <summary>
@@ -90,8 +96,10 @@ sealed class SourceGate : IDisposable
     public void AssertMayClose(IReadOnlyDictionary<string, string> permissions)
     {
         // Do not set min-replicas-to-write itself: a delayed request would reopen a server that was closed meanwhile.
-        Change((server, _, lag) => [ServerCommands.ConfigSet(MaxLag, lag), .. SetPermissions(server, permissions, _ => "")]);
-        if (IsSlotwise && !AnyReplyContains(new("CLIENT", "LIST", "TYPE", "normal"), $" name={ReadOnlyMarker.OperatorClientName} "))
+        Change((server, _, lag) =>
+            [ServerCommands.ConfigSet(MaxLag, lag), .. SetPermissions(server, permissions, _ => "")]);
+        if (IsSlotwise && !AnyReplyContains(
+            new("CLIENT", "LIST", "TYPE", "normal"), $" name={ReadOnlyMarker.OperatorClientName} "))
         {
             throw new TransferException(
                 Failure.SourceRefused, "no operator would keep the source read-only: upgrade or start the one there");
@@ -121,12 +129,14 @@ sealed class SourceGate : IDisposable
     {
         var found = Change((server, value, lag) =>
         {
-            var marker = (Rank(follower) * ReadOnlyMarker.Tentative) + (lag != "0" ? value % ReadOnlyMarker.Tentative : 0);
+            var marker =
+                (Rank(follower) * ReadOnlyMarker.Tentative) + (lag != "0" ? value % ReadOnlyMarker.Tentative : 0);
             return CloseCommands(server, Math.Max(value, marker), lag, permissions);
         });
 
         // A lower value is a fence, which the source's operator may set and remove at any time.
-        var changed = _servers.Where((one, index) => found[index] >= ReadOnlyMarker.Tentative && found[index] != one.Value);
+        var changed =
+            _servers.Where((one, index) => found[index] >= ReadOnlyMarker.Tentative && found[index] != one.Value);
         return [.. changed.Select(one => one.Server.Info.RunId)];
     }
 
@@ -138,7 +148,11 @@ sealed class SourceGate : IDisposable
     {
         var found = Change((server, value, _) =>
             MayReopen(value, follower) && report.ClosedServers!.Contains(server.Info.RunId)
-                ? [.. SetPermissions(server, report.SourcePermissions!, commands => commands), SetMarker(value % ReadOnlyMarker.Tentative)]
+                ?
+                [
+                    .. SetPermissions(server, report.SourcePermissions!, commands => commands),
+                    SetMarker(value % ReadOnlyMarker.Tentative),
+                ]
                 : []);
         var opened = _servers.Where((one, index) => found[index] is not null && !IsInCluster(one.Server));
         foreach (var (server, _, _) in opened.Where(one => hasSentinel || MayRewrite(one.Server)))
@@ -167,7 +181,8 @@ sealed class SourceGate : IDisposable
         var failures = Task.WhenAll(sealing.Select(async server =>
         {
             RedisCommand[] rewriting = MayRewrite(server) ? [ConfigRewrite.Command] : [];
-            var replies = await server.SendAsync([GetMarker, SetMarker(token), .. rewriting], Blocking.ReplyTimeout, _token);
+            var replies =
+                await server.SendAsync([GetMarker, SetMarker(token), .. rewriting], Blocking.ReplyTimeout, _token);
             AssertReadOnly(server, replies[0]);
             server.Check("CONFIG SET", replies[1]);
             return ConfigRewrite.DescribeFailure(server, replies[^1].ErrorText);
@@ -268,7 +283,8 @@ sealed class SourceGate : IDisposable
         if (ReadOnlyMarker.Read(GetMarker.Read(server.Check(GetMarker.Name, marker))) < ReadOnlyMarker.Tentative)
         {
             throw new TransferException(
-                Failure.SourceNotClosed, $"something has reset {ReadOnlyMarker.Directive} on {server}: pause that tool");
+                Failure.SourceNotClosed,
+                $"something has reset {ReadOnlyMarker.Directive} on {server}: pause that tool");
         }
     }
 
@@ -282,11 +298,13 @@ sealed class SourceGate : IDisposable
     static bool MayReopen(int marker, long follower) =>
         marker >= ReadOnlyMarker.Tentative && marker / ReadOnlyMarker.Tentative <= Rank(follower);
 
-    static int Rank(long follower) => (int)Math.Min(follower, (ReadOnlyMarker.FirstToken / ReadOnlyMarker.Tentative) - 1);
+    static int Rank(long follower) =>
+        (int)Math.Min(follower, (ReadOnlyMarker.FirstToken / ReadOnlyMarker.Tentative) - 1);
 
     static RedisCommand<string> SetMarker(int value) => ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{value}");
 
-    static RedisCommand[] CloseCommands(Server server, int marker, string lag, IReadOnlyDictionary<string, string> permissions) =>
+    static RedisCommand[] CloseCommands(
+        Server server, int marker, string lag, IReadOnlyDictionary<string, string> permissions) =>
     [
         SetMarker(marker),
         .. lag != "0" ? Array.Empty<RedisCommand>() : [ServerCommands.ConfigSet(MaxLag, "10")],

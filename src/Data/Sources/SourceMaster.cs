@@ -136,8 +136,11 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         try
         {
             replica = server.Platform.Connect(address, token);
-            var suits = SnapshotSources.IsUsableReplica(replica.Info, Info) && replica.Info.ReplicationId == ReplicationId;
-            for (var tries = 0; suits && tries < 50; tries++, server.Platform.Sleep(TimeSpan.FromMilliseconds(20), token))
+            var suits =
+                SnapshotSources.IsUsableReplica(replica.Info, Info) && replica.Info.ReplicationId == ReplicationId;
+            for (var tries = 0;
+                suits && tries < 50;
+                tries++, server.Platform.Sleep(TimeSpan.FromMilliseconds(20), token))
             {
                 if (replica.Query(Shard.Replication, token).ReplicaOffset >= Info.MasterOffset)
                 {

@@ -50,7 +50,9 @@ sealed class AwsLogins(StoreAddress address, Func<AWSCredentials, AmazonSecurity
     }
 
     AwsLogin? FromVariables() => FromKeys(
-        address.GetVariable("AWS_ACCESS_KEY_ID"), address.GetVariable("AWS_SECRET_ACCESS_KEY"), address.GetVariable("AWS_SESSION_TOKEN"));
+        address.GetVariable("AWS_ACCESS_KEY_ID"),
+        address.GetVariable("AWS_SECRET_ACCESS_KEY"),
+        address.GetVariable("AWS_SESSION_TOKEN"));
 
     AwsLogin? FromWebVariables(AwsProfile profile) =>
         profile["role_arn"] is null && address.GetVariable("AWS_WEB_IDENTITY_TOKEN_FILE") is { } file

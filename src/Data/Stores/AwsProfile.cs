@@ -38,7 +38,9 @@ sealed class AwsProfile
     public string? this[string setting] => _settings.GetValueOrDefault(setting);
 
     public static AwsProfile ChosenBy(StoreAddress address) =>
-        new(address, address.Profile ?? address.GetVariable("AWS_PROFILE") ?? address.GetVariable("AWS_DEFAULT_PROFILE"));
+        new(
+            address,
+            address.Profile ?? address.GetVariable("AWS_PROFILE") ?? address.GetVariable("AWS_DEFAULT_PROFILE"));
 
     static string[] ReadLines(string file)
     {

@@ -60,8 +60,9 @@ static class AzureClients
         }
 
         string Get(string variable) => address.GetVariable(variable) ?? throw Refuse(
-            $"there is no workload identity for {address.Location}, as {variable} is not set: switch workload identity on "
-            + "in Kubernetes, and give job.serviceAccountName the annotation azure.workload.identity/client-id");
+            $"there is no workload identity for {address.Location}, as {variable} is not set: switch workload "
+            + "identity on in Kubernetes, and give job.serviceAccountName the annotation "
+            + "azure.workload.identity/client-id");
     }
 
     static Uri? FindUrl(StoreAddress address, string variable) => address.GetVariable(variable) is not { } text ? null

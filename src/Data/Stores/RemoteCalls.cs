@@ -114,7 +114,8 @@ sealed class RemoteCalls(string location, Func<Exception, (int Status, string? C
         try
         {
             var answer = call(limit.Token).WaitAsync(limit.Token).Await();
-            _firstTimeoutSeconds = Math.Clamp(3 * took.Elapsed.TotalSeconds, _firstTimeoutSeconds, RequestTimeout.TotalSeconds);
+            _firstTimeoutSeconds =
+                Math.Clamp(3 * took.Elapsed.TotalSeconds, _firstTimeoutSeconds, RequestTimeout.TotalSeconds);
             return answer;
         }
         catch (Exception error) when (error is not TransferException)
@@ -122,7 +123,8 @@ sealed class RemoteCalls(string location, Func<Exception, (int Status, string? C
             token.ThrowIfCancellationRequested();
             var (status, code) = describe(error) ?? default;
             var cause = DescribeCause(error, limit.IsCancellationRequested ? timeout : null);
-            throw new TransferException(ReasonOf(error), $"cannot {what} {location} ({cause}): {RemedyOf(status, code)}")
+            throw new TransferException(
+                ReasonOf(error), $"cannot {what} {location} ({cause}): {RemedyOf(status, code)}")
             {
                 IsArchived = MeansArchived(code),
             };

@@ -105,7 +105,8 @@ sealed class S3Clients
 
     Uri? EndpointOf(string service)
     {
-        var text = _address.GetVariable($"AWS_ENDPOINT_URL_{service.ToUpperInvariant()}") ?? _address.GetVariable("AWS_ENDPOINT_URL")
+        var text = _address.GetVariable($"AWS_ENDPOINT_URL_{service.ToUpperInvariant()}")
+            ?? _address.GetVariable("AWS_ENDPOINT_URL")
             ?? _profile[$"{service}.endpoint_url"] ?? _profile["endpoint_url"];
         return text is null ? null
             : Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" ? uri
@@ -115,8 +116,8 @@ sealed class S3Clients
     T Configure<T>(T config, Uri? endpoint)
         where T : ClientConfig
     {
-        var region =
-            _address.GetVariable("AWS_REGION") ?? _address.GetVariable("AWS_DEFAULT_REGION") ?? _profile["region"] ?? "us-east-1";
+        var region = _address.GetVariable("AWS_REGION") ?? _address.GetVariable("AWS_DEFAULT_REGION")
+            ?? _profile["region"] ?? "us-east-1";
         config.IgnoreConfiguredEndpointUrls = true;
         config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         if (endpoint is not null)
@@ -127,7 +128,8 @@ sealed class S3Clients
 
         // RemoteCalls does the retrying. The SDK needs one retry of its own to correct clock skew.
         config.MaxErrorRetry = 1;
-        var roots = (_address.GetVariable("AWS_CA_BUNDLE") ?? _profile["ca_bundle"]) is { } file ? ReadRoots(file) : null;
+        var roots =
+            (_address.GetVariable("AWS_CA_BUNDLE") ?? _profile["ca_bundle"]) is { } file ? ReadRoots(file) : null;
         if (roots is not null && endpoint != EndpointOf("s3"))
         {
             // Also trust public roots: a separate STS has a public certificate, unless a proxy intercepts TLS.

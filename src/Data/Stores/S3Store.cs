@@ -47,7 +47,8 @@ sealed class S3Store : IRangeStore
         {
             var page = _calls.Call("list", ReadPageAsync, token);
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-            foreach (var file in page.S3Objects?.Where(one => HasPrefix(one.Key, prefix) && !one.Key.EndsWith('/')) ?? [])
+            foreach (var file in
+                page.S3Objects?.Where(one => HasPrefix(one.Key, prefix) && !one.Key.EndsWith('/')) ?? [])
             {
                 yield return new StoredFile(file.Key[_prefix.Length..], file.Size ?? 0);
             }
@@ -132,7 +133,8 @@ sealed class S3Store : IRangeStore
         var uploads = _calls.Call(What, limit => ListAsync(ListablePrefix(start), limit), token)
             ?? _calls.Call(What, limit => ListAsync(prefix: null, limit), token)
             ?? [];
-        foreach (var upload in uploads.Where(one => HasPrefix(one.Key, start) && isAbandoned(one.Key[_prefix.Length..])))
+        foreach (var upload in
+            uploads.Where(one => HasPrefix(one.Key, start) && isAbandoned(one.Key[_prefix.Length..])))
         {
             _calls.Call(
                 "abort an upload to",

@@ -42,7 +42,8 @@ public sealed record StoreAddress(string Location)
     }
 
     /// <summary>Reads an environment variable without the newline that editors add; null if it is empty.</summary>
-    internal string? GetVariable(string variable) => Environment(variable)?.Trim() is { Length: > 0 } value ? value : null;
+    internal string? GetVariable(string variable) =>
+        Environment(variable)?.Trim() is { Length: > 0 } value ? value : null;
 
     static TransferException Refuse(string cause) =>
         new(Failure.StoreRefused, $"{cause}: name a directory, s3://BUCKET/PREFIX or azure://CONTAINER/PREFIX");

@@ -59,7 +59,8 @@ static class FileCodec
     {
         var first = new byte[Magic.Length];
         var seen = new MemoryStream(first, 0, encoded.ReadAtLeast(first, first.Length, throwOnEndOfStream: false));
-        var rewound = new SourceStream(buffer => seen.Position < seen.Length ? seen.Read(buffer) : encoded.Read(buffer));
+        var rewound =
+            new SourceStream(buffer => seen.Position < seen.Length ? seen.Read(buffer) : encoded.Read(buffer));
         using Stream plain = first switch
         {
             [0x1f, 0x8b, ..] => new GZipStream(rewound, CompressionMode.Decompress),

@@ -29,7 +29,8 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId,
         marks.Move(
             from slot in keys
             let rereads = slot.Value.Select(key => new Change.Reread(offset, key))
-            select new SlotUpdate(slot.Key, marks.At(replicationId, offset, database), rereads, SlotReset.RereadAllKeys));
+            select new SlotUpdate(
+                slot.Key, marks.At(replicationId, offset, database), rereads, SlotReset.RereadAllKeys));
         Slots = Slots.Union(SlotSet.Of([.. keys.Keys]));
     }
 

@@ -7,7 +7,7 @@ namespace Slotwise.Data.Following.Applying;
 /// </summary>
 static class IdleCheckpoint
 {
-    /// <param name="slots">The slots, in ascending order. They have all changes up to <paramref name="position"/>.</param>
+    /// <param name="slots">Ascending slots that have all changes up to <paramref name="position"/>.</param>
     public static byte[] Write(SlotMark position, IReadOnlyList<int> slots, IReadOnlyDictionary<int, SlotMark> marks)
     {
         using var bytes = new MemoryStream();
@@ -41,8 +41,9 @@ static class IdleCheckpoint
             var offset = position.Offset - reader.Read7BitEncodedInt64();
             foreach (var slot in Enumerable.Range(first, count))
             {
-                if (marks.TryGetValue(slot, out var mark) && mark.IsValid && mark.ReplicationId == position.ReplicationId
-                    && mark.Choice == position.Choice && mark.WrittenOffset == offset && mark.Offset < position.Offset)
+                if (marks.TryGetValue(slot, out var mark) && mark.IsValid
+                    && mark.ReplicationId == position.ReplicationId && mark.Choice == position.Choice
+                    && mark.WrittenOffset == offset && mark.Offset < position.Offset)
                 {
                     marks[slot] = mark with { Offset = position.Offset, Database = position.Database };
                 }

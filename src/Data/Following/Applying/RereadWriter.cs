@@ -6,7 +6,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>Writes values that were re-read from the source to the target, without advancing any mark.</summary>
-sealed class RereadWriter(SlotRouter router, SlotMarks marks, ImportTarget target, CancellationToken token) : IDisposable
+sealed class RereadWriter(SlotRouter router, SlotMarks marks, ImportTarget target, CancellationToken token)
+    : IDisposable
 {
     /// <summary>The TTL of a large value's temporary key, so that a killed follower does not leak it.</summary>
     static readonly TimeSpan TempKeyTtl = TimeSpan.FromMinutes(30);

@@ -38,8 +38,8 @@ sealed class SlotCopy : IDisposable
     /// <param name="fill">Adds the keys, and returns the mark to store for them, or null for none.</param>
     /// <param name="stale">The slots whose marks and bookkeeping keys must be reset first.</param>
     public static void Run(
-        SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string replicationId, Func<SlotCopy, SlotMark?> fill,
-        CancellationToken token)
+        SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string replicationId,
+        Func<SlotCopy, SlotMark?> fill, CancellationToken token)
     {
         using var cluster = router.Connect(token);
         router.Refresh();
@@ -53,7 +53,8 @@ sealed class SlotCopy : IDisposable
             var unmarked = marks.Where(stale, mark => !hadKeys && mark.Text == "");
             var copying = SlotMark.Copying(replicationId);
             marks.Create(unmarked, copying, lineup);
-            var resets = stale.Except(unmarked).Select(at => new SlotUpdate(at, copying, [], SlotReset.ClearBookkeeping));
+            var resets =
+                stale.Except(unmarked).Select(at => new SlotUpdate(at, copying, [], SlotReset.ClearBookkeeping));
             marks.Move(resets, lineup);
             var mark = fill(copy);
             copy._writer.Finish();
@@ -84,7 +85,8 @@ sealed class SlotCopy : IDisposable
             var all = shard.Master.CountKeys(own, token) - (own.Contains(FollowKeys.ReportSlot) ? 1 : 0);
             var existsCommands = own.Where(_ => all > 0)
                 .Select(slot => new RedisCommand(["EXISTS", .. FollowKeys.StateKeysOf(slot)]));
-            return all - shard.Master.Send([.. existsCommands], token).Sum(reply => reply.TryGetInteger(out var has) ? has : 0);
+            return all - shard.Master.Send([.. existsCommands], token)
+                .Sum(reply => reply.TryGetInteger(out var has) ? has : 0);
         });
 
     /// <param name="recordsTtls">Whether to record the keys with TTLs, which is needed if streaming follows.</param>

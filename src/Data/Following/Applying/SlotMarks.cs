@@ -15,7 +15,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     /// <summary>The slots that have had keys queued for re-reading since the last checkpoint.</summary>
     readonly HashSet<int> _hadRereads = [];
 
-    /// <summary>The slots that store an <see cref="IdleCheckpoint"/> checkpoint key.</summary>
+    /// <summary>The slots that store an <see cref="IdleCheckpoint"/> key.</summary>
     readonly HashSet<int> _withCheckpoints = [];
 
     /// <summary>The slots that may have keys waiting to be re-read from the source.</summary>
@@ -23,7 +23,8 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
 
     public SlotMark this[int slot] => _marks[slot];
 
-    public SlotMark At(string replicationId, long offset, int database) => SlotMark.At(replicationId, offset, database, choice.Id);
+    public SlotMark At(string replicationId, long offset, int database) =>
+        SlotMark.At(replicationId, offset, database, choice.Id);
 
     /// <summary>
     /// Returns the slots whose marks are not before the earliest mark with a known database, which is where a stream
@@ -36,7 +37,8 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         return Where(slots, mark => mark.Offset >= earliest);
     }
 
-    public SlotSet Where(SlotSet slots, Func<SlotMark, bool> test) => SlotSet.Of([.. slots.Where(at => test(_marks[at]))]);
+    public SlotSet Where(SlotSet slots, Func<SlotMark, bool> test) =>
+        SlotSet.Of([.. slots.Where(at => test(_marks[at]))]);
 
     /// <returns>Whether the marks in the target equal the cached ones.</returns>
     public bool Load(SlotSet slots)
@@ -70,7 +72,8 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     {
         foreach (var some in Where(slots, mark => mark.IsValid).Chunk(4096))
         {
-            var checkpoints = target.Run(some.Select(slot => (slot, new RedisCommand("GET", FollowKeys.Idle(slot)))), token);
+            var checkpoints =
+                target.Run(some.Select(slot => (slot, new RedisCommand("GET", FollowKeys.Idle(slot)))), token);
             foreach (var (slot, checkpoint) in some.Zip(checkpoints).Where(found => !found.Second.IsNull))
             {
                 _withCheckpoints.Add(slot);
@@ -94,8 +97,10 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         // Store each checkpoint in the middle slot, because slots at the ends of a range are migrated first.
         var checkpoints = slots.GroupBy(target.OwnerOf).Select(owned => owned.ToList()).ToDictionary(
             owned => owned[owned.Count / 2],
-            owned => IdleCheckpoint.Write(position, owned.FindAll(slot => _marks[slot].WrittenOffset < position.Offset), _marks));
-        var sets = checkpoints.Select(checkpoint => (checkpoint.Key, new RedisCommand("SET", FollowKeys.Idle(checkpoint.Key), checkpoint.Value)));
+            owned => IdleCheckpoint.Write(
+                position, owned.FindAll(slot => _marks[slot].WrittenOffset < position.Offset), _marks));
+        var sets = checkpoints.Select(checkpoint =>
+            (checkpoint.Key, new RedisCommand("SET", FollowKeys.Idle(checkpoint.Key), checkpoint.Value)));
         target.Run(sets, token, lineup);
         var former = _withCheckpoints.Except(checkpoints.Keys);
         target.Run(former.Select(slot => (slot, new RedisCommand("UNLINK", FollowKeys.Idle(slot)))), token);

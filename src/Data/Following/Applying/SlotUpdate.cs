@@ -3,7 +3,8 @@ using Slotwise.Data.Following.Translating;
 namespace Slotwise.Data.Following.Applying;
 
 /// <summary>The changes to one slot, and its next mark, which are applied in one atomic step.</summary>
-readonly record struct SlotUpdate(int Slot, SlotMark Next, IEnumerable<Change> Changes, SlotReset Reset = SlotReset.None);
+readonly record struct SlotUpdate(
+    int Slot, SlotMark Next, IEnumerable<Change> Changes, SlotReset Reset = SlotReset.None);
 
 /// <summary>The cleanup that runs before the changes of a <see cref="SlotUpdate"/>.</summary>
 enum SlotReset
@@ -13,6 +14,8 @@ enum SlotReset
     /// <summary>Deletes the slot's re-read queue and its record of keys with TTLs.</summary>
     ClearBookkeeping,
 
-    /// <summary>Like <see cref="ClearBookkeeping"/>, then queues all the target's keys in the slot for re-reading.</summary>
+    /// <summary>
+    /// Like <see cref="ClearBookkeeping"/>, then queues all the target's keys in the slot for re-reading.
+    /// </summary>
     RereadAllKeys,
 }

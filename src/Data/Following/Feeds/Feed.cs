@@ -106,7 +106,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
     SlotSet? Resume(SourceMaster master, SlotMarks marks, SlotSet slots)
     {
         master.Poll();
-        var resumable = marks.Where(slots, mark => mark.IsValid && mark.Offset <= master.LastOffsetOf(mark.ReplicationId));
+        var resumable =
+            marks.Where(slots, mark => mark.IsValid && mark.Offset <= master.LastOffsetOf(mark.ReplicationId));
         resumable = marks.FromKnownDatabase(resumable.Intersect(master.Slots));
         if (_needsCopy || !IsEnough(resumable))
         {
@@ -114,7 +115,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         }
 
         // Reuse the link. Even a closed link is reused, until its buffer is drained and its error has been seen.
-        if (state.Link is { } link && link.ReplicationId == master.ReplicationId && (link.CloseReason is null || link.CloseReason != state.Problem)
+        if (state.Link is { } link && link.ReplicationId == master.ReplicationId
+            && (link.CloseReason is null || link.CloseReason != state.Problem)
             && link.TrySeek(resumable.Min(slot => marks[slot].Offset)))
         {
             return resumable;
@@ -166,7 +168,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
             if (!marks.Where(slots, mark => mark.IsValid).IsEmpty || _needsCopy)
             {
-                _status.RecordRecopy($"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
+                _status.RecordRecopy(
+                    $"the keys of {master.Server}", "its stream cannot resume at the cluster's offset");
             }
 
             CopyKeys(master, marks, slots, wasFull);
@@ -188,8 +191,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
     void CopyKeys(SourceMaster master, SlotMarks marks, SlotSet slots, bool needsMemory)
     {
         // A managed service may require replicas (min-replicas-to-write) that nobody else can reach.
-        var mayStream =
-            (state.ScanDuration is null && !master.RequiresReplicas()) || SourceCheck.AllowsStream(master.Server, _token);
+        var mayStream = (state.ScanDuration is null && !master.RequiresReplicas())
+            || SourceCheck.AllowsStream(master.Server, _token);
         using var replica = master.FindReplica(mayStream ? state.Shard.Replicas : []);
         var hasStream = mayStream && TryLink(master, replica, after: null);
         state.RecordCopyBegun();
@@ -218,7 +221,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         {
             throw new TransferException(
                 Failure.SourceUnreachable,
-                $"{master.Server} has {ReadOnlyMarker.Directive}, and no replica that can be read: repair its replicas");
+                $"{master.Server} has {ReadOnlyMarker.Directive}, and no replica that can be read: "
+                + "repair its replicas");
         }
 
         try

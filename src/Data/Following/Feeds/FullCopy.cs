@@ -7,7 +7,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Feeds;
 
 /// <summary>Performs a full copy: reads all selected keys of a master into a <see cref="SlotCopy"/>.</summary>
-sealed class FullCopy(FollowerStatus status, FeedState feed, SourceMaster master, SlotSet slots, CancellationToken token)
+sealed class FullCopy(
+    FollowerStatus status, FeedState feed, SourceMaster master, SlotSet slots, CancellationToken token)
 {
     /// <summary>Deletes obsolete target keys up front, for a target that cannot hold both old and new keys.</summary>
     public void DeleteObsoleteKeys(SlotCopy copy) => copy.Delete(keys =>

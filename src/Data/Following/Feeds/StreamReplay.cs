@@ -175,7 +175,8 @@ sealed class StreamReplay : IDisposable
         if (sweep is Sweep.Unknown unknown && !_applier.SlotsHitBy(sweep).IsEmpty)
         {
             var situation = $"{_master.Server} ran {unknown.Command}, which cannot be replayed";
-            Status.RequireApproval(Failure.UnsupportedData, new FollowObjection($"{_master.Info.RunId} {sweep.Offset}", situation));
+            Status.RequireApproval(
+                Failure.UnsupportedData, new FollowObjection($"{_master.Info.RunId} {sweep.Offset}", situation));
         }
     }
 

@@ -11,7 +11,8 @@ static class ApprovalRequests
     public static FollowReport Raise(FollowReport report, FollowObjection objection, string? approval)
     {
         var isAnswered = report.ApprovalToken is not null && approval == report.ApprovalToken;
-        var objections = ObjectionsOf(report).Select(one => one with { IsApproved = one.IsApproved || isAnswered }).ToList();
+        var objections =
+            ObjectionsOf(report).Select(one => one with { IsApproved = one.IsApproved || isAnswered }).ToList();
         if (objections.Exists(one => one.Subject == objection.Subject))
         {
             return report with { Objections = objections };
@@ -19,7 +20,11 @@ static class ApprovalRequests
 
         // The newest objection is listed first, and a server that keeps restarting is listed only once.
         objections.RemoveAll(one => one.LostSlots is not null && one.LostSlots == objection.LostSlots);
-        return report with { Objections = [objection, .. objections], ApprovalToken = $"yes-{Random.Shared.GetHexString(6, true)}" };
+        return report with
+        {
+            Objections = [objection, .. objections],
+            ApprovalToken = $"yes-{Random.Shared.GetHexString(6, true)}",
+        };
     }
 
     public static bool IsApproved(FollowReport report, FollowObjection objection) =>
@@ -41,7 +46,8 @@ static class ApprovalRequests
                 + "promote it by force";
     }
 
-    /// <summary>Returns the objections. Reports from commit f3a98a99 have a question but no objections.</summary>
+    /// <summary>Returns the objections. Reports from commit f3a98a99 have a request but no objections.</summary>
     static IReadOnlyList<FollowObjection> ObjectionsOf(FollowReport report) =>
-        report.Objections ?? (report.ApprovalToken is null ? [] : [new FollowObjection("", "", $"{SlotSet.Full}", IsApproved: true)]);
+        report.Objections
+        ?? (report.ApprovalToken is null ? [] : [new FollowObjection("", "", $"{SlotSet.Full}", IsApproved: true)]);
 }

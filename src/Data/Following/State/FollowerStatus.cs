@@ -157,7 +157,7 @@ sealed class FollowerStatus(string sourceName, FollowReport inherited, IPlatform
 
     public void RecordShared() => Change(report => report with { IsShared = true });
 
-    /// <summary>Records the error that blocks the follower as a whole, or clears it if null.</summary>
+    /// <summary>Records the error that blocks the entire follower, or clears it if null.</summary>
     public void RecordProblem(TransferException? problem) => _problem = problem;
 
     public void RecordCopy(DateTimeOffset at)
@@ -232,7 +232,8 @@ sealed class FollowerStatus(string sourceName, FollowReport inherited, IPlatform
             ApprovalToken = isAnswered ? null : _report.ApprovalToken,
             Objections = isAnswered ? null : _report.Objections,
             Reason = problem?.Reason.ToString(),
-            Problem = (problem is { NeedsApproval: true } ? ApprovalRequests.Describe(_report) : null) ?? problem?.Message,
+            Problem = (problem is { NeedsApproval: true } ? ApprovalRequests.Describe(_report) : null)
+                ?? problem?.Message,
             SyncedAt = syncedAt == default ? null : syncedAt,
             CatchesUpSince = syncedAt < _report.SawRestoreAt ? _report.CatchesUpSince : null,
             CanCatchUp = _report.CatchesUpSince is not null && CanCatchUp,

@@ -23,7 +23,8 @@ static class Safeguards
         {
             using var master = context.Connect(shard);
             AssertNoCycle(context, master);
-            isProven &= status.Orders.HandedOver is { } given && Libraries.Read(master.Server, token).HaveReceipt(given);
+            isProven &= status.Orders.HandedOver is { } given
+                && Libraries.Read(master.Server, token).HaveReceipt(given);
         }
 
         census.AssertFindsKeys();
@@ -48,7 +49,8 @@ static class Safeguards
                 ? ", which the source may lack"
                 : " from before spec.follow.database or spec.follow.keys changed";
             var situation = $"the cluster has {Plural.WithSeparators(keys, "key")}{why}";
-            status.RequireApproval(Failure.TargetHasKeys, new FollowObjection(status.SourceName + status.Choice.Id, situation));
+            status.RequireApproval(
+                Failure.TargetHasKeys, new FollowObjection(status.SourceName + status.Choice.Id, situation));
         }
     }
 
@@ -109,7 +111,8 @@ static class Safeguards
         var isDecided = report.Phase == FollowPhase.Decided;
         var isAnotherSource = report.Source != status.SourceName;
         var hasFewerKeys = sourceKeys < targetKeys * MinKeyRatio;
-        if (targetKeys > 0 && (isDecided || WasSuspectedBefore() || isAnotherSource || hasFewerKeys || MayHaveOlderData()))
+        if (targetKeys > 0
+            && (isDecided || WasSuspectedBefore() || isAnotherSource || hasFewerKeys || MayHaveOlderData()))
         {
             var situation = $"{master.Server} may lack keys, as it has restarted or is another server "
                 + $"(it had {Plural.WithSeparators(sourceKeys, "key")} where the cluster has {targetKeys:N0})";

@@ -14,7 +14,8 @@ sealed class CatchUpWait(FollowContext context)
     public bool KeepsUp => _status.Feeds.Any(feed => !feed.IsRetired) && context.Now - _status.SyncedAt < Timeout;
 
     /// <summary>The wait's timeout. Without a stream, it covers the current SCAN round and one full round.</summary>
-    TimeSpan Timeout => BaseTimeout + (4 * TimeSpan.FromTicks(_status.Feeds.Sum(feed => feed.ScanDuration?.Ticks ?? 0)));
+    TimeSpan Timeout =>
+        BaseTimeout + (4 * TimeSpan.FromTicks(_status.Feeds.Sum(feed => feed.ScanDuration?.Ticks ?? 0)));
 
     /// <summary>Waits until the cluster has every write that the source has accepted so far.</summary>
     /// <param name="check">Called while waiting. It can abort the wait by throwing.</param>

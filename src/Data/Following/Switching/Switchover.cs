@@ -20,7 +20,8 @@ sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
             using var limit = new CancellationTokenSource();
             platform.CancelAfter(Blocking.ReplyTimeout, limit);
             using var finder = new SourceFinder(source, platform, limit.Token);
-            using var gate = new SourceGate(finder.Find(), new GateClientName(report.Run, follower), platform, limit.Token);
+            using var gate =
+                new SourceGate(finder.Find(), new GateClientName(report.Run, follower), platform, limit.Token);
             gate.Open(report, follower, finder.IsSentinel);
         }
     }

@@ -75,7 +75,8 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         return Schedule(state, failure, facts.Now) with { Stage = Transitions[(state.Stage, trigger)] };
     }
 
-    static SwitchoverState ApplyResult(SwitchoverState state, StageResult result, FollowReport report) => state.Stage switch
+    static SwitchoverState ApplyResult(
+        SwitchoverState state, StageResult result, FollowReport report) => state.Stage switch
     {
         Stage.Starting => state with { Closes = report.Token is not null, Writes = report.LastWrites },
 

@@ -120,7 +120,8 @@ sealed class SwitchoverSteps(
     {
         using var master = context.Connect(Current.Shards.First(one => one.Slots.Contains(FollowKeys.ReportSlot)));
         Safeguards.AssertNoCycle(context, master);
-        if ((master.IsInCluster && _status.Report.Upstream is [_, ..]) || Current.Gate.IsClosedByAnother(_status.Report))
+        if ((master.IsInCluster && _status.Report.Upstream is [_, ..])
+            || Current.Gate.IsClosedByAnother(_status.Report))
         {
             throw Failed(
                 "the source is a standby, or was made read-only by another switchover: follow the writable primary");
@@ -262,7 +263,8 @@ sealed class SwitchoverSteps(
             feed.Retire(TimeSpan.Zero);
         }
 
-        int? token = state.Closes ? _status.Report.Token ?? Random.Shared.Next(ReadOnlyMarker.FirstToken, int.MaxValue) : null;
+        int? token =
+            state.Closes ? _status.Report.Token ?? Random.Shared.Next(ReadOnlyMarker.FirstToken, int.MaxValue) : null;
         reporter.Save(report => report with { Phase = FollowPhase.Decided, Token = token, LastWrites = state.Writes });
 
         // A receipt lets the source follow this cluster without approval, which would delete its unselected keys.

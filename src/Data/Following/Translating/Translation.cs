@@ -8,7 +8,9 @@ sealed record Translation(
     /// <summary>Whether a key outside the selected database or patterns has changed.</summary>
     public bool WritesElsewhere { get; init; }
 
-    /// <summary>Whether the source has started an exact restore, by writing a <see cref="PartialRestoreMarker"/>.</summary>
+    /// <summary>
+    /// Whether the source has started an exact restore, by writing a <see cref="PartialRestoreMarker"/>.
+    /// </summary>
     public bool BeginsRestore { get; init; }
 
     public bool ChangesKeys => Batches.Any(batch => batch.Sweep is not null || batch.Changes.Count > 0);

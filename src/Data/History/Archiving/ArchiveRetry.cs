@@ -13,7 +13,7 @@ sealed class ArchiveRetry(IPlatform platform, TimeSpan delay, CancellationToken 
                 .HandleResult(hasSucceeded => !hasSucceeded && !token.IsCancellationRequested),
             MaxRetryAttempts = int.MaxValue,
 
-            // The delay goes through the ports, because they own the clock.
+            // The delay goes through IPlatform, so that a simulation controls the clock.
             Delay = TimeSpan.Zero,
             OnRetry = _ =>
             {

@@ -43,7 +43,8 @@ sealed class ArchiveRun : IDisposable
         _writer = writer;
         _second = Math.Max(context.Second, index.Last.Stamp);
         _chains = new ChainLedger(index.Chains);
-        _seconds = new SecondLedger(index, _chains, stream => _taps.Find(tap => tap.Stream == stream)?.Recorder.MultiKey);
+        _seconds =
+            new SecondLedger(index, _chains, stream => _taps.Find(tap => tap.Stream == stream)?.Recorder.MultiKey);
         _spool = new SegmentSpool(context, index.Run, index.Last);
         _bases = new BaseLoop(context, _chains, _spool, new BaseCopy(context, _chains, index.Run), forks);
     }
@@ -63,7 +64,9 @@ sealed class ArchiveRun : IDisposable
         var sweep = new HistorySweep(_context, _writer, _chains, reading.Token);
         Task[] workers =
         [
-            Workers.Start(() => Upload(abort)), Workers.Start(() => _bases.Run(reading.Token)), Workers.Start(sweep.Run),
+            Workers.Start(() => Upload(abort)),
+            Workers.Start(() => _bases.Run(reading.Token)),
+            Workers.Start(sweep.Run),
         ];
         _context.Problems.Set(ArchivePart.Spool, null);
         if (_writer.WhyNewBases is not null)

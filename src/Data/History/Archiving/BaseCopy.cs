@@ -39,7 +39,8 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             var shard = new Shard(master, sample.Node, replicas);
 
             // A replica's dump can carry keys that Redis 7.0 dropped on the master into a later version.
-            if (sample.MayDropKeysSilently || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
+            if (sample.MayDropKeysSilently
+                || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
             {
                 (var safe, divergence) = new SafeReplicas(shard, token).Find(sample, chain);
                 shard = shard with { Replicas = safe };
@@ -109,7 +110,8 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             }
 
             var (size, sha256) = SnapshotUpload.Write(copy, context.Store, name, context.Key, progress: null, stop);
-            return new ShardBase(name, size, sha256, stream!, offset, since, at, SnapshotSources.FormatVersion(master.Info));
+            return new ShardBase(
+                name, size, sha256, stream!, offset, since, at, SnapshotSources.FormatVersion(master.Info));
         }
     }
 

@@ -72,7 +72,10 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         ];
     }
 
-    /// <summary>Whether the user requested a newer base. A future time waits, as earlier bases are too old.</summary>
+    /// <summary>
+    /// Whether the user requested a newer base. A future time applies only once reached, as an earlier base would be
+    /// too old.
+    /// </summary>
     bool IsRequested(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
         && after <= context.Second && chain?.Bases is [.., var last] && last.At < after;
 
@@ -92,7 +95,8 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         }
 
         var failure = TransferException.Catch(taking.Await);
-        _attempts[id] = (Now, preemption.IsCancellationRequested ? null : failure?.WithLocation($"the base of {due.Master}"));
+        _attempts[id] =
+            (Now, preemption.IsCancellationRequested ? null : failure?.WithLocation($"the base of {due.Master}"));
         if (hasForked && (due.Need == BaseNeed.Urgent || !taking.IsCompletedSuccessfully))
         {
             forks.Record(id, Now);

@@ -11,7 +11,10 @@ namespace Slotwise.Data.History.Archiving;
 /// </summary>
 sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedger chains, CancellationToken token)
 {
-    /// <summary>Three days of segments. So many expire only after a retention change, and are not throttled.</summary>
+    /// <summary>
+    /// The file count (three days of segments) at which deletions are no longer throttled. So many expire only after a
+    /// retention change.
+    /// </summary>
     const int Backlog = 50_000;
     const int MaxDeletionsPerSweep = 5000;
 
@@ -83,7 +86,8 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
         }
 
         var dayAgo = context.Second - HistoryRetention.Day;
-        throttled.AbortUploads(HistoryNames.OfData(context.Owner), name => HistoryNames.FindStamp(name) < dayAgo, token);
+        throttled.AbortUploads(
+            HistoryNames.OfData(context.Owner), name => HistoryNames.FindStamp(name) < dayAgo, token);
         ReplayedShardCache.RemoveAbandoned(throttled, context.Owner, context.Second, token);
     }
 

@@ -16,7 +16,7 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
     /// </summary>
     const int ExitedAfter = 600;
 
-    /// <summary>Two are kept, because a listing may miss both a new index and one that is being deleted.</summary>
+    /// <summary>How many indexes are kept. A listing may miss both a new index and one that is being deleted.</summary>
     const int KeptIndexes = 2;
 
     readonly Queue<string> _stored = [];
@@ -36,7 +36,8 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
         var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner, token);
         var earlier = StoredRun.Merge(others);
         var whyNewBases = earlier is null ? null
-            : !KeyMatches(context.Key, earlier.KeyCheck) ? "the encryption key changed, and earlier times need the former one"
+            : !KeyMatches(context.Key, earlier.KeyCheck)
+                ? "the encryption key changed, and earlier times need the former one"
             : earlier.Last.Stamp > context.Second + ArchiveRun.MaxClockStepBack ? "the clock went back"
             : null;
         var run = RandomNumberGenerator.GetHexString(8, lowercase: true);

@@ -33,7 +33,9 @@ sealed class SafeReplicas(Shard shard, CancellationToken token)
         }
 
         string[] trusted = [master.Info.RunId, .. safe.Select(replica => replica.Info.RunId)];
-        divergence = droppedAt > 0 ? divergence with { Trusted = trusted, At = Math.Max(divergence.At, droppedAt) } : divergence;
+        divergence = droppedAt > 0
+            ? divergence with { Trusted = trusted, At = Math.Max(divergence.At, droppedAt) }
+            : divergence;
         return (safe, divergence.At == 0 ? null : divergence);
 
         void Evaluate(Server replica)

@@ -51,7 +51,8 @@ static class SegmentFile
 
     public static SegmentMetadata ReadMetadata(IStore store, StoredFile file, CancellationToken token)
     {
-        using var start = store.Read(file with { Size = Math.Min(file.Size, HeaderLength + TypicalMetadataSize) }, token);
+        using var start =
+            store.Read(file with { Size = Math.Min(file.Size, HeaderLength + TypicalMetadataSize) }, token);
         var length = ReadHeader(start, file);
         if (length <= TypicalMetadataSize)
         {

@@ -44,7 +44,8 @@ public sealed class HistoryMoment
 
     /// <summary>Lists the segments from the shards' bases to this second. Throws if any file is missing.</summary>
     internal List<StoredFile> ListRequiredSegments(IEnumerable<ShardRecipe> shards, CancellationToken token) =>
-        new HistoryFiles(Store, _history.Owner, token).ListRequiredSegments([.. shards.Select(shard => shard.Base)], _segment);
+        new HistoryFiles(Store, _history.Owner, token)
+            .ListRequiredSegments([.. shards.Select(shard => shard.Base)], _segment);
 
     internal RdbFile OpenBase(ShardRecipe shard, EncryptionKey? key) =>
         new(Store, new StoredFile(shard.Base.File, shard.Base.Bytes), key) { Sha256 = shard.Base.Sha256 };

@@ -29,7 +29,8 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
     {
         var slots = Choice.FindPossibleSlots();
         var wanted = Moment.Second.Shards.Where(shard => shard.Cut.AllSlots().Overlaps(slots)).ToList();
-        var cache = Restore is null ? null : new ReplayedShardCache(Moment.Store, Moment.History.Owner, Identify(), Key);
+        var cache =
+            Restore is null ? null : new ReplayedShardCache(Moment.Store, Moment.History.Owner, Identify(), Key);
         var done = new ConcurrentDictionary<int, ReplayedShard>(cache?.Find(token) ?? []);
         var result = new ReplayedMoment(Moment, slots, cache, Scratch);
         try

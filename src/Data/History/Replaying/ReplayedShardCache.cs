@@ -69,7 +69,8 @@ sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, Encr
             where metadata is not null && files.Contains(new StoredFile(metadata.File, metadata.Bytes))
             select metadata;
         return found.DistinctBy(metadata => metadata.Shard).ToDictionary(
-            metadata => metadata.Shard, metadata => new ReplayedShard(Open(metadata.File, metadata.Bytes, metadata.Sha256), metadata.Findings));
+            metadata => metadata.Shard,
+            metadata => new ReplayedShard(Open(metadata.File, metadata.Bytes, metadata.Sha256), metadata.Findings));
     }
 
     public RdbFile Write(int shard, Snapshot copy, CancellationToken token)
@@ -94,7 +95,8 @@ sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, Encr
         var (name, bytes) = replayed.File.Stored;
         var metadata = new CachedShardMetadata(shard, name, bytes, replayed.File.Sha256!, replayed.Findings);
         using var compressed = new MemoryStream();
-        using var plain = new MemoryStream(JsonSerializer.SerializeToUtf8Bytes(metadata, CachedShardJson.Default.CachedShardMetadata));
+        using var plain = new MemoryStream(
+            JsonSerializer.SerializeToUtf8Bytes(metadata, CachedShardJson.Default.CachedShardMetadata));
         FileCodec.Encode(plain, compressed, key);
         TransferException.Catch(() => store.Put($"{Prefix}{Now}.{shard}{MetadataSuffix}", compressed.ToArray(), token));
     }

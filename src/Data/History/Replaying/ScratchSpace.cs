@@ -25,7 +25,7 @@ sealed class ScratchSpace(ReplayLimits limits)
     /// <summary>The highest usage so far, in bytes.</summary>
     public long Peak { get; private set; }
 
-    /// <param name="maxRemaining">The most that is still to be written, including these bytes. For the error.</param>
+    /// <param name="maxRemaining">For the error: at most how many bytes remain to write, including these.</param>
     public void Reserve(long bytes, long maxRemaining)
     {
         lock (_lock)
@@ -67,7 +67,8 @@ sealed class ScratchSpace(ReplayLimits limits)
         }
     }
 
-    public static TransferException OutOfSpace(string cause, Exception error) => OutOfSpace(cause, $"raise {SizeField}", error);
+    public static TransferException OutOfSpace(string cause, Exception error) =>
+        OutOfSpace(cause, $"raise {SizeField}", error);
 
     static TransferException OutOfSpace(string cause, string remedy, Exception? error) => new(
         Failure.NoScratchSpace,

@@ -70,7 +70,8 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
     /// </summary>
     void FindKeysOf(List<string> failed, FolderHost host, UncertainKeys uncertain, CancellationToken token)
     {
-        var log = new ReplayLog { OnTraced = (command, key) => uncertain.Add($"{command} has failed in the replay", key) };
+        var log =
+            new ReplayLog { OnTraced = (command, key) => uncertain.Add($"{command} has failed in the replay", key) };
         var process = new ReplicaProcess(host, log) { HasClusterMode = _hasClusterMode, MemoryLimit = MaxMemory };
         try
         {

@@ -144,7 +144,8 @@ sealed class ClusterSampler(ServerList list, IPlatform platform, CancellationTok
         var former = _servers;
         _servers = _addresses.DistinctBy(KeyOf).ToDictionary(
             KeyOf,
-            address => (address, former.GetValueOrDefault(KeyOf(address)).Server ?? new SampledServer(platform, token)));
+            address =>
+                (address, former.GetValueOrDefault(KeyOf(address)).Server ?? new SampledServer(platform, token)));
         foreach (var gone in former.Keys.Except(_servers.Keys))
         {
             former[gone].Server.Dispose();

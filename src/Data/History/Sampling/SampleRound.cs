@@ -27,7 +27,8 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
     /// <summary>Returns why <see cref="ListCuts"/> may not cover every key, or null if it does.</summary>
     public string? FindFlaw() => Veto
         ?? (HasPartialRestore ? "a restore was under way"
-            : Unowned is { IsEmpty: false } unowned ? $"no master answered for {Plural.WithSeparators(unowned.Count, "slot")}"
+            : Unowned is { IsEmpty: false } unowned
+                ? $"no master answered for {Plural.WithSeparators(unowned.Count, "slot")}"
             : !Masters.All(IsSettled) ? "slots moved in a way that left their keys uncertain"
             : !HasOneOwnerEach() ? "two masters claimed a slot"
             : null);
@@ -98,7 +99,9 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
         return SlotSet.UnionOf(owned).IsFull && owned.Sum(slots => slots.Count) == SlotSet.SlotCount;
     }
 
-    /// <summary>Whether its migrations were sampled in order, which fails if it is both target and source.</summary>
+    /// <summary>
+    /// Whether a master's migrations were sampled in order. That fails if it is both a target and a source.
+    /// </summary>
     bool IsSettled(ServerSample master)
     {
         var sent = SentTo(master);

@@ -49,9 +49,12 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     /// <summary>Whether it is a shard's master. This includes new shards without slots, not future replicas.</summary>
     public bool IsShardMaster =>
-        IsActiveMaster && (!AllSlots.IsEmpty || Info.Replicas.Any(replica => replica is { Port: > 0, State: "online" }));
+        IsActiveMaster
+        && (!AllSlots.IsEmpty || Info.Replicas.Any(replica => replica is { Port: > 0, State: "online" }));
 
-    /// <summary>Whether it is Redis 7.0, which does not replicate deleting a slot lost to a higher epoch.</summary>
+    /// <summary>
+    /// Whether it is Redis 7.0, which does not replicate deleting the keys of a slot lost to a higher epoch.
+    /// </summary>
     public bool MayDropKeysSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
 
     /// <summary>

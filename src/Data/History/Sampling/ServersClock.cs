@@ -15,7 +15,8 @@ sealed class ServersClock(IPlatform platform)
     public bool Correct(IReadOnlyList<ServerSample> samples)
     {
         var errors = samples
-            .Select(one => Math.Max(one.ClockSkew.Min.Ticks, Math.Min(_ahead.Ticks, one.ClockSkew.Max.Ticks)) - _ahead.Ticks)
+            .Select(one =>
+                Math.Max(one.ClockSkew.Min.Ticks, Math.Min(_ahead.Ticks, one.ClockSkew.Max.Ticks)) - _ahead.Ticks)
             .Order()
             .ToList();
         if (errors is [])

@@ -8,8 +8,8 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
 
     /// <summary>
     /// Chooses the point with the newest client write that no restore has undone, without any I/O. It throws rather
-    /// than choose older data because newer data is damaged, a rival cluster's data, or an empty point after a full
-    /// one.
+    /// than choose older data because newer data is damaged, a concurrent cluster's data, or an empty point after a
+    /// full one.
     /// </summary>
     public static RestoreChoice Choose(LatestRequest request, StoreContents contents)
     {
@@ -30,7 +30,9 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
         else
         {
             SameNameClusters.RefuseAmbiguousBackups(store);
-            store = store.Manifests.LastOrDefault() is { } one ? FilterByCluster(store, one.Cluster, one.Namespace) : store;
+            store = store.Manifests.LastOrDefault() is { } one
+                ? FilterByCluster(store, one.Cluster, one.Namespace)
+                : store;
         }
 
         var timeline = new Timeline(store, request.Choice);
@@ -91,7 +93,9 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
             store = store with { Histories = [.. store.Histories.Where(history => history.Owner == request.Owner)] };
         }
 
-        return request is { AcceptsSeconds: true, Owner: { } own } ? SameNameClusters.WithoutConcurrent(own, store) : store;
+        return request is { AcceptsSeconds: true, Owner: { } own }
+            ? SameNameClusters.WithoutConcurrent(own, store)
+            : store;
     }
 
     static List<RestorePoint> ListPoints(LatestRequest request, Timeline timeline) => timeline.ListPoints(
@@ -113,14 +117,16 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
         var whose = request.Cluster is null ? "" : $" of {request.Cluster}";
         var where = request.Namespace is null ? "" : $" in namespace {request.Namespace}";
         var when = request.LostAt is { } loss ? $" from before the loss at {loss:yyyy-MM-dd HH:mm:ss} UTC" : "";
-        var lack = $"{store.Location} has no backup{whose}{where}{when}{(request.AcceptsSeconds ? ", and no history" : "")}";
+        var lack =
+            $"{store.Location} has no backup{whose}{where}{when}{(request.AcceptsSeconds ? ", and no history" : "")}";
         var remedy = store.Backups is []
             ? ": check the prefix, and see slotwise backup list"
             : ", apart from any whose keys a restore has replaced: name an id that slotwise backup list shows";
         var history = request.AcceptsSeconds ? null : points.Where(point => point.IsSecond).MaxBy(point => point.At);
         var besides = history is null
             ? ""
-            : $". Besides, the store has a history, {SkippedPoints.DescribeLastWrite(history)}: {request.SecondsRemedy}";
+            : $". Besides, the store has a history, {SkippedPoints.DescribeLastWrite(history)}: "
+                + $"{request.SecondsRemedy}";
         return new TransferException(Failure.NoSuchBackup, lack + remedy + besides);
     }
 
@@ -128,7 +134,8 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
     void RefuseEmpty(List<RestorePoint> points)
     {
         if (Point.Mixed is { EndsEmpty: true }
-            && points.FindLast(one => one is { IsSecond: true, Mixed: null } && one.Owner == Point.Owner) is { } complete
+            && points.FindLast(one => one is { IsSecond: true, Mixed: null } && one.Owner == Point.Owner)
+                is { } complete
             && Point.Keys < complete.Keys)
         {
             throw new TransferException(

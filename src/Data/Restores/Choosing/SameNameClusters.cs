@@ -5,11 +5,11 @@ namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
 /// Handles clusters that share a store. A cluster is the successor of earlier ones with its name and namespace.
-/// Clusters that ran at the same time are rivals, and only the user can choose between them.
+/// If clusters ran concurrently, only the user can choose between them.
 /// </summary>
 static class SameNameClusters
 {
-    /// <summary>Removes the rivals of a running cluster, if that cluster has a history.</summary>
+    /// <summary>Removes the clusters that ran concurrently with this one, if it has a history.</summary>
     public static StoreContents WithoutConcurrent(BackupOwner own, StoreContents store) =>
         store.Histories.FirstOrDefault(history => history.Owner == own) is { } ours
             ? store with
@@ -46,8 +46,8 @@ static class SameNameClusters
         {
             throw new TransferException(
                 Failure.NoSuchBackup,
-                $"{store.Location} has backups of {newest.Count} clusters, so latest is ambiguous: name the cluster, or "
-                + $"an id. The latest ones are {string.Join(", ", newest.Take(5).Select(one => one.Id))}");
+                $"{store.Location} has backups of {newest.Count} clusters, so latest is ambiguous: name the cluster, "
+                + $"or an id. The latest ones are {string.Join(", ", newest.Take(5).Select(one => one.Id))}");
         }
     }
 

@@ -28,7 +28,8 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
     public IEnumerable<string> Describe(string secondsRemedy)
     {
         var remedy = IsNewerABackup ? "for those, name its id" : secondsRemedy;
-        return new[] { WithMoreKeys, Newer is null ? null : $"{Newer}: {remedy}", Undone, MissedRestore }.OfType<string>();
+        return new[] { WithMoreKeys, Newer is null ? null : $"{Newer}: {remedy}", Undone, MissedRestore }
+            .OfType<string>();
     }
 
     internal static SkippedPoints Of(
@@ -89,7 +90,7 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
             : $"{chosen} goes on from {chosen.Origin.Id}, and that is older than {other}";
     }
 
-    /// <summary>Goes back in time, collecting each point with far more keys than the last. Fullest first.</summary>
+    /// <summary>Goes back in time, collecting each point with far more keys than the last. Largest first.</summary>
     static List<RestorePoint> FindWithMoreKeys(RestorePoint chosen, List<RestorePoint> others)
     {
         if (chosen.Keys is not { } maxKeys)

@@ -7,7 +7,8 @@ namespace Slotwise.Data.Restores.Choosing;
 /// <param name="Location">The store's location, for messages.</param>
 /// <param name="Backups">The backups, oldest first.</param>
 /// <param name="Histories">The histories, ordered by their clusters' creation.</param>
-sealed record StoreContents(string Location, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
+sealed record StoreContents(
+    string Location, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
 {
     /// <summary>The error from reading the histories. If set, some or their last seconds may be missing.</summary>
     public TransferException? HistoryError { get; init; }

@@ -12,7 +12,8 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 
     public static bool AreAll(KeyChoice choice) => choice is { HasPatterns: false, Slots: null or { IsFull: true } };
 
-    public static bool AreAllButExcluded(KeyChoice choice) => choice is { Patterns: [], Slots: null or { IsFull: true } };
+    public static bool AreAllButExcluded(KeyChoice choice) =>
+        choice is { Patterns: [], Slots: null or { IsFull: true } };
 
     /// <summary>Runs the same work on all masters, and sums the results.</summary>
     public static async Task<long> SumAsync(
@@ -46,7 +47,8 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
         var deleted = SumReplies(Scan(withDrafts: true), key => new("UNLINK", key));
         var platform = shard.Master.Platform;
         var deadline = platform.Now + LazyFreeTimeout;
-        while (shard.Master.Query(ServerCommands.Info("memory"), token)["lazyfree_pending_objects"] is not (null or "0"))
+        while (shard.Master.Query(ServerCommands.Info("memory"), token)["lazyfree_pending_objects"]
+            is not (null or "0"))
         {
             if (platform.Now > deadline)
             {
@@ -71,5 +73,6 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
 
     bool IsInOwnSlot(byte[] key) => shard.Node.Slots.Contains(SlotHash.Of(key));
 
-    bool IsSelected(byte[] key, bool withDrafts) => choice.Matches(key) || (withDrafts && ChunkedValueWriter.IsDraft(key));
+    bool IsSelected(byte[] key, bool withDrafts) =>
+        choice.Matches(key) || (withDrafts && ChunkedValueWriter.IsDraft(key));
 }

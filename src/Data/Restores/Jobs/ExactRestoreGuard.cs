@@ -55,7 +55,8 @@ sealed class ExactRestoreGuard(ConnectedCluster cluster, CancellationToken token
         if (replies.Any(reply => reply.ErrorCode == "OOM"))
         {
             var limit = (await master.QueryAsync(ServerCommands.ConfigGet(Limit), token))[Limit];
-            replies = await master.SendAsync(PartialRestoreMarker.BeginWhenFull(_id, limit), Server.ReplyTimeout, token);
+            replies = await master.SendAsync(
+                PartialRestoreMarker.BeginWhenFull(_id, limit), Server.ReplyTimeout, token);
         }
 
         foreach (var reply in replies)

@@ -98,11 +98,14 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
             from pattern in import.Choice.Patterns
             where _files.Surveys.All(survey => survey.Tally.HasNoMatchFor(pattern))
             select $"the pattern \"{pattern}\" matches no key of the source");
-        warnings.AddRange(expired > 0 ? [$"{Plural.WithSeparators(expired, "key has", "keys have")} expired since"] : []);
+        warnings.AddRange(
+            expired > 0 ? [$"{Plural.WithSeparators(expired, "key has", "keys have")} expired since"] : []);
         warnings.AddRange(
             from name in cluster.Masters.SelectMany(master => source.Functions.FindSurplus(master, token)).Distinct()
             select $"the function library {name} would be replaced or deleted");
         warnings.AddRange(_files.ListWarnings(replaces: false));
-        return warnings is [] ? null : string.Concat(KeyText.Redact(string.Join("; ", warnings)).Take(MaxWarningLength));
+        return warnings is []
+            ? null
+            : string.Concat(KeyText.Redact(string.Join("; ", warnings)).Take(MaxWarningLength));
     }
 }

@@ -84,7 +84,7 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
                 && !_mayWrite && grant.Stage < RestoreStage.Writing)
         {
             // The operator will fail this run, so discard its files. Keep them if the run is writing or only paused:
-            // servers reject this Job once its ACL rights are revoked, but a late approval starts another.
+            // servers reject this Job once its permissions are revoked, but a late approval starts another.
             found.Discard();
             throw;
         }

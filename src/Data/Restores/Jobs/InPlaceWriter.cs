@@ -60,7 +60,8 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         if (present < minimum)
         {
             throw new TransferException(
-                Failure.Interrupted, $"the masters have {present:N0} of at least {Plural.WithSeparators(minimum, "key")}");
+                Failure.Interrupted,
+                $"the masters have {present:N0} of at least {Plural.WithSeparators(minimum, "key")}");
         }
     }
 }

@@ -7,7 +7,8 @@ namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>Looks up one file's keys in a running cluster, in batches, and counts the results.</summary>
 sealed class KeyLookup(
-    ConnectedCluster cluster, FileSurvey survey, ImportTarget target, ChangeCount count, CancellationToken token) : IDisposable
+    ConnectedCluster cluster, FileSurvey survey, ImportTarget target, ChangeCount count, CancellationToken token)
+    : IDisposable
 {
     const int BatchSize = 1000;
 

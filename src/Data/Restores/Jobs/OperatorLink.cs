@@ -24,7 +24,7 @@ sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
                 ShouldHandle = new PredicateBuilder().Handle<TransferException>(),
                 MaxRetryAttempts = int.MaxValue,
 
-                // The delay goes through the ports, because they own the clock.
+                // The delay goes through IPlatform, so that a simulation controls the clock.
                 Delay = TimeSpan.Zero,
                 OnRetry = _ => new(platform.DelayAsync(PollInterval, token)),
             })
@@ -43,7 +43,7 @@ sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
     }
 
     /// <summary>Waits until every master grants at least that stage.</summary>
-    /// <param name="onReplicas">Whether to also wait for the replicas, which may get the rights later.</param>
+    /// <param name="onReplicas">Whether to also wait for the replicas, whose ACLs may change later.</param>
     public async Task<RestoreGrant> AwaitAsync(
         ConnectedCluster cluster, RestoreStage stage, bool onReplicas, CancellationToken token)
     {
@@ -73,7 +73,9 @@ sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
 
     async Task<RestoreGrant> AwaitAsync(Server server, RestoreStage stage, CancellationToken token)
     {
-        for (var deadline = platform.Now + GrantTimeout; platform.Now < deadline; await platform.DelayAsync(PollInterval, token))
+        for (var deadline = platform.Now + GrantTimeout;
+            platform.Now < deadline;
+            await platform.DelayAsync(PollInterval, token))
         {
             if (await server.QueryAsync(RestoreGrant.Read, token) is { } grant && grant.Run == run
                 && grant.Stage >= stage)

@@ -10,8 +10,9 @@ using Slotwise.Data.Stores;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Restores into a new cluster, once. Every master has a <see cref="RestoreProgressMarker"/> from before its first key until
-/// after the last. So a cluster with keys but no marker is left alone, and an interrupted restore keeps its source.
+/// Restores into a new cluster, once. Every master has a <see cref="RestoreProgressMarker"/> from before its first key
+/// until after the last. So a cluster with keys but no marker is left alone, and an interrupted restore keeps its
+/// source.
 /// </summary>
 public sealed class Restore(Import import, RestoreSource restoreFrom)
 {
@@ -99,7 +100,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         }
 
         _startedSource = IsExplicit ? ExplicitIdPrefix + source : source;
-        var result = await WriteAsync(files, new RestoreProgressMarker(_startedSource, 0, files.Keys, 0, files.Bytes, 0), token);
+        var result = await WriteAsync(
+            files, new RestoreProgressMarker(_startedSource, 0, files.Keys, 0, files.Bytes, 0), token);
         replayed?.Discard();
         var why = backup?.WhyInconsistent is { } cause ? $", as {cause}" : "";
         string?[] warnings =
@@ -120,7 +122,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     }
 
     /// <summary>Chooses the source. An interrupted restore keeps its own, unless the user asks for another.</summary>
-    /// <param name="interrupted">The source in the marker of an interrupted restore that has written keys, or null.</param>
+    /// <param name="interrupted">The source of an interrupted restore that has written keys, or null.</param>
     /// <param name="isUntouched">Whether no restore has started on this cluster.</param>
     /// <returns>Null if the cluster starts empty.</returns>
     ChosenSource? Choose(string? interrupted, bool isUntouched, CancellationToken token)
@@ -147,7 +149,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         {
             null => ChosenSource.Files,
             not BackupCatalogue.Latest => finder.Review(Id),
-            _ when isOfCluster && begun == interrupted && (second is null || request.AcceptsSeconds) => finder.Review(begun),
+            _ when isOfCluster && begun == interrupted && (second is null || request.AcceptsSeconds) =>
+                finder.Review(begun),
             _ => FindLatest(finder, request, isUntouched, token),
         };
     }
@@ -188,7 +191,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     {
         await using var cluster =
             await ConnectedCluster.OpenAsync(import.Servers, SystemPlatform.Instance, import.Progress, token);
-        var marks = await Task.WhenAll(cluster.Shards.Select(shard => shard.Master.QueryAsync(RestoreProgressMarker.Read, token)));
+        var marks = await Task.WhenAll(
+            cluster.Shards.Select(shard => shard.Master.QueryAsync(RestoreProgressMarker.Read, token)));
         var hasKeys = cluster.Shards.Any(shard => shard.Master.Info.KeyCount > 0);
         return (hasKeys, marks.OfType<RestoreProgressMarker>().FirstOrDefault()?.Source ?? _startedSource);
     }

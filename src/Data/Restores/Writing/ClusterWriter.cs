@@ -148,7 +148,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
     /// <summary>Streams a payload and enforces its announced length, as extra bytes would run as commands.</summary>
     void WriteLongPayload(KeyWriter writer, RdbReader reader, long left)
     {
-        using var payload = new SinkStream(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
+        using var payload =
+            new SinkStream(bytes => writer.Write((left -= bytes.Length) >= 0 ? bytes : throw Changed()));
         RdbPayloads.Copy(reader.Value, target.Version, payload);
         if (left > 0)
         {

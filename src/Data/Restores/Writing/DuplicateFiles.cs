@@ -80,7 +80,8 @@ sealed class DuplicateFiles(FileSurvey first, FileSurvey second, ImportTarget ta
                 + "which is newer: name or archive only the master's files");
     }
 
-    (FileSurvey, FileSurvey, string) Prefer(bool isFirst, string why) => isFirst ? (first, second, why) : (second, first, why);
+    (FileSurvey, FileSurvey, string) Prefer(bool isFirst, string why) =>
+        isFirst ? (first, second, why) : (second, first, why);
 
     UInt128 Digest(FileSurvey survey) => survey.File.ReadKeys(Digest, null, token);
 

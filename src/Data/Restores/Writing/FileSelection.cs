@@ -80,14 +80,16 @@ sealed class FileSelection(ImportTarget target, CancellationToken token)
         GapWarnings.AddRange(
             from survey in chosen
             where survey.ForeignKeys > 0
-            select $"{Plural.WithSeparators(survey.ForeignKeys, "key")} of {survey.Name} stayed behind, as nodes.conf gives their "
-                + "slots to other shards: name that file alone to take them");
+            select $"{Plural.WithSeparators(survey.ForeignKeys, "key")} of {survey.Name} stayed behind, as "
+                + "nodes.conf gives their slots to other shards: name that file alone to take them");
         var shards = chosen.ConvertAll(survey => survey.File.Provenance.Shard);
         if (!shards.Contains(null)
             && SlotSet.UnionOf(shards.Select(shard => shard!.ForeignSlots))
                 .Except(SlotSet.UnionOf(shards.Select(shard => shard!.Slots))) is { IsEmpty: false } missing)
         {
-            GapWarnings.Insert(0, $"nodes.conf names other shards with {Plural.WithSeparators(missing.Count, "slot")}, whose files "
+            GapWarnings.Insert(
+                0,
+                $"nodes.conf names other shards with {Plural.WithSeparators(missing.Count, "slot")}, whose files "
                 + "are not among these");
         }
     }

@@ -19,7 +19,9 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
 
     public KeyTally Tally { get; } = new(choice, file.Provenance.OmittedKeys);
 
-    /// <summary>The number of unexpired keys that are skipped for being in <see cref="ShardMembership.ForeignSlots"/>.</summary>
+    /// <summary>
+    /// The number of unexpired keys that are skipped for being in <see cref="ShardMembership.ForeignSlots"/>.
+    /// </summary>
     public long ForeignKeys { get; private set; }
 
     /// <summary>Whether only a server can read the file.</summary>
@@ -134,7 +136,9 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     public int? SlotOf(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
     {
         var slot = SlotHash.Of(key);
-        return !hasExpired && file.Includes(key, slot) && !IsForeign(slot) && Tally.Includes(database, key) ? slot : null;
+        return !hasExpired && file.Includes(key, slot) && !IsForeign(slot) && Tally.Includes(database, key)
+            ? slot
+            : null;
     }
 
     public void RecordPayload(ReadOnlySpan<byte> key, long length, ImportTarget target)

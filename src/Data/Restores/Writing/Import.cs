@@ -44,7 +44,8 @@ public sealed class Import(ServerList servers)
         async Task<ImportResult> TryAsync()
         {
             found ??= await CheckAsync(files, isNewCluster: false, token);
-            await using var cluster = await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, Progress, token);
+            await using var cluster =
+                await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, Progress, token);
             return await WriteAsync(cluster, found, token);
         }
     }
@@ -64,8 +65,8 @@ public sealed class Import(ServerList servers)
             await using var cluster =
                 await ConnectedCluster.OpenAsync(servers, SystemPlatform.Instance, new TransferProgress(), limit.Token);
             var now = cluster.Masters.Sum(master => master.Info.KeyCount);
-            return $"the import is incomplete: the cluster had {Plural.WithSeparators(before, "key")}, and has {now:N0} now"
-                + $"{(Replaces ? ", some maybe overwritten" : "")}. {Remedy}";
+            return $"the import is incomplete: the cluster had {Plural.WithSeparators(before, "key")}, "
+                + $"and has {now:N0} now{(Replaces ? ", some maybe overwritten" : "")}. {Remedy}";
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -166,7 +167,8 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    static void AssertAcceptsStreams(ConnectedCluster cluster, ImportTarget target, FileSurvey survey, CancellationToken token)
+    static void AssertAcceptsStreams(
+        ConnectedCluster cluster, ImportTarget target, FileSurvey survey, CancellationToken token)
     {
         using var writer = new ClusterWriter(cluster, target, replaces: false, token);
         if (survey.HasStreams

@@ -56,7 +56,8 @@ static class MemoryFit
     /// Estimates by sampling which fraction of a file needs new memory. A key that is kept needs none, and replacing a
     /// key frees only its current size.
     /// </summary>
-    static async Task<double> FindMissingShareAsync(Shard shard, FileSurvey survey, bool replaces, CancellationToken token)
+    static async Task<double> FindMissingShareAsync(
+        Shard shard, FileSurvey survey, bool replaces, CancellationToken token)
     {
         var samples = survey.Samples.FindAll(one => shard.Node.Slots.Contains(SlotHash.Of(one.Key)));
         var queries = samples.Select(one =>
