@@ -49,7 +49,7 @@ one_suite() {
 
 plan_unit() {
     prepare building build/compile.sh tests/Unit.slnf || return
-    for _ in 1 2; do lane Reconcilers.Unit Kubernetes.Unit Entities.Tests Redis.Unit Operator.Unit & done
+    for _ in 1 2; do lane {Reconcilers,Kubernetes}.Unit Entities.Tests {Redis,Tools,Operator}.Unit & done
     wait
 }
 
@@ -62,7 +62,7 @@ plan_test() {
 run_without_root() {
     unset KUBECONFIG    # no test may find the cluster that somebody works on
     lane Simulation &
-    for _ in 1 2; do lane {Data,Redis,Operator,Reconcilers}.Tests Differential {Kubernetes,Entities}.Tests & done
+    for _ in 1 2; do lane {Data,Redis,Tools,Operator,Reconcilers}.Tests Differential {Kubernetes,Entities}.Tests & done
     wait
 }
 
@@ -72,7 +72,7 @@ plan_test_cluster() {
     choose_seeds
     build_as_root Operator.sln || return
     # The other suites leave processor time, for which make test has no room.
-    lane Simulation.Passes &
+    lane Simulation.Reconciles &
     run_beside_compiler && IMAGES="$few_images $module_images" on_kubernetes run_features || code=1
     wait
     return $code
@@ -84,8 +84,8 @@ run_beside_compiler() {
     PULSE=60 prepare "compiling the native program" build/idly.sh build/program.sh dist/program &
     compiling=$!
     prepare "installing the servers" build/install.sh "${roots[@]}" &&
-        lane Scripts.Tests {Operator,Redis,Reconcilers,Differential}.Explicit Data.Root || code=1
-    wait $compiling && lane Operator.Native && return $code
+        lane Scripts.Tests {Operator,Tools,Redis,Reconcilers,Differential}.Explicit Data.Root || code=1
+    wait $compiling && lane {Operator,Tools}.Native && return $code
 }
 
 # The smoke test's operator keeps to its namespace, as the other tests have their own.
@@ -107,10 +107,10 @@ plan_test_all() {
     lane Demo
     run_without_root
     run_beside_compiler || return
-    lane Lint Simulation.{Passes,Features,Long} Mutants Crashes &
+    lane Lint Simulation.{Reconciles,Features,Long} Mutants Crashes &
     # A host is lost after 10 s, so that its tests need not wait for a minute.
     IMAGES=$all_images GRACE=10 on_kubernetes run_shared || code=1
-    lane Localkube Data.Explicit Operator.Slow Scripts.Explicit &
+    lane Localkube Data.Explicit Tools.Slow Scripts.Explicit &
     FAMILY=ipv6 run_families || code=1
     run_placement || code=1
     wait

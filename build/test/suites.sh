@@ -45,7 +45,11 @@ describe_unit() {
     case $1 in
         Entities.Tests) tests Entities.Tests 600 ;;
         Kubernetes.Unit) tests Kubernetes.Tests 600 -trait- Needs=Linux ;;
-        Operator.Unit) tests Operator.Tests 600 && each -namespace Slotwise.Operator.Tests.{Hosting,Plan,Status} ;;
+        Operator.Unit) tests Operator.Tests 600 && each -namespace Slotwise.Operator.Tests.{Formats,Hosting} ;;
+        Tools.Unit)
+            tests Tools.Tests 600 -class- '*CommandTests'
+            each -namespace Slotwise.Tools.Tests.{Doctor.Diagnosis,Plan,Replace,Status,Traps}
+            ;;
         Reconcilers.Unit) tests Reconcilers.Tests 600 -trait- Needs=Linux ;;
         Redis.Unit)
             tests Redis.Tests 600
@@ -59,18 +63,20 @@ describe_unit() {
 describe_servers() {
     case $1 in
         Data.Tests) tests "$1" 1200 && at_once 4 ;;
-        Kubernetes.Tests | Operator.Tests | Reconcilers.Tests | Redis.Tests) tests "$1" 1200 -maxThreads 3 ;;
+        Kubernetes.Tests | Operator.Tests | Reconcilers.Tests | Redis.Tests | Tools.Tests)
+            tests "$1" 1200 -maxThreads 3
+            ;;
         Differential) tests Simulation 600 -namespace '*.Differential' && at_once 4 ;;
         Differential.Explicit) describe_servers Differential && each -explicit only ;;
-        Operator.Explicit) describe_servers Operator.Tests && each -explicit only && each -trait- Needs=Time ;;
-        Operator.Slow) describe_servers Operator.Tests && each -explicit only && each -trait Needs=Time ;;
+        Tools.Explicit) describe_servers Tools.Tests && each -explicit only && each -trait- Needs=Time ;;
+        Tools.Slow) describe_servers Tools.Tests && each -explicit only && each -trait Needs=Time ;;
         Scripts.Explicit) describe_servers Scripts.Tests && each -explicit only && each -trait- Needs=Qemu ;;
         Scripts.Qemu) describe_servers Scripts.Tests && each -explicit only && each -trait Needs=Qemu ;;
         *.Explicit) describe_servers "${1%.*}.Tests" && each -explicit only ;;
         Data.Root) describe_servers Data.Explicit && each -trait Needs=Root ;;
-        Operator.Native)
+        Operator.Native | Tools.Native)
             export SLOTWISE_NATIVE=$PWD/dist/program/slotwise
-            tests Operator.Tests 600 -class '*.ChangedRuntimeTests' -class '*.CloudLoginTests' -class '*.TimeZoneTests'
+            tests "${1%.*}.Tests" 600 -class '*.ChangedRuntimeTests' -class '*.CloudLoginTests' -class '*.TimeZoneTests'
             ;;
         Follower) describe_servers Data.Tests && each -explicit on && each -namespace '*.Following' ;;
         Stores) describe_servers Data.Tests && each -explicit on && each -class '*.StoreTests' ;;
@@ -82,16 +88,16 @@ describe_servers() {
 
 describe_simulation() {
     # CI has no time for these passes, and keeps those that guard keys.
-    local later=('*.Passes.'{Access,Capacity,Configuration,Forecasting,Spreading,Trials})
+    local later=('*.Reconciles.'{Access,Canaries,Capacity,Configuration,Forecasting,Spreading})
     case $1 in
-        Simulation) tests Simulation 1800 -namespace- '*.Differential' -namespace- '*.Passes.*' -trait- Suite=Long ;;
-        Simulation.Passes)
-            tests Simulation "$idle_bound" -namespace '*.Passes.*' -trait- Suite=Long
+        Simulation) tests Simulation 1800 -namespace- '*.Differential' -namespace- '*.Reconciles.*' -trait- Suite=Long ;;
+        Simulation.Reconciles)
+            tests Simulation "$idle_bound" -namespace '*.Reconciles.*' -trait- Suite=Long
             each -namespace- "${later[@]}"
             ;;
         Simulation.Features) tests Simulation "$idle_bound" -trait- Suite=Long && each -namespace "${later[@]}" ;;
         Simulation.Long) tests Simulation "$idle_bound" -trait Suite=Long ;;
-        Simulation.Capacity) tests Simulation 3600 -explicit on -namespace '*.Passes.Capacity' ;;
+        Simulation.Capacity) tests Simulation 3600 -explicit on -namespace '*.Reconciles.Capacity' ;;
         Mutants) check "$idle_bound" "$(program_of Simulation)" mutants ;;
         Crashes) check "$idle_bound" "$(program_of Simulation)" simulate --seeds 60 ;;
         *) return 1 ;;

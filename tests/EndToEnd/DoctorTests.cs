@@ -3,8 +3,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.EndToEnd.Machine;
-using Slotwise.Operator.Tests.Doctor;
 using Slotwise.Redis;
+using Slotwise.Tools.Tests.Doctor;
 
 namespace Slotwise.EndToEnd;
 

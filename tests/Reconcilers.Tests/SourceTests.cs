@@ -3,10 +3,11 @@ using Slotwise.Entities.Tests;
 
 namespace Slotwise.Reconcilers.Tests;
 
-/// <summary>What keeps the operator's heart readable.</summary>
+/// <summary>Checks the layout of the source.</summary>
 public sealed partial class SourceTests
 {
     const int Width = 120;
+    const int MaxFilesPerFolder = 31;
 
     static readonly string Source = Path.Combine(Repository.Root, "src", "Reconcilers");
 
@@ -14,9 +15,9 @@ public sealed partial class SourceTests
     static readonly string[] Order =
     [
         "Objects", "State", "Writes", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing", "Memory",
-        "Slots", "Forming", "Trials", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
-        "Rollout", "Balancing", "Scaling", "Autoscaling", "Storage", "Restores", "Backups", "Following",
-        "Provisioning", "Status", "Telemetry",
+        "Slots", "Forming", "Canaries", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
+        "Rollout", "Volumes", "PodReplacement", "Balancing", "Scaling", "Autoscaling", "Restores", "Backups",
+        "Following", "Provisioning", "Status", "Telemetry",
     ];
 
     [Fact]
@@ -29,11 +30,25 @@ public sealed partial class SourceTests
         Assert.Equal(Order.Order(StringComparer.Ordinal), folders.Order(StringComparer.Ordinal));
         var circles =
             from folder in folders
-            from file in Directory.GetFiles(Path.Combine(Source, folder), "*.cs")
+            from file in FilesOf(folder)
             from used in FoldersUsedBy(File.ReadAllText(file))
             where Array.IndexOf(Order, used) > Array.IndexOf(Order, folder)
+            // These two use each other, because a rolling update also replaces volumes.
+            where (folder, used) != ("Rollout", "Volumes")
             select $"{folder}/{Path.GetFileName(file)} uses {used}";
         Assert.Empty(circles);
+    }
+
+    [Fact]
+    public void No_folder_has_too_many_files()
+    {
+        var root = Path.GetDirectoryName(Source)!;
+        var crowded =
+            from file in Directory.GetFiles(root, "*.cs", SearchOption.AllDirectories)
+            group file by Path.GetDirectoryName(Path.GetRelativePath(root, file)) into folder
+            where folder.Count() > MaxFilesPerFolder
+            select folder.Key;
+        Assert.Empty(crowded);
     }
 
     [Theory]
@@ -61,8 +76,7 @@ public sealed partial class SourceTests
     public void Lines_fit_a_screen()
     {
         var tooLong =
-            from file in Order.SelectMany(folder => Directory.GetFiles(Path.Combine(Source, folder), "*.cs"))
-                .Concat(Directory.GetFiles(Source, "*.cs"))
+            from file in Order.SelectMany(FilesOf).Concat(Directory.GetFiles(Source, "*.cs"))
             from line in File.ReadLines(file).Index()
             where line.Item.Length > Width
             select $"{Path.GetRelativePath(Source, file)}:{line.Index + 1}";
@@ -84,6 +98,9 @@ public sealed partial class SourceTests
             select file;
         Assert.Empty(unsorted);
     }
+
+    static string[] FilesOf(string folder) =>
+        Directory.GetFiles(Path.Combine(Source, folder), "*.cs", SearchOption.AllDirectories);
 
     static IEnumerable<string> FoldersUsedBy(string code) =>
         from Match use in Use().Matches(code)

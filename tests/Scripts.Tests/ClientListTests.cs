@@ -30,6 +30,7 @@ public sealed class ClientListTests
         Assert.Equal(users, await pod.AskAsync(ServerCommands.AclList));
 
         async Task<bool> FindsLettuceAsync() => DetectLettuce.HasLettuce(
-            (await own.ExecuteAsync(TemporaryPermissions.Wrap(DetectLettuce.Clients)))[1].ThrowIfError().AsMemory().Span);
+            (await own.ExecuteAsync(TemporaryPermissions.Wrap(DetectLettuce.Clients)))[1].ThrowIfError()
+                .AsMemory().Span);
     }
 }

@@ -47,7 +47,8 @@ public sealed class ModuleStartTests
             shell, product, version, shards: 1, replicas: 0, ("appendonly", "yes"), ("appendfsync", "always"));
         var pod = cluster[0, 0];
         await CompileAsync(Path.Combine(pod.Data, Tally));
-        var users = Credentials.SystemUsers(cluster.Operator.Password, "any").Concat(ClientUsers.Unrestricted.Users).Append(App);
+        var users = Credentials.SystemUsers(cluster.Operator.Password, "any")
+            .Concat(ClientUsers.Unrestricted.Users).Append(App);
         cluster.Write("credentials", [(CredentialKeys.AclFile.Name, string.Concat(users.Select(one => $"{one.Line}\n")))]);
 
         await RestartAsync($"/data/{Tally} 40", ModuleStage.Arriving);

@@ -67,7 +67,8 @@ sealed class SteadyWriter : IAsyncDisposable
         for (var number = 0; !_stopping.IsCancellationRequested; number++)
         {
             var waited = Stopwatch.StartNew();
-            var (reply, _) = await _client.ExecuteWithServerAsync(new("SET", Key(number), "v"), new() { IsIdempotent = true });
+            var (reply, _) =
+                await _client.ExecuteWithServerAsync(new("SET", Key(number), "v"), new() { IsIdempotent = true });
             Assert.False(reply.IsError, reply.IsError ? reply.ErrorText : "");
             _longestWait = Math.Max(_longestWait, waited.Elapsed.Ticks);
             Interlocked.Increment(ref _acknowledged);

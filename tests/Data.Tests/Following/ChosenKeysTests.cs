@@ -166,7 +166,9 @@ public sealed class ChosenKeysTests
         standby.Orders = new() { IsPromoted = true, WatchesSource = true };
         await LocalCluster.UntilAsync(async () => await source.CountCallsAsync("scan") >= 3);
         await source.RunAsync("INCR", "late");
-        Assert.Contains("chosen keys", (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
+        Assert.Contains(
+            "chosen keys",
+            (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
     }
 
     [Theory(Explicit = true)]
@@ -220,7 +222,9 @@ public sealed class ChosenKeysTests
         await source.SendAsync("SET mine 2");
         standby.Orders = new() { IsPromoted = true, WatchesSource = true };
 
-        Assert.Contains(words, (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
+        Assert.Contains(
+            words,
+            (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
     }
 
     [Fact(Explicit = true)]

@@ -87,7 +87,9 @@ public sealed class PreflightTests
 
         Assert.Equal(SourceWrites.Seen, promoted.LastWrites);
         standby.Orders = new() { IsPromoted = true, WatchesSource = true };
-        Assert.Contains("new writes", (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
+        Assert.Contains(
+            "new writes",
+            (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
     }
 
     [Theory]

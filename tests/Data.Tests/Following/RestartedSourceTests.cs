@@ -155,7 +155,8 @@ public sealed class RestartedSourceTests
     static async Task<string> AwaitBarInFileAsync(RedisServer server)
     {
         var file = Path.Combine(server.Folder, RedisServer.ConfigFile);
-        await LocalCluster.UntilAsync(async () => (await File.ReadAllTextAsync(file)).Contains(ReadOnlyMarker.Directive));
+        await LocalCluster.UntilAsync(
+            async () => (await File.ReadAllTextAsync(file)).Contains(ReadOnlyMarker.Directive));
         return file;
     }
 

@@ -228,7 +228,8 @@ public sealed class SafeguardTests
         await using var source = await LocalCluster.StartSingleAsync("redis 7.0", 0, "--min-replicas-to-write", "1");
         await using var standby = await Standby.MakeAsync(source.Endpoint, shards: 1);
 
-        Assert.Contains(ReadOnlyMarker.Directive, (await standby.Start().AwaitAsync(Failure.SourceUnreachable)).Problem);
+        Assert.Contains(
+            ReadOnlyMarker.Directive, (await standby.Start().AwaitAsync(Failure.SourceUnreachable)).Problem);
         await source.RunAsync("ACL", "SETUSER", "default", "-psync", "-config");
 
         Assert.Equal(FollowPhase.Scanning, (await standby.CatchUpAsync()).Phase);

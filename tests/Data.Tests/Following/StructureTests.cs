@@ -8,7 +8,8 @@ public sealed class StructureTests
 {
     [Theory]
     [InlineData("Sources", @"Data\.Following")]
-    [InlineData("Following/Translating", @"Data\.(Following\.(?!Translating)|Servers)|IPlatform|Token|Source(Log|Master)")]
+    [InlineData(
+        "Following/Translating", @"Data\.(Following\.(?!Translating)|Servers)|IPlatform|Token|Source(Log|Master)")]
     [InlineData("Following/Applying", @"Data\.(Following\.(State|Feeds|Switching)|Sources)")]
     [InlineData("Following/State", @"Following\.(Feeds|Switching)")]
     [InlineData("Following/Feeds", @"Following\.Switching")]

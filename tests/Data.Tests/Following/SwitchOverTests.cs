@@ -69,7 +69,9 @@ public sealed class SwitchOverTests
         await using var restarted = await LocalCluster.StartSingleAsync("redis 7.0");
         link.Server = restarted.Endpoint;
         await source.Nodes[0].Server.KillAsync();
-        Assert.Contains("had restarted", (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
+        Assert.Contains(
+            "had restarted",
+            (await standby.AwaitAsync(report => report.WritableSourceWarning is not null)).WritableSourceWarning);
         await Assert.ThrowsAsync<RedisServerException>(() => restarted.RunAsync("SET", "a", 1));
     }
 
@@ -182,5 +184,6 @@ public sealed class SwitchOverTests
     }
 
     static async Task<int> BarAsync(LocalCluster source) =>
-        ReadOnlyMarker.Read(await source.Masters.First().ExecuteAsync(ServerCommands.ConfigGet(ReadOnlyMarker.Directive)));
+        ReadOnlyMarker.Read(
+            await source.Masters.First().ExecuteAsync(ServerCommands.ConfigGet(ReadOnlyMarker.Directive)));
 }

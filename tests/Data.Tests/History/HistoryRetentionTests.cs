@@ -46,7 +46,8 @@ public sealed class HistoryRetentionTests : IDisposable
         foreach (var span in keeper.Index.Spans)
         {
             var day = (int)((span.From - _start - 1) / Day);
-            Assert.NotEmpty(new HistoryFiles(_files.Store, Owner, default).ListRequiredSegments([BaseOf(day)], new(span.To, Run)));
+            Assert.NotEmpty(
+                new HistoryFiles(_files.Store, Owner, default).ListRequiredSegments([BaseOf(day)], new(span.To, Run)));
         }
 
         _orders = _orders with { Released = [held.IdIn(Owner)] };

@@ -80,7 +80,8 @@ public sealed class HistorySettingTests
 
         Assert.Equal(["kept", "new"], rig.ReadKeys(await archiver.AwaitSecondAsync()));
         Assert.Contains(rig.Outline.Gaps, gap => gap.From > before && gap.Cause.Contains("no master answered"));
-        var beforeLoss = rig.Files.FindLatest(new() { AcceptsSeconds = true, Owner = TestStore.Owner, LostAt = lostAt });
+        var beforeLoss =
+            rig.Files.FindLatest(new() { AcceptsSeconds = true, Owner = TestStore.Owner, LostAt = lostAt });
         Assert.Equal(["kept", "lost"], rig.ReadKeys(beforeLoss.Moment!));
     }
 

@@ -81,7 +81,8 @@ public sealed class SlotAccountTests
         var made = new ShardBase("", 0, "", "", 0, 0, 0, "");
         var copying = new StreamChain("", 0, 0) { Slots = Before.Owned, Stale = SlotSet.Full, Bases = [made] };
 
-        var chain = copying.WithSlots(SlotSet.FromRange(0, 8), mayDropKeys: true, at: 1).WithBase(made, divergence: null);
+        var chain =
+            copying.WithSlots(SlotSet.FromRange(0, 8), mayDropKeys: true, at: 1).WithBase(made, divergence: null);
 
         Assert.Equal((SlotSet.Of(9), 1), (chain.Stale, chain.Bases.Count));
     }

@@ -1,5 +1,5 @@
 using Slotwise.EndToEnd.Clusters;
-using Slotwise.Operator.Tests.Plan;
+using Slotwise.Tools.Tests.Plan;
 
 namespace Slotwise.EndToEnd.Plans;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities.Tests;
-using Slotwise.Operator.Tests.Doctor;
+using Slotwise.Tools.Tests.Doctor;
 
 namespace Slotwise.EndToEnd.Slow;
 

@@ -182,7 +182,8 @@ public sealed class ArchiverTests
         var token = TestContext.Current.CancellationToken;
         var patience = TimeSpan.FromMinutes(1);
         var report = Behind(3).Reply!.Report!;
-        await using var port = new ArchiveReportListener(new(IPAddress.Loopback, 0), uid => uid == "own" ? report : null);
+        await using var port =
+            new ArchiveReportListener(new(IPAddress.Loopback, 0), uid => uid == "own" ? report : null);
         await using var pool = new RedisConnectionPool(new() { ConnectTimeout = patience, CommandTimeout = patience });
         var idle = Enumerable.Range(0, 40).Select(_ => new TcpClient("127.0.0.1", port.Port)).ToList();
 

@@ -51,7 +51,8 @@ public sealed class InPlaceObjectTests
         var done = CompletedRestores.None.Add(run);
 
         Assert.False(run.IsOf(Restore));
-        Assert.Contains(CompletedRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes, done.Hashes.Split(' '));
+        Assert.Contains(
+            CompletedRestores.None.Add(RestoreRun.Begin(Restore, Cluster, Now)).Hashes, done.Hashes.Split(' '));
         Assert.Equal((true, false), (done.Contains(sparing), done.Contains(Restore)));
     }
 
@@ -123,7 +124,8 @@ public sealed class InPlaceObjectTests
         var done = CompletedRestores.None.Add(run);
         Assert.Equal((true, false), (done.Contains(Restore), done.IsFull));
         Assert.False(done.Contains(Restore with { Spec = Restore.Spec with { Slots = "1" } }));
-        done = Enumerable.Range(0, CompletedRestores.Capacity).Aggregate(done, (all, n) => all.Add(run with { Name = $"{n}" }));
+        done = Enumerable.Range(0, CompletedRestores.Capacity)
+            .Aggregate(done, (all, n) => all.Add(run with { Name = $"{n}" }));
         Assert.Equal((false, true), (done.Contains(Restore), done.IsFull));
     }
 

@@ -27,11 +27,13 @@ public sealed class RecoveryAdviceTests
 
     [Fact]
     public void Fuller_keys_do_not_hide_newer_ones() => Assert.StartsWith(
-        "FullerBackup: fuller; newer", Advise(Latest, Restored with { LargerBackup = "fuller", NewerHistory = "newer" }));
+        "FullerBackup: fuller; newer",
+        Advise(Latest, Restored with { LargerBackup = "fuller", NewerHistory = "newer" }));
 
     [Fact]
     public void No_command_is_offered_that_would_read_another_store() => Assert.DoesNotContain(
-        "slotwise ", Advise(Latest with { Store = Store with { Prefix = "old" } }, Restored with { LargerBackup = "f" }));
+        "slotwise ",
+        Advise(Latest with { Store = Store with { Prefix = "old" } }, Restored with { LargerBackup = "f" }));
 
     static string? Advise(RedisClusterRestore source, JobReport result)
     {

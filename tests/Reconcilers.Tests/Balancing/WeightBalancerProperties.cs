@@ -52,7 +52,8 @@ public sealed class WeightBalancerProperties
             var mean = problem.Bytes.Total / after;
             var fluid = problem.Shards.Sum(shard => !shard.Stays ? problem.Bytes.Of(shard.Slots) : 0);
             fluid = Math.Max(fluid, problem.Shards.Take(after)
-                .Sum(shard => Math.Max(0, (mean * (1 - WeightBalancer.TargetDeviation)) - problem.Bytes.Of(shard.Slots))));
+                .Sum(shard =>
+                    Math.Max(0, (mean * (1 - WeightBalancer.TargetDeviation)) - problem.Bytes.Of(shard.Slots))));
 
             var moves = WeightBalancer.PlanScaling(problem, rebalance: true);
 

@@ -82,7 +82,8 @@ public sealed class SpreadMastersTests
     static Given Crowded(int sinceSeconds)
     {
         var step = (ChangeStatefulSet)SpreadMasters.Plan(Crowded().Build()).Steps[0];
-        var masters = step.Annotations.Single(note => note.Name == ColocatedMasters.Annotation.Name).Text!.Split(' ')[0];
+        var masters =
+            step.Annotations.Single(note => note.Name == ColocatedMasters.Annotation.Name).Text!.Split(' ')[0];
         var since = Given.Now.AddSeconds(-sinceSeconds).ToString("O", CultureInfo.InvariantCulture);
         return Crowded().Noted(0, ColocatedMasters.Annotation.Name, $"{masters} {since}");
     }

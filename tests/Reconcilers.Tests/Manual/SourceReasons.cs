@@ -62,7 +62,8 @@ static partial class SourceReasons
         ("KeepServersInService.cs", ["Ready"]),
         ("FreeCapacityForPods.cs", ["Insufficient"]),
 
-        // Only the message of this wait is reported, by MovePreconditions, under the reason of the operation that it holds.
+        // Only the message of this wait is reported, by MovePreconditions, under the reason of the operation that it
+        // holds.
         ("PlanBuilder.cs", ["Healing"]),
         ("PodObservation.cs", ["Ready", "True", "False", "PodScheduled", "ContainerCreating", "PodInitializing"]),
         ("PodObservation.cs", ["ReadinessGatesNotReady"]),

@@ -106,13 +106,15 @@ sealed class PlayedShard(long limit, long resident)
 
     void Step()
     {
-        var time = Pace.OpenFraction < 1 ? WriteThrottle.Cycle : new[] { Pace.NextPoll, TimeSpan.FromSeconds(1) }.Min()!.Value;
+        var time =
+            Pace.OpenFraction < 1 ? WriteThrottle.Cycle : new[] { Pace.NextPoll, TimeSpan.FromSeconds(1) }.Min()!.Value;
         _now += time;
         LongestWait = Math.Max(LongestWait, Pace.OpenFraction < 1 ? (_now - _writtenAt).TotalSeconds : 0);
         if (Pace.LongPauses.HeldFor is null && !(_isDump && WasExhausted))
         {
             _writtenAt = _now;
-            _writes += Math.Max(Rate * time.TotalSeconds * Pace.OpenFraction, Pace.OpenFraction < 1 && Rate > 0 ? Waiting : 0);
+            _writes += Math.Max(
+                Rate * time.TotalSeconds * Pace.OpenFraction, Pace.OpenFraction < 1 && Rate > 0 ? Waiting : 0);
         }
 
         _applied = _fork is not null ? _applied : Math.Min(_writes, _applied + (ReplicaRate * time.TotalSeconds));

@@ -19,7 +19,8 @@ public sealed class ModulePortsTests
         var files = map.Data!.ToDictionary(file => file.Key, file => file.Value.Replace($"{port + 1}", $"{port}"));
         var earlier = ClusterPorts.WithExistingBusPort(cluster, [], [map with { Data = files }]);
         Assert.Equal(files[ConfigMaps.RedisConfKey], ConfigMaps.Build(earlier).Data![ConfigMaps.RedisConfKey]);
-        Assert.Equal(port, ClusterPorts.Bus(ClusterPorts.WithExistingBusPort(cluster, [StatefulSets.Build(earlier, 0)], [])));
+        Assert.Equal(
+            port, ClusterPorts.Bus(ClusterPorts.WithExistingBusPort(cluster, [StatefulSets.Build(earlier, 0)], [])));
         Assert.Equal([port], BetweenServers(Policies.BuildNetworkPolicy(earlier)));
     }
 

@@ -17,7 +17,10 @@ public sealed class RefuseUpdateTests
         { "the image changes without modules", Given.Cluster(2, 0).Wants(OtherImage) },
         { "a webhook has replaced the image", Loaded(Open, 0).StatefulSet(0, Pinned).StatefulSet(1, Pinned) },
         { "a module in use is removed", Unwanted(Open).Searched(SearchProgress.Found) },
-        { "its image goes too", Unwanted(Open).Wants(OtherImage).Searched(SearchProgress.Found), "refuses: ModuleInUse" },
+        {
+            "its image goes too", Unwanted(Open).Wants(OtherImage).Searched(SearchProgress.Found),
+            "refuses: ModuleInUse"
+        },
         { "module and image may go", Unwanted(Leaving).Wants(OtherImage) },
     };
 

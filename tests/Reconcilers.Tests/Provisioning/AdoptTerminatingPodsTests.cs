@@ -9,7 +9,8 @@ public sealed class AdoptTerminatingPodsTests
 {
     const string Master = "orders-0-0";
 
-    static readonly RuleTable Table = new(view => AdoptTerminatingPods.Plan(view).Steps.Select(step => step.Description))
+    static readonly RuleTable Table = new(view =>
+        AdoptTerminatingPods.Plan(view).Steps.Select(step => step.Description))
     {
         { "only the pod is deleted", Ending() },
         { "its StatefulSet is missing", Ending().StatefulSet(0, _ => null) },

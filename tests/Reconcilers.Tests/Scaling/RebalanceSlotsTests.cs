@@ -30,7 +30,8 @@ public sealed class RebalanceSlotsTests
         },
         {
             "a user moved slots to a replica",
-            Given.Cluster(2).Recorded(SlotOperationKind.Rebalancing).Owning(8092, 8192).Server("orders-0-1", OwnsTheRest),
+            Given.Cluster(2)
+                .Recorded(SlotOperationKind.Rebalancing).Owning(8092, 8192).Server("orders-0-1", OwnsTheRest),
             "move 100 slots from orders-0-1 to orders-0-0"
         },
 

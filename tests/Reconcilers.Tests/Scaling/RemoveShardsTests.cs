@@ -97,7 +97,8 @@ public sealed class RemoveShardsTests
     {
         var step = Assert.IsType<RetirePods>(Assert.Single(RemoveShards.Plan(Recorded(secondsAgo: 7).Build()).Steps));
 
-        Assert.Equal(Shard2, step.Change.Annotations.Single(note => note.Name == ShardAnnotations.RetiredNodeIds.Name).Text);
+        Assert.Equal(
+            Shard2, step.Change.Annotations.Single(note => note.Name == ShardAnnotations.RetiredNodeIds.Name).Text);
         Assert.Equal((0, true), (step.Change.Replicas, step.MustBeEmpty));
     }
 

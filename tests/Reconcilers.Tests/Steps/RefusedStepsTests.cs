@@ -58,7 +58,8 @@ public sealed class RefusedStepsTests
     public void A_step_on_a_server_that_the_API_server_refused_is_tried_in_every_pass()
     {
         var promote = new Ask("promote orders-0-1", AsksServer: true);
-        _refusals.Remember(Cluster(1), [], [(promote, StepOutcome.Refused("forbidden") with { RetriesEveryReconcile = true })]);
+        _refusals.Remember(
+            Cluster(1), [], [(promote, StepOutcome.Refused("forbidden") with { RetriesEveryReconcile = true })]);
 
         Assert.Empty(_refusals.StillRefused(Cluster(1), [promote]));
     }

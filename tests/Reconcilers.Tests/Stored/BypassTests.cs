@@ -12,7 +12,8 @@ public sealed class BypassTests
 {
     const string RawAnnotations = @"\bAnnotations\b|""annotations""";
 
-    const string RawSecrets = @"(?<!FileSyncRequest\.)Credentials\.Read\(|(?i:secret|live|stored|desired|\))[?!]?\.Data\b";
+    const string RawSecrets =
+        @"(?<!FileSyncRequest\.)Credentials\.Read\(|(?i:secret|live|stored|desired|\))[?!]?\.Data\b";
 
     const string ReadMessages =
         @"(?i:message|description|result|problem|trouble|why\w*|refusal|reason|\bwords)[?!]*"
@@ -58,8 +59,9 @@ public sealed class BypassTests
         // what releases have written
         "StablePhrases:3",
         // the words of Kubernetes
-        "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals PodAdmissionCheck ReplaceStatefulSet ApplyExternalService:3",
-        "MissingPrograms:2 NormalStartup:2 NodeObservation ReplaceStuckPods ReplacePod FreeCapacityForPods:2 ReportExporters",
+        "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals PodAdmissionCheck ReplaceStatefulSet",
+        "ApplyExternalService:3 MissingPrograms:2 NormalStartup:2 NodeObservation ReplaceStuckPods ReplacePod",
+        "FreeCapacityForPods:2 ReportExporters",
         // the words of servers and of their settings
         "ClusterWriter BusProtection TerminationLog:2 UserState ReplacePasswords WaitForPods ReportMaxClients",
         "ConfigFile:3 ConfigureServers:3 ProjectedServer ReplayLog ServerCommands",

@@ -49,7 +49,8 @@ public sealed class CodecTests
     [Fact]
     public void A_patch_sets_and_removes_and_the_later_change_counts()
     {
-        AnnotationChange[] changes = [ShardAnnotations.Formed.Removal, ShardAnnotations.Formed.To(true), ShardAnnotations.Draining.To(false)];
+        AnnotationChange[] changes =
+            [ShardAnnotations.Formed.Removal, ShardAnnotations.Formed.To(true), ShardAnnotations.Draining.To(false)];
         Assert.Equal(
             """{"resourceVersion":"7","annotations":{"slotwise.dev/draining":null,"slotwise.dev/formed":"true"}}""",
             AnnotationChanges.Patch(changes, "7").ToJsonString());

@@ -58,7 +58,10 @@ public sealed class ManageUsersTests
         { "the Secret has another key", Protected(One).SecretHolds("one", key: "pass"), "refuses: PasswordMissing" },
         { "the password is empty", Protected(One).SecretHolds("\n"), "refuses: PasswordMissing" },
         { "the password is too long for a login", Protected(One).SecretHolds(new string('x', 16385)), "refuses: PasswordMissing" },
-        { "a new user is noted first", Given.Cluster(3).HasUsers(ClientUsers.Unrestricted).Wants(App).SecretHolds("one") },
+        {
+            "a new user is recorded first",
+            Given.Cluster(3).HasUsers(ClientUsers.Unrestricted).Wants(App).SecretHolds("one")
+        },
         { "a new user was noted", Given.Cluster(3).HasUsers(WithNewApp).Wants(App).SecretHolds("one"), TryApp },
         { "a user has other rules than before", WithApp("~* +@write").Wants(App).SecretHolds("one"), TryApp },
         { "a user is as it should be", WithApp("~* +@read").Wants(App).SecretHolds("one") },
@@ -146,7 +149,8 @@ public sealed class ManageUsersTests
         return secret with { Data = data };
     }
 
-    static ClientUsers WithNewApp => ClientUsers.Unrestricted with { OldLogins = [new("app", OldLogin.New, Given.Now)] };
+    static ClientUsers WithNewApp =>
+        ClientUsers.Unrestricted with { OldLogins = [new("app", OldLogin.New, Given.Now)] };
 
     static ClientUsers Deleted(int minutesAgo) =>
         ClientUsers.Unrestricted with { OldLogins = [new("app", OldLogin.Deleted, Given.Now.AddMinutes(-minutesAgo))] };

@@ -32,7 +32,8 @@ public sealed class RestoreMachineTests
                 Counted with { Order = Counted.Order! with { DryRun = true } },
                 "Ending Completed"),
         ["a restore over half another makes no backup"] =
-            (At(RestoreStage.ClosingWrites, isExact: true) with { PartialRestore = Half }, Counted, "ClosingReads half"),
+            (At(RestoreStage.ClosingWrites, isExact: true) with { PartialRestore = Half }, Counted,
+                "ClosingReads half"),
         ["writes are not closed for long"] = (
             At(RestoreStage.ClosingWrites, isExact: true),
             Counted with { Obstacle = "a pod is silent", Now = Start.AddMinutes(6) },

@@ -69,7 +69,8 @@ public sealed class AddressTests
 
         await cluster.MoveEmptySlotAsync(SlotHash.Of("a"), to: 0);
 
-        Assert.Equal(cluster[0].Endpoint with { Host = "::1" }, (await client.ExecuteWithServerAsync(Count, new())).Server);
+        Assert.Equal(
+            cluster[0].Endpoint with { Host = "::1" }, (await client.ExecuteWithServerAsync(Count, new())).Server);
     }
 
     /// <summary>A new pod is listed before its hostname is, and may become a master seconds later.</summary>
@@ -122,7 +123,8 @@ public sealed class AddressTests
             async () => await client.ExecuteWithServerAsync(Get, fromReplica) == (RespValue.Text("1"), replica));
         await cluster.HandOverAsync(1);
         await FormedCluster.UntilAsync(
-            "the replica is written", async () => (await client.ExecuteWithServerAsync(Count, new())).Server == replica);
+            "the replica is written",
+            async () => (await client.ExecuteWithServerAsync(Count, new())).Server == replica);
 
         await cluster[0].KillAsync();
         Assert.Equal(replica, (await client.ExecuteWithServerAsync(Get, fromReplica)).Server);

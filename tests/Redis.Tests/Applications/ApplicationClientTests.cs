@@ -89,7 +89,8 @@ public sealed class ApplicationClientTests
 
         await FormedCluster.UntilAsync("the old master answers", async () =>
         {
-            var failure = await Assert.ThrowsAnyAsync<RedisConnectionException>(() => client.ExecuteWithServerAsync(Get, Read));
+            var failure =
+                await Assert.ThrowsAnyAsync<RedisConnectionException>(() => client.ExecuteWithServerAsync(Get, Read));
             return failure.Message.Contains("is not a master");
         });
         Assert.Equal((RespValue.Text("old"), cluster[0].Endpoint), await client.ExecuteWithServerAsync(Get, new()));

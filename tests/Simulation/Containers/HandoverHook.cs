@@ -300,7 +300,8 @@ sealed class HandoverHook(
         }
 
         _passes = true;
-        var isTooSoon = tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterCooldownFactor * _nodeTimeout;
+        var isTooSoon =
+            tenure.StoodDownAt is { } at && SecondsSince(at) <= HandoverLimits.VoterCooldownFactor * _nodeTimeout;
         var hasOpenSlots = _me.Myself is { Migrating.Count: > 0 } or { Importing.Count: > 0 };
         var hidesKeys = _me.Myself.Migrating.Count > 0 && !_candidateHasMarks;
         _copiedAt = hidesKeys && !isTooSoon && Elapsed + Moment < Patience ? Elapsed : _copiedAt;
@@ -402,7 +403,8 @@ sealed class HandoverHook(
     }
 
     bool MayBeElected(ClusterInfo candidate) => candidate.VoteRequestsSent is not > 0
-        || (tenure.MasterSince is { } since && SecondsSince(since) > HandoverLimits.CandidateCooldownFactor * _nodeTimeout);
+        || (tenure.MasterSince is { } since
+            && SecondsSince(since) > HandoverLimits.CandidateCooldownFactor * _nodeTimeout);
 
     async Task<bool> VotersKnowAsync(ClusterNode candidate)
     {

@@ -37,7 +37,9 @@ static class FeatureMutants
         new Mutant("take half a restore for old keys", "the marks and the Job of a restore are overlooked")
         {
             Plan = Seeing(seen =>
-                seen.RestoreMarkers is [_, ..] ? seen with { RestoreMarkers = [], Jobs = new([], "slotwise:1") } : seen),
+                seen.RestoreMarkers is [_, ..]
+                    ? seen with { RestoreMarkers = [], Jobs = new([], "slotwise:1") }
+                    : seen),
             Case = WorldWith("""features {"restoreFrom":{"backup":"earlier"}}"""),
         },
         new Mutant("restore while clients read", "an approved exact restore goes straight to its writing")

@@ -5,7 +5,7 @@ public static class MutantList
 {
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        .. PlanMutants.All, .. RollingMutants.All, .. FailoverMutants.All, .. TrialMutants.All, .. RedisMutants.All,
+        .. PlanMutants.All, .. RollingMutants.All, .. FailoverMutants.All, .. CanaryMutants.All, .. RedisMutants.All,
         .. KubernetesMutants.All, .. ScriptMutants.All, .. FeatureMutants.All, .. ForkMutants.All,
         .. CloudMutants.All,
     ];

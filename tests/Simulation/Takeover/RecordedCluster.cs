@@ -5,7 +5,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
 using Slotwise.Kubernetes.Models;
 using Slotwise.Simulation.Kubernetes.Objects;
-using Slotwise.Simulation.Passes;
+using Slotwise.Simulation.Reconciles;
 using Slotwise.Simulation.Redis.Cluster;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;

@@ -1,6 +1,6 @@
 using Slotwise.Kubernetes.Models;
 using Slotwise.Redis;
-using Slotwise.Simulation.Passes;
+using Slotwise.Simulation.Reconciles;
 
 namespace Slotwise.Simulation.Takeover;
 

@@ -12,12 +12,14 @@ sealed class InPlacePlay(InPlaceTask task, Func<bool> isAlive, string source = I
 
     RestoreSignal _signal = new(task.Run) { Preview = new(source, 1, 2, 3, 4) };
 
-    public static bool IsMarked(ServerProcess server) => server.View.Keys.Functions.Contains(PartialRestoreMarker.Library);
+    public static bool IsMarked(ServerProcess server) =>
+        server.View.Keys.Functions.Contains(PartialRestoreMarker.Library);
 
     public static void Mark(ServerProcess master, bool isHalf)
     {
         var others = master.Data.Keys.Functions.Remove(PartialRestoreMarker.Library);
-        master.Data.Write(new(WriteKind.Functions) { Functions = isHalf ? others.Add(PartialRestoreMarker.Library) : others });
+        master.Data.Write(
+            new(WriteKind.Functions) { Functions = isHalf ? others.Add(PartialRestoreMarker.Library) : others });
     }
 
     /// <returns>The stage that all masters grant.</returns>

@@ -118,7 +118,8 @@ public sealed class WalkLawTests
         {
             Name = name,
             Uid = name,
-            Annotations = isDraining ? new Dictionary<string, string> { [ShardAnnotations.Draining.Name] = "true" } : null,
+            Annotations =
+                isDraining ? new Dictionary<string, string> { [ShardAnnotations.Draining.Name] = "true" } : null,
         },
         Spec = new V1StatefulSetSpec { Replicas = replicas, ServiceName = "o", Selector = new(), Template = new() },
     };

@@ -3,7 +3,7 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.Tests.Observed;
 using Slotwise.Redis;
-using Slotwise.Simulation.Passes;
+using Slotwise.Simulation.Reconciles;
 using Slotwise.Simulation.Redis.Data;
 using Slotwise.Simulation.Redis.Server;
 using Slotwise.Simulation.World;

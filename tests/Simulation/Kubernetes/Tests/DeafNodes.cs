@@ -5,7 +5,8 @@ namespace Slotwise.Simulation.Kubernetes.Tests;
 /// <summary>Redis nodes none of which can be reached.</summary>
 sealed class DeafNodes : IRedisServers
 {
-    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => new DeafNode(endpoint);
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) =>
+        new DeafNode(endpoint);
 
     public Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromException<IRedisSession>(new RedisConnectionException(endpoint, "connection refused"));
