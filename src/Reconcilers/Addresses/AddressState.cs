@@ -32,7 +32,9 @@ public sealed class AddressState
     /// <summary>The addresses that servers currently start with, from the ConfigMap.</summary>
     public StartAddresses File { get; }
 
-    /// <summary>Whether to announce Services. False while release 1 pods remain: gate.sh lacks the guard.</summary>
+    /// <summary>
+    /// Whether to announce Services. False while pods of release 1 remain, whose gate.sh lacks the guard.
+    /// </summary>
     public bool IsWanted { get; }
 
     /// <summary>The canary test; null unless a serving cluster is switching to Service addresses.</summary>
@@ -54,7 +56,8 @@ public sealed class AddressState
                 byPod[pod] = service.Spec!.ClusterIP!;
             }
 
-            return new StartAddresses(_view.Observation.ServersUid, byPod, IsWanted && Canary?.IsProven(_view) != false);
+            return new StartAddresses(
+                _view.Observation.ServersUid, byPod, IsWanted && Canary?.IsProven(_view) != false);
         }
     }
 

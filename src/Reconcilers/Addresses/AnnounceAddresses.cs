@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// Makes each server announce its Service's address once that reaches it, and its pod IP otherwise. A deleted Service's
-/// address is dropped immediately, because another cluster's Service may get it next (law 6).
+/// Makes each server announce its Service's address once that Service routes to it, and its pod IP otherwise. A deleted
+/// Service's address is dropped immediately, because another cluster's Service may get it next (law 6).
 /// </summary>
 public static class AnnounceAddresses
 {
@@ -17,7 +17,8 @@ public static class AnnounceAddresses
     public static RuleResult Plan(ClusterView view)
     {
         var state = AddressState.Of(view);
-        var isAbandoned = InvalidSpec.Of(view).Count == 0 && (!state.IsWanted || state.Canary?.Refuse(view) is not null);
+        var isAbandoned =
+            InvalidSpec.Of(view).Count == 0 && (!state.IsWanted || state.Canary?.Refuse(view) is not null);
         return RuleResult.Join(view.Members.Select(member => Plan(view, member, isAbandoned)));
     }
 
@@ -66,8 +67,8 @@ public static class AnnounceAddresses
     }
 
     /// <summary>
-    /// Whether the member's current pod is recorded. ServerTrace detects a restart by the initial bus port, so that port
-    /// must not change earlier.
+    /// Whether the member's current pod is recorded. ServerTrace detects a restart by the initial bus port, so that
+    /// port must not change earlier.
     /// </summary>
     static bool IsRecorded(ClusterView view, Member member) =>
         view.MemberAnnotations.All(recorded => recorded.Id != member.Id || recorded.PodUid == member.Pod.Uid);
@@ -75,7 +76,8 @@ public static class AnnounceAddresses
     /// <summary>Delays Ready until all servers know the new address, because replicas reconnect then.</summary>
     static Wait[] AwaitGossip(ClusterView view, Member member) =>
         view.Tables.Any(table => table.Find(member.Id) is { } line && !member.MatchesAddress(line))
-            ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval) { BlocksReady = true }]
+            ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval)
+                { BlocksReady = true }]
             : [];
 
     /// <summary>Reports a blocked cluster bus without a canary: new clusters have none, and networks change.</summary>

@@ -6,12 +6,14 @@ namespace Slotwise.Reconcilers.Canaries;
 
 /// <summary>
 /// Evaluates the running canary test. The value passes only if the same process that got it has worked without
-/// interruption for <see cref="NewValue.ObservationPeriod"/>. It fails if that process exits or stays unresponsive. If the pod or
-/// its node goes away, the test is inconclusive and is repeated.
+/// interruption for <see cref="NewValue.ObservationPeriod"/>. It fails if that process exits or stays unresponsive. If
+/// the pod or its node goes away, the test is inconclusive and is repeated.
 /// </summary>
 sealed class CanaryEvaluator(ClusterView view, NewValue value)
 {
-    /// <summary>The interruptions after which a test fails. A busy machine causes some, but not in every try.</summary>
+    /// <summary>
+    /// The number of interruptions after which a test fails. A busy node causes some, but not in every attempt.
+    /// </summary>
     const int MaxInterruptions = 5;
 
     /// <summary>
@@ -70,14 +72,18 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
 
         if (exit is not null)
         {
-            var output = TerminationLog.Of(exit) is { Length: > 0 } text ? $"Its last words: \"{text}\"" : "It said nothing";
+            var output = TerminationLog.Of(exit) is { Length: > 0 } text
+                ? $"Its last words: \"{text}\""
+                : "It said nothing";
             return Fail($"ended ({exit.Reason}, exit code {exit.ExitCode})", $"{output}; {Logs} --previous shows more");
         }
 
         if (pod.IsLoading)
         {
             // After an unresponsive period, this may be a restarted process that the kubelet has not reported yet.
-            return Age > UnresponsiveTimeout && !Run.IsUnresponsive ? Abandon($"{Run.Pod} is loading its data") : Continue();
+            return Age > UnresponsiveTimeout && !Run.IsUnresponsive
+                ? Abandon($"{Run.Pod} is loading its data")
+                : Continue();
         }
 
         // If no server responds, the operator itself may be cut off. The liveness probe kills a server that hangs.
@@ -120,7 +126,8 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
     }
 
     /// <summary>The run with its observation period reset. A continuing interruption is counted only once.</summary>
-    CanaryTestRun AfterInterruption => Run.HealthyFromUptime is null ? Run : Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 };
+    CanaryTestRun AfterInterruption =>
+        Run.HealthyFromUptime is null ? Run : Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 };
 
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
 
@@ -137,18 +144,22 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
         if (Age.Duration() > SetValueTimeout)
         {
             var unaccepted = _canary with { Run = null, UnappliedSince = _canary.UnappliedSince ?? Run.Since };
-            return WaitWith(RecordCanaries.Of(view, RecordsWith(unaccepted), $"record that {Run.Pod} has not taken {value.Field}"));
+            return WaitWith(RecordCanaries.Of(
+                view, RecordsWith(unaccepted), $"record that {Run.Pod} has not taken {value.Field}"));
         }
 
-        return WaitWith(StartCanary.Of(view, RecordsWith(_canary with { Run = Run with { IsUnresponsive = false } }), value, member));
+        return WaitWith(StartCanary.Of(
+            view, RecordsWith(_canary with { Run = Run with { IsUnresponsive = false } }), value, member));
     }
 
     /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
-    bool IsStillSafe(Member member) => CanarySelector.IsExpendable(view, member) || CanarySelector.For(view, value) == member;
+    bool IsStillSafe(Member member) =>
+        CanarySelector.IsExpendable(view, member) || CanarySelector.For(view, value) == member;
 
     RuleResult Pass(Member member)
     {
-        var passed = new CanaryTest(_canary.Field, _canary.Fingerprint, [.. _canary.PassedOn, NewValue.VersionOf(member)]);
+        var passed = new CanaryTest(
+            _canary.Field, _canary.Fingerprint, [.. _canary.PassedOn, NewValue.VersionOf(member)]);
         var interrupted = _canary with { Run = Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 } };
         return WaitWith(new PassCanary(
             member.Reference,
@@ -170,11 +181,13 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
     }
 
     RuleResult Abandon(string why) =>
-        WaitWith(RecordCanaries.Of(view, RecordsWith(_canary with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
+        WaitWith(RecordCanaries.Of(
+            view, RecordsWith(_canary with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
 
     RuleResult Continue(CanaryTestRun? run = null) => run is null || run == Run
         ? RuleResult.Of(RunCanaries.WaitFor(view, value, Run))
-        : WaitWith(RecordCanaries.Of(view, RecordsWith(_canary with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
+        : WaitWith(RecordCanaries.Of(
+            view, RecordsWith(_canary with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
 
     RuleResult WaitWith(IStep step) => new([step], [RunCanaries.WaitFor(view, value, Run)], []);
 

@@ -29,7 +29,8 @@ public static class CanarySelector
 
         // Wait for replicas that are only down. During an upgrade, masters may be the last servers of their version.
         var hasReplicas = view.Spec.ReplicasPerShard > 0 && passed.Count == 0;
-        return untried.Where(master => (!hasReplicas || HasNothingToLose(view, master)) && HasPassedStartupProbe(master))
+        return untried
+            .Where(master => (!hasReplicas || HasNothingToLose(view, master)) && HasPassedStartupProbe(master))
             .OrderBy(value.Lacking.Contains)
             .ThenBy(master => master.Server.Info.KeyCount)
             .FirstOrDefault();

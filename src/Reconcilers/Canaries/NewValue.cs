@@ -26,7 +26,9 @@ public sealed record NewValue(
     /// </summary>
     public TimeSpan ObservationPeriod { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Detects harm that only peers show. Returns a phrase to follow the canary's name, or null.</summary>
+    /// <summary>
+    /// Detects harm that is visible only on the canary's peers. Returns a phrase to follow the canary's name, or null.
+    /// </summary>
     public Func<Member, string?> FindHarm { get; init; } = _ => null;
 
     /// <summary>Why not even a canary may get the value; null unless the value is known to be fatal.</summary>

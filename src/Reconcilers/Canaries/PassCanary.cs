@@ -11,7 +11,8 @@ namespace Slotwise.Reconcilers.Canaries;
 /// <param name="RunId">The <c>run_id</c> of the process that got the value.</param>
 /// <param name="Passed">The record to write if that process responds on a new connection.</param>
 /// <param name="Interrupted">The record to write if it does not.</param>
-public sealed record PassCanary(ServerReference Server, string RunId, RecordCanaries Passed, RecordCanaries Interrupted) : IStep
+public sealed record PassCanary(ServerReference Server, string RunId, RecordCanaries Passed, RecordCanaries Interrupted)
+    : IStep
 {
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 

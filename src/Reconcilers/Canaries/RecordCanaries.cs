@@ -10,7 +10,8 @@ namespace Slotwise.Reconcilers.Canaries;
 /// </summary>
 /// <param name="Before">The records that the plan saw.</param>
 /// <param name="After">The records to write.</param>
-public sealed record RecordCanaries(ObjectReference ConfigMap, CanaryAnnotation Before, CanaryAnnotation After, string Description)
+public sealed record RecordCanaries(
+    ObjectReference ConfigMap, CanaryAnnotation Before, CanaryAnnotation After, string Description)
     : IObjectStep
 {
     /// <summary>The planned RedisCluster. It is rechecked before dropping a record, as its spec may be stale.</summary>
@@ -43,7 +44,8 @@ public sealed record RecordCanaries(ObjectReference ConfigMap, CanaryAnnotation 
 
         if (After.Text != Before.Text)
         {
-            var metadata = AnnotationChanges.Patch([CanaryAnnotation.Annotation.To(After)], live.Metadata.ResourceVersion);
+            var metadata = AnnotationChanges.Patch(
+                [CanaryAnnotation.Annotation.To(After)], live.Metadata.ResourceVersion);
             await ConfigMap.PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         }
 

@@ -13,7 +13,7 @@ namespace Slotwise.Reconcilers.Canaries;
 public static class RunCanaries
 {
     /// <summary>
-    /// How long until an unaccepted value is reported. Kubelets mostly sync certificates in 2 minutes.
+    /// How long until a value that no server accepts is reported. Kubelets usually sync certificates within 2 minutes.
     /// </summary>
     static readonly TimeSpan AcceptTimeout = TimeSpan.FromMinutes(5);
 
@@ -86,7 +86,8 @@ public static class RunCanaries
     static RuleResult Begin(ClusterView view, CanaryAnnotation records, NewValue value, Member server)
     {
         var (pod, info) = (server.Pod, server.Server.Info);
-        var run = new CanaryTestRun(pod.Name, pod.Uid, info.RunId, pod.Restarts, server.Server.IsInSync, view.Observation.At)
+        var run = new CanaryTestRun(
+            pod.Name, pod.Uid, info.RunId, pod.Restarts, server.Server.IsInSync, view.Observation.At)
         {
             NodeReadySince = view.Observation.FindNode(pod.NodeName)?.ReadySince,
         };

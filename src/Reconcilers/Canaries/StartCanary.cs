@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Canaries;
 /// <param name="Record">The step that records this test as the running one.</param>
 /// <param name="SetValue">The step that sets the value on the canary alone.</param>
 /// <param name="Generation">The generation of the RedisCluster for which a rejection remains valid.</param>
-public sealed record StartCanary(RecordCanaries Record, MemberReference Server, IStep SetValue, long? Generation) : IStep
+public sealed record StartCanary(RecordCanaries Record, MemberReference Server, IStep SetValue, long? Generation)
+    : IStep
 {
     /// <summary>The maximum length of a recorded rejection. It quotes the value, and annotations are limited.</summary>
     const int MaxRefusalLength = 1000;
@@ -34,12 +35,14 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (await Record.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } notRecorded)
+        if (await Record.ExecuteAsync(context.Kubernetes, cancellationToken)
+            is { Result: not StepResult.Done } notRecorded)
         {
             return notRecorded;
         }
 
-        var (replies, objection) = await context.ExecuteAsync(Server.Server, CheckRole, [ServerInfo], cancellationToken);
+        var (replies, objection) =
+            await context.ExecuteAsync(Server.Server, CheckRole, [ServerInfo], cancellationToken);
         if (replies is null || ServerInfo.Read(replies[0]).RunId != Canary.Run!.RunId)
         {
             var why = replies is null ? objection : $"{Server} has restarted";
@@ -48,7 +51,8 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
         }
 
         var outcome = await SetValue.ExecuteAsync(context, cancellationToken);
-        if (outcome is { Result: StepResult.Refused, RetriesEveryReconcile: false, Event: { } reason, Message: var message })
+        if (outcome is
+            { Result: StepResult.Refused, RetriesEveryReconcile: false, Event: { } reason, Message: var message })
         {
             message = message.Length <= MaxRefusalLength ? message : $"{message[..(MaxRefusalLength / 2)]} ... "
                 + message[^(MaxRefusalLength / 2)..];
@@ -70,7 +74,11 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
         !Server.IsMaster && nodes.Myself is { IsMaster: true } ? $"{Server} has become a master" : null;
 
     /// <summary>Aborts the test. The server did not get the value, so a later crash must not be blamed on it.</summary>
-    Task<StepOutcome> AbortAsync(CanaryTestFailure? failure, StepContext context, CancellationToken cancellationToken) =>
-        (Record with { Before = Record.After, After = Record.After.With(Canary with { Run = null, Failure = failure }) })
-        .ExecuteAsync(context.Kubernetes, cancellationToken);
+    Task<StepOutcome> AbortAsync(
+        CanaryTestFailure? failure, StepContext context, CancellationToken cancellationToken) =>
+        (Record with
+        {
+            Before = Record.After,
+            After = Record.After.With(Canary with { Run = null, Failure = failure }),
+        }).ExecuteAsync(context.Kubernetes, cancellationToken);
 }

@@ -39,5 +39,7 @@ public static class ClientLimits
 
     /// <summary>Converts a size, or a percentage of <c>maxmemory</c>, to bytes.</summary>
     static long? BytesOf(string value, RedisInfo info) =>
-        value.EndsWith('%') ? info.MaxMemory / 100 * DirectiveValues.ParseBytes(value[..^1]) : DirectiveValues.ParseBytes(value);
+        value.EndsWith('%')
+            ? info.MaxMemory / 100 * DirectiveValues.ParseBytes(value[..^1])
+            : DirectiveValues.ParseBytes(value);
 }

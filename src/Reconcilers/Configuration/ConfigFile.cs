@@ -48,7 +48,8 @@ public static class ConfigFile
         var config = ConfigState.Of(view);
         foreach (var (name, value) in config.LiveValues)
         {
-            if ((name == MemoryLimit.Directive && ExistingVolumes.KeepFileUnlimited(view)) || config.AwaitsVolumes(name))
+            if ((name == MemoryLimit.Directive && ExistingVolumes.KeepFileUnlimited(view))
+                || config.AwaitsVolumes(name))
             {
                 continue;
             }

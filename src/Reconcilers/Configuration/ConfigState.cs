@@ -89,7 +89,8 @@ public sealed class ConfigState
     /// rollback, that release would replace every pod to remove the line.
     /// </summary>
     public bool LacksClientDefault =>
-        File?.ContainsKey(MemoryDefaults.ClientsDirective) == false && !Learned.Defaults.ContainsKey(MemoryDefaults.ClientsDirective);
+        File?.ContainsKey(MemoryDefaults.ClientsDirective) == false
+        && !Learned.Defaults.ContainsKey(MemoryDefaults.ClientsDirective);
 
     /// <summary>The directives in redis.conf; null if the file does not exist yet.</summary>
     public IReadOnlyDictionary<string, string>? File { get; }
@@ -199,7 +200,8 @@ public sealed class ConfigState
             && !(name == MemoryDefaults.ClientsDirective && LacksClientDefault);
 
         bool DelaysFullSyncs() =>
-            name == CopyHold.DelayDirective && _view.Observation.Memory.Of(member.Shard)?.Cause == ThrottleCause.CopiesDelayed;
+            name == CopyHold.DelayDirective
+            && _view.Observation.Memory.Of(member.Shard)?.Cause == ThrottleCause.CopiesDelayed;
 
         bool FencesFormerMaster() =>
             (name == ReadOnlyMarker.Directive || Fence.PeriodDirectives.Contains(name)) && IsFencedFormerMaster(member);

@@ -37,7 +37,8 @@ public sealed record ConfigureServers(
 
         var learned = AddDefaults(before);
         if (learned != Learned
-            && await RecordAsync(context, learned, "record the defaults of settings", cancellationToken) is { } recordFailure)
+            && await RecordAsync(context, learned, "record the defaults of settings", cancellationToken)
+                is { } recordFailure)
         {
             return recordFailure;
         }
@@ -66,7 +67,8 @@ public sealed record ConfigureServers(
         var readings = changes.Count == 0 ? before : await ReadAsync(context, first, cancellationToken) ?? before;
         learned = AddReportedValues(learned, changes, readings);
         if (learned.ToString() != Learned.ToString()
-            && await RecordAsync(context, learned, "record how servers take settings", cancellationToken) is { } failure)
+            && await RecordAsync(context, learned, "record how servers take settings", cancellationToken)
+                is { } failure)
         {
             return failure;
         }

@@ -59,10 +59,12 @@ public sealed record DirectiveAnnotation(
     }.ToJsonString();
 
     /// <summary>Adds a directive that a server accepts only at startup.</summary>
-    public DirectiveAnnotation WithStartupOnly(string name) => this with { StartupOnly = [.. StartupOnly.Union([name])] };
+    public DirectiveAnnotation WithStartupOnly(string name) =>
+        this with { StartupOnly = [.. StartupOnly.Union([name])] };
 
     /// <summary>Adds directives that the user removed and whose defaults are unknown.</summary>
-    public DirectiveAnnotation WithRemoved(IEnumerable<string> names) => this with { Removed = [.. Removed.Union(names)] };
+    public DirectiveAnnotation WithRemoved(IEnumerable<string> names) =>
+        this with { Removed = [.. Removed.Union(names)] };
 
     /// <summary>Adds the value that a directive has before it is set for the first time.</summary>
     public DirectiveAnnotation WithDefault(string name, string value) =>
@@ -71,7 +73,9 @@ public sealed record DirectiveAnnotation(
     /// <summary>Adds how a server reports a value. Servers of different versions may report it differently.</summary>
     public DirectiveAnnotation WithReported(string name, string value, string reading)
     {
-        var known = Reported.GetValueOrDefault(name) is { } recorded && recorded.Value == value ? recorded.Reported : [];
+        var known = Reported.GetValueOrDefault(name) is { } recorded && recorded.Value == value
+            ? recorded.Reported
+            : [];
         return known.Contains(reading, StringComparer.Ordinal)
             ? this
             : this with { Reported = With(Reported, name, new ReportedValue(value, [.. known, reading])) };

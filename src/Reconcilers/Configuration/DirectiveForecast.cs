@@ -38,7 +38,8 @@ public static class DirectiveForecast
         var problem = reading is null ? "it knows no such setting"
             : ChoicesOf(name, reading) is { } choices && !choices.Contains(value, StringComparer.OrdinalIgnoreCase)
                 ? $"the value must be one of {string.Join(", ", choices)}"
-            : DirectiveValues.ParseBytes(reading) is not null && !value.Any(char.IsAsciiDigit) ? "the value must be a number"
+            : DirectiveValues.ParseBytes(reading) is not null && !value.Any(char.IsAsciiDigit)
+                ? "the value must be a number"
             : null;
         return problem is null ? null : new Refusal(
             "BadConfig",

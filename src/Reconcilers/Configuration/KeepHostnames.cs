@@ -25,7 +25,8 @@ public static class KeepHostnames
 
     /// <summary>Checks once for Lettuce clients, after release 1's pods, which deny CLIENT LIST, are gone.</summary>
     public static RuleResult Plan(ClusterView view) =>
-        AreBeingDropped(view) && ReadAnnotation(view) is null && view.ConfigMap is { } map && ScriptState.Of(view).SupportsServices
+        AreBeingDropped(view) && ReadAnnotation(view) is null
+        && view.ConfigMap is { } map && ScriptState.Of(view).SupportsServices
             ? RuleResult.Of([new DetectLettuce(
                 [.. view.Masters.Take(MaxMastersQueried).Select(master => master.Reference)], ObjectReference.Of(map))])
             : RuleResult.Nothing;
@@ -36,7 +37,8 @@ public static class KeepHostnames
         && view.Masters.Any() && view.Masters.All(master => master.Server.Myself.Hostname.Length > 0)
         && !ConfigState.Of(view).KeepsHostnames;
 
-    public static bool AreKept(ClusterView view) => view.Spec is { Announce: null, Tls: null } && ReadAnnotation(view) == true;
+    public static bool AreKept(ClusterView view) =>
+        view.Spec is { Announce: null, Tls: null } && ReadAnnotation(view) == true;
 
     static bool? ReadAnnotation(ClusterView view) => AreNeeded.Read(view.ConfigMap);
 }
@@ -85,7 +87,8 @@ public sealed record DetectLettuce(IReadOnlyList<ServerReference> Masters, Objec
             isFound |= reply.ErrorCode is "ERR" or "NOPERM" || HasLettuce(reply.ThrowIfError().AsMemory().Span);
         }
 
-        await Map.AnnotateAsync<V1ConfigMap>(context.Kubernetes, KeepHostnames.AreNeeded.To(isFound), cancellationToken);
+        await Map.AnnotateAsync<V1ConfigMap>(
+            context.Kubernetes, KeepHostnames.AreNeeded.To(isFound), cancellationToken);
         return new StepOutcome(StepResult.Done, Description);
     }
 

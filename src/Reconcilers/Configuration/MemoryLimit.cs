@@ -167,7 +167,9 @@ public static class MemoryLimit
         view is { Observation.WasFormed: true, AllowsEviction: false }
         && ConfigState.Of(view) is { MaxMemory: > 0 } config
         && Enumerable.Range(0, view.Spec.Shards).Union(view.SurplusShards).Any(shard =>
-            view.MasterOf(shard) is null && view.StatefulSet(shard) is { } set && MemberAnnotation.ReadAll(set).Count > 0)
+            view.MasterOf(shard) is null
+            && view.StatefulSet(shard) is { } set
+            && MemberAnnotation.ReadAll(set).Count > 0)
         && view.Members.Any(member => ReducesKeyMemory(view, member, config.Wanted));
 
     /// <summary>Whether the directives leave less memory for keys than the server has for them now.</summary>

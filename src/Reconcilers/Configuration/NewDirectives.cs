@@ -101,7 +101,8 @@ public sealed class NewDirectives
     bool IsInFileUntested(string name, string value, List<Member> lacking) =>
         (lacking.Count > 0 && lacking.Count == _view.Members.Count)
         || (CanaryAnnotation.Of(_view).Tests.Count > 0
-            && CanaryAnnotation.Of(_view).Find(CanaryAnnotation.FieldOf(name), FingerprintOf(value)) is { PassedOn: [] });
+            && CanaryAnnotation.Of(_view).Find(CanaryAnnotation.FieldOf(name), FingerprintOf(value))
+                is { PassedOn: [] });
 
     NewValue Describe(string name, string value, List<Member> lacking) => new(
         CanaryAnnotation.FieldOf(name),

@@ -23,8 +23,10 @@ static class Elections
     {
         return history.Entries.Where(entry => entry.Master == master).Max(entry =>
         {
-            var hasVotes = canWait || view.Find(entry.Candidate) is not { } candidate || !NeverRequestedVotes(candidate);
-            return Until(view, entry.LatestTime(view), hasVotes ? VoterMemory(view) + VotingTime : HandoverLimits.Timeout);
+            var hasVotes =
+                canWait || view.Find(entry.Candidate) is not { } candidate || !NeverRequestedVotes(candidate);
+            return Until(
+                view, entry.LatestTime(view), hasVotes ? VoterMemory(view) + VotingTime : HandoverLimits.Timeout);
         });
     }
 
@@ -45,7 +47,10 @@ static class Elections
 
         // Failovers requested by others, such as a preStop hook, are recorded as soon as they are observed.
         var lastElection = ((DateTimeOffset?[])[requested, LastElection(view, candidate)?.At]).Max();
-        return Until(view, lastElection ?? (canWait ? view.Observation.ObservedSince : null), CandidateMemory(view) + VotingTime);
+        return Until(
+            view,
+            lastElection ?? (canWait ? view.Observation.ObservedSince : null),
+            CandidateMemory(view) + VotingTime);
     }
 
     /// <summary>
@@ -62,7 +67,9 @@ static class Elections
         // A restarted process may have sent as many vote requests as its predecessor.
         var startedAt = view.Observation.At - member.Server.Info.MaxProcessAge;
         var recorded = view.MemberAnnotations.FirstOrDefault(entry => entry.Id == member.Id)?.LastElection;
-        return recorded is var (requests, at) && requests == sent && at >= startedAt ? recorded : (sent, view.Observation.At);
+        return recorded is var (requests, at) && requests == sent && at >= startedAt
+            ? recorded
+            : (sent, view.Observation.At);
     }
 
     /// <summary>
@@ -115,7 +122,8 @@ static class Elections
     /// </summary>
     static bool NeverRequestedVotes(Member candidate) => candidate.Server.Cluster.VoteRequestsSent == 0;
 
-    static TimeSpan VoterMemory(ClusterView view) => HandoverLimits.VoterCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
+    static TimeSpan VoterMemory(ClusterView view) =>
+        HandoverLimits.VoterCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
 
     static TimeSpan CandidateMemory(ClusterView view) =>
         HandoverLimits.CandidateCooldownFactor * RedisConfig.NodeTimeout(view.Spec);

@@ -35,7 +35,9 @@ public sealed record EvenSplitProof(
     /// <summary>The highest epoch known to a survivor. A handover needs a survivor's vote, which raises it.</summary>
     long Epoch { get; init; }
 
-    /// <summary>Whether this loss is handled: exactly half of at least four masters, with quorumLoss Auto.</summary>
+    /// <summary>
+    /// Whether the proof can apply: exactly half of at least four masters are lost, and quorumLoss is Auto.
+    /// </summary>
     public static bool Covers(RedisClusterSpec spec, int lost, int masters) =>
         lost * 2 == masters && masters >= MinMasters && spec.Recovery.QuorumLoss == QuorumLossPolicy.Auto;
 

@@ -39,7 +39,8 @@ public static class ExcludeReplicas
             && member.Version is { } own
             && master.Version is { } written
                 ? !own.CanReplicate(written)
-                : view.MemberAnnotations.Any(entry => entry.Id == member.Id && entry.IsOlder) || HasOlderImage(view, member, id);
+                : view.MemberAnnotations.Any(entry => entry.Id == member.Id && entry.IsOlder)
+                    || HasOlderImage(view, member, id);
     }
 
     /// <summary>Compares versions by image: an upgraded master may fail before a reconcile has recorded it.</summary>
@@ -86,7 +87,8 @@ public static class ExcludeReplicas
         return member.Server.Myself.MasterId is { } id
             && view.Find(id) is null
             && pods.Select(pod => pod.Image).Append(view.Spec.Image).Any(image => image != member.Pod.Image)
-            && !view.MemberAnnotations.Any(entry => entry.Id == id && entry.IsMaster && pods.Any(pod => pod.Uid == entry.PodUid));
+            && !view.MemberAnnotations.Any(entry =>
+                entry.Id == id && entry.IsMaster && pods.Any(pod => pod.Uid == entry.PodUid));
     }
 
     /// <summary>

@@ -53,7 +53,8 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
 
     internal async Task<StepOutcome> StartAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (ReplacementPod is not null && await ReplacementPod.FindRefusalAsync(context, cancellationToken) is { } refusal)
+        if (ReplacementPod is not null
+            && await ReplacementPod.FindRefusalAsync(context, cancellationToken) is { } refusal)
         {
             return refusal;
         }

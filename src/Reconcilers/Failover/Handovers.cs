@@ -86,8 +86,9 @@ public static class Handovers
         .Any(set => set.Metadata.Uid != own.Metadata.Uid
             && Elections.UntilAttemptExpires(view, FailoverHistory.Of(set)) is not null);
 
-    static MemberAnnotation? FindRecordedMaster(ClusterView view, int shard) => view.MemberAnnotations.FirstOrDefault(entry =>
-        entry.IsMaster && ClusterNames.IsPodOf(view.Observation.Key.Name, shard, entry.Pod));
+    static MemberAnnotation? FindRecordedMaster(ClusterView view, int shard) =>
+        view.MemberAnnotations.FirstOrDefault(entry =>
+            entry.IsMaster && ClusterNames.IsPodOf(view.Observation.Key.Name, shard, entry.Pod));
 
     static Handover HandOver(
         ClusterView view, V1StatefulSet set, Member master, Member candidate, FailoverHistory history)

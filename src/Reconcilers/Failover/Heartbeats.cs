@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Failover;
 /// closes no connections, and Kubernetes takes most of a minute to report it.
 /// </summary>
 /// <param name="onMissed">Called with the cluster whose master did not answer.</param>
-public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<NamespacedName> onMissed) : IClusterWatcher
+public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<NamespacedName> onMissed)
+    : IClusterWatcher
 {
     /// <summary>The total ping rate across all clusters, which limits CPU use in a large fleet.</summary>
     const double PingsPerSecond = 100;

@@ -280,7 +280,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             return $"Wait for {lost.Name}, whose volume has the keys: {lack}";
         }
 
-        var node = lost.Trace?.NodeName ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.NodeName;
+        var node = lost.Trace?.NodeName
+            ?? view.Observation.Pods.FirstOrDefault(pod => pod.Name == lost.Trace?.Pod)?.NodeName;
         var age = ServerFate.MaxTimeToExit(view).TotalSeconds;
         var wait = lost.Fate.WillBeProven
             ? $"If its node keeps reporting, it is replaced when its new pod is {age:0} s old. "

@@ -4,10 +4,10 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// Hands a shard back to its own pods when its master is a "guest", a pod of another shard. That happens if somebody
-/// makes a replica replicate another shard's master, and it is then promoted, by election or for having the most data.
-/// The guest's shard then has two masters, and the other shard none. After the handover, the guest replicates its own
-/// shard's master. No keys are migrated.
+/// Hands a shard back to its own pods when its master is misplaced, that is, runs in a pod of another shard. That
+/// happens if somebody makes a replica replicate another shard's master, and it is then promoted, by election or for
+/// having the most data. Its own shard then has two masters, and the other shard none. After the handover, it
+/// replicates its own shard's master. No keys are migrated.
 /// </summary>
 public static class MisplacedMasters
 {
@@ -26,13 +26,18 @@ public static class MisplacedMasters
         }
 
         var misplaced = MasterOf(view, first)!;
-        var message = $"{misplaced} serves the slots of shard {first.Shard}, and hands them over to a pod of that shard";
+        var message =
+            $"{misplaced} serves the slots of shard {first.Shard}, and hands them over to a pod of that shard";
         var wait = RuleResult.Of(new Wait("HandingOver", message, view.GossipInterval));
-        var candidates = successors.FindAll(member => member.Shard == first.Shard && MasterOf(view, member) == misplaced);
+        var candidates =
+            successors.FindAll(member => member.Shard == first.Shard && MasterOf(view, member) == misplaced);
         return misplaced.Server.IsMovingSlots
             ? wait
             : RuleResult.Join(
-                [wait, Handovers.Plan(view, set, misplaced, candidates, $"{misplaced} serves the slots of another shard")]);
+            [
+                wait,
+                Handovers.Plan(view, set, misplaced, candidates, $"{misplaced} serves the slots of another shard"),
+            ]);
     }
 
     /// <summary>

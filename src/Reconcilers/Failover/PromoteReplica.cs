@@ -151,7 +151,8 @@ public sealed record PromoteReplica(
     /// <summary>
     /// Rechecks the master's exit against the API server, as the caches may be stale. Returns an objection, or null.
     /// </summary>
-    async Task<string?> RecheckExitAsync(IKubernetesApi kubernetes, ServerTrace trace, CancellationToken cancellationToken)
+    async Task<string?> RecheckExitAsync(
+        IKubernetesApi kubernetes, ServerTrace trace, CancellationToken cancellationToken)
     {
         try
         {
@@ -181,7 +182,8 @@ public sealed record PromoteReplica(
     {
         if (RestartedEmpty is not null)
         {
-            var (replies, reason) = await context.ExecuteAsync(RestartedEmpty.Server, _ => null, [Keys], cancellationToken);
+            var (replies, reason) =
+                await context.ExecuteAsync(RestartedEmpty.Server, _ => null, [Keys], cancellationToken);
             return replies is null ? reason
                 : Keys.Read(replies[0]).KeysByDatabase.Count > 0 ? $"{MasterName} has keys again"
                 : null;

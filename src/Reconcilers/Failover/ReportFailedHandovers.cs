@@ -35,7 +35,8 @@ public static class ReportFailedHandovers
             return RuleResult.Of(wait);
         }
 
-        var change = FailoverHistory.Annotation.To([.. history.Entries.SkipLast(1), handover with { HasFailed = true }]);
+        var change =
+            FailoverHistory.Annotation.To([.. history.Entries.SkipLast(1), handover with { HasFailed = true }]);
         var message = $"{subject} timed out. {master} is still the master and has lost no write, but it may have "
             + $"held writes back for {HandoverLimits.Timeout.TotalSeconds:0} s. The logs of both pods give the cause";
         var step = new ChangeStatefulSet(ObjectReference.Of(set), [change], $"record that {subject} has failed")

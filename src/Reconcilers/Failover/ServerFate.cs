@@ -3,7 +3,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Failover;
 
 /// <summary>
-/// The evidence that a Redis process has exited. Being unresponsive is none: the server may still serve other clients.
+/// The evidence that a Redis process has exited. A missing reply is no evidence: the server may still serve other
+/// clients.
 /// </summary>
 /// <param name="Exit">How certain the exit is.</param>
 /// <param name="Description">The evidence, for messages such as "POD does not answer (DESCRIPTION)".</param>
@@ -107,7 +108,8 @@ public sealed record ServerFate(ExitCertainty Exit, string Description)
     {
         if (trace.HasExited)
         {
-            return new ServerFate(ExitCertainty.Proven, $"its pod is gone, and its process on node {trace.NodeName} exited");
+            return new ServerFate(
+                ExitCertainty.Proven, $"its pod is gone, and its process on node {trace.NodeName} exited");
         }
 
         var what = pod is null ? "its pod is gone" : "its pod was replaced";
@@ -122,7 +124,8 @@ public sealed record ServerFate(ExitCertainty Exit, string Description)
             { IsOutOfService: true } =>
                 new ServerFate(ExitCertainty.Proven, $"{what}, and its node {name} is out of service"),
             { ReadySince: { } since } when since < exitCutoff && pod?.Pod.Metadata.CreationTimestamp < exitCutoff =>
-                new ServerFate(ExitCertainty.Proven, $"{what} long ago, and its node {name} has since killed the process"),
+                new ServerFate(
+                    ExitCertainty.Proven, $"{what} long ago, and its node {name} has since killed the process"),
             var node => new ServerFate(ExitCertainty.Likely, $"{what}, and its node {name} may still run the process")
             {
                 WillBeProven = pod is not null && node.IsReady,

@@ -58,7 +58,8 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// it. The server may have restarted from its volume in a new pod before that was recorded.
     /// </summary>
     public bool RanIn(PodObservation pod) =>
-        pod.Uid == PodUid || (pod.Address is { Length: > 0 } address && Addresses.Contains(address) && !IsReplacedIn(pod));
+        pod.Uid == PodUid
+        || (pod.Address is { Length: > 0 } address && Addresses.Contains(address) && !IsReplacedIn(pod));
 
     /// <summary>Whether the kubelet reports that the server's process has exited in this pod.</summary>
     public bool HasExitedIn(PodObservation pod)
@@ -74,7 +75,9 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     {
         var service = StartAddresses.Of(view.ConfigMap).ByPod.GetValueOrDefault(name);
         var mayHaveRestarted = view.Spec.Storage is not null && view.Members.Any(member =>
-            member.Server.NodeTable.Find(id) is { } line && line.Ip == service && line.BusPort == member.Server.BusPort);
+            member.Server.NodeTable.Find(id) is { } line
+            && line.Ip == service
+            && line.BusPort == member.Server.BusPort);
         return view.Observation.Pods.FirstOrDefault(pod =>
             mayHaveRestarted && pod.Name == name && pod is { Server: null, IsAtGate: false, NeverStarted: false });
     }

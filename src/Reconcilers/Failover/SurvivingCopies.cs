@@ -19,7 +19,9 @@ static class SurvivingCopies
 
     /// <summary>Like <see cref="FindPossibleCopy"/>, but among the other servers recorded for the shard.</summary>
     public static string? FindAmongSiblings(ClusterView view, int shard, NodeId server) =>
-        FirstAlive(view, MemberAnnotation.ReadAll(view.StatefulSet(shard)).Select(entry => entry.Id).Where(id => id != server));
+        FirstAlive(
+            view,
+            MemberAnnotation.ReadAll(view.StatefulSet(shard)).Select(entry => entry.Id).Where(id => id != server));
 
     /// <summary>Returns the IDs that any server lists as replicas of this server.</summary>
     public static IEnumerable<NodeId> ReplicasOf(ClusterView view, NodeId server) => new SortedSet<NodeId>(

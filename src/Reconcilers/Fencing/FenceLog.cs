@@ -14,7 +14,8 @@ static partial class FenceLog
         var level = outcome.Result == StepResult.Failed ? LogLevel.Warning
             : outcome.Event is null ? LogLevel.Debug
             : LogLevel.Information;
-        using var scope = services.Logger.BeginStepScope(observation.Key, new(NameOf(action.Change), action.Server.Pod));
+        using var scope = services.Logger.BeginStepScope(
+            observation.Key, new(NameOf(action.Change), action.Server.Pod));
         Log(services.Logger, level, observation.Key, outcome.Message);
         if (outcome.Event is { } reason)
         {

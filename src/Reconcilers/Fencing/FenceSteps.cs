@@ -91,7 +91,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     /// <summary>
     /// Writes the fence annotation and any failovers. Fails if the StatefulSet changed since it was read.
     /// </summary>
-    public async Task<StepOutcome> WriteAsync(V1StatefulSet live, FenceAnnotation? annotation, FailoverHistory? failovers = null)
+    public async Task<StepOutcome> WriteAsync(
+        V1StatefulSet live, FenceAnnotation? annotation, FailoverHistory? failovers = null)
     {
         var purpose = $"record the fence on StatefulSet {set.Name}";
         List<AnnotationChange> changes = [FenceAnnotation.Annotation.To(annotation)];
@@ -109,7 +110,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             : await change.ExecuteAsync(context.Kubernetes, cancellationToken);
     }
 
-    static RedisCommand<string> SetMinReplicas(int value) => ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{value}");
+    static RedisCommand<string> SetMinReplicas(int value) =>
+        ServerCommands.ConfigSet(ReadOnlyMarker.Directive, $"{value}");
 
     string? MarkLift()
     {

@@ -20,7 +20,8 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
     readonly SortedDictionary<string, Watched> _clusters = new(StringComparer.Ordinal);
     TaskCompletionSource _needed = new();
 
-    public Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) => async cancellationToken =>
+    public Func<CancellationToken, Task> WithBackgroundLoop(
+        Func<CancellationToken, Task> work) => async cancellationToken =>
     {
         var working = work(cancellationToken);
         while (await Task.WhenAny(working, AwaitTickAsync()) != working)

@@ -17,7 +17,8 @@ sealed class FencedCluster(ClusterView view)
         view.Spec is { FencesMasters: true, Paused: false } && !view.Spec.Config.ContainsKey(ReadOnlyMarker.Directive);
 
     public bool IsSetByUser { get; } =
-        view.Spec.Config.TryGetValue(ReadOnlyMarker.Directive, out var configured) && $"{configured}" == $"{Fence.MinReplicas}";
+        view.Spec.Config.TryGetValue(ReadOnlyMarker.Directive, out var configured)
+        && $"{configured}" == $"{Fence.MinReplicas}";
 
     /// <summary>The pods that have an address, by shard.</summary>
     public ILookup<int, ServerReference> Servers { get; } = view.Observation.Pods

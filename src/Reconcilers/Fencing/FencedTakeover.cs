@@ -51,7 +51,8 @@ sealed class FencedTakeover(
     }
 
     /// <summary>
-    /// Waits until the fence has closed. Returns false as soon as the old master or a new one answers.
+    /// Waits until the fence has closed, so that the master rejects writes. Returns false as soon as the old master or
+    /// a new one answers.
     /// </summary>
     async Task<bool> AwaitFenceAsync()
     {

@@ -33,7 +33,7 @@ public sealed record ProbeSample(ServerReference Server)
     /// <summary>How long the replication offset has been unchanged.</summary>
     public TimeSpan OffsetUnchangedFor { get; init; }
 
-    /// <summary>See <see cref="ResponseTimes"/>.</summary>
+    /// <summary>See <see cref="ResponseTimes.FenceClosesWithin"/>.</summary>
     public TimeSpan FenceClosesWithin { get; init; } = Fence.StopsUnmeasuredWithin;
 
     public bool Answers => Reachability == Reachability.Answers;

@@ -1,8 +1,9 @@
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// Tracks a server's recent response times to estimate how late its fence may close. A master recounts its good
-/// replicas after one second's worth of timer ticks, and running commands delay each tick as they delay a probe.
+/// Tracks a server's recent response times to estimate how late its fence may close (start to reject writes). A master
+/// recounts its good replicas after one second's worth of timer ticks, and running commands delay each tick as they
+/// delay a probe.
 /// </summary>
 public sealed class ResponseTimes
 {

@@ -130,7 +130,8 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
         try
         {
             var gate = server.Endpoint with { Port = ClusterPorts.Gate };
-            await using var session = await services.Redis.OpenAsync(gate, null, ConnectTimeout, CancellationToken.None);
+            await using var session =
+                await services.Redis.OpenAsync(gate, null, ConnectTimeout, CancellationToken.None);
             return true;
         }
         catch (RedisException e)

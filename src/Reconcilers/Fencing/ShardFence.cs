@@ -35,7 +35,8 @@ sealed class ShardFence(int shard, FenceDependencies services)
     /// Whether the operator has raised a fence that would block writes if replication were interrupted.
     /// </summary>
     public bool IsRaised => _snapshot?.Shard is { IsSetByUser: false } state
-        && state.Servers.Any(server => server is { Answers: true, MinReplicas: Fence.MinReplicas, Info.GoodReplicas: > 0 });
+        && state.Servers.Any(server =>
+            server is { Answers: true, MinReplicas: Fence.MinReplicas, Info.GoodReplicas: > 0 });
 
     public bool IsLifted => _acting.IsCompleted && !IsRaised
         && _snapshot?.Shard.Servers.All(server => server.Reachability != Reachability.NotProbed) == true;
@@ -59,7 +60,8 @@ sealed class ShardFence(int shard, FenceDependencies services)
                let state = probe.Advance(cluster.Login)
                select FindPod(probe.Server)?.DeletionTimestamp is null ? state : state with { IsIneligible = true },
         ];
-        var annotation = FenceAnnotation.Of(services.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
+        var annotation = FenceAnnotation.Of(
+            services.Caches.StatefulSets.Get(key with { Name = ClusterNames.Shard(key.Name, shard) }));
         if (servers.Exists(server => server.Answers && server.Server == _replaced))
         {
             _replaced = null;

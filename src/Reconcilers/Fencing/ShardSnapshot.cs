@@ -43,7 +43,8 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     public ServerReference? Replaced { get; init; }
 
     /// <summary>The responsive replicas, highest replication offset first.</summary>
-    public IEnumerable<ProbeSample> Replicas => Servers.Where(server => server is { Answers: true, Info.IsReplica: true })
+    public IEnumerable<ProbeSample> Replicas => Servers
+        .Where(server => server is { Answers: true, Info.IsReplica: true })
         .OrderByDescending(replica => replica.Info.ReplicaOffset);
 
     /// <summary>
@@ -51,7 +52,12 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     /// busy before is excluded: it does not recount its replicas, so its fence may close too late.
     /// </summary>
     public ProbeSample? UnreachableMaster =>
-        Servers.Except(Replicas).ToList() is [{ Reachability: Reachability.NodeUnreachable, WasBusy: false, MinReplicas: null or Fence.MinReplicas } master]
+        Servers.Except(Replicas).ToList() is
+        [
+            {
+                Reachability: Reachability.NodeUnreachable, WasBusy: false, MinReplicas: null or Fence.MinReplicas,
+            } master,
+        ]
         && !Servers.Any(server => server.IsIneligible)
         && Annotation?.Proof == Proof
             ? master

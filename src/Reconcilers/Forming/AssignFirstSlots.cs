@@ -75,7 +75,8 @@ public static class AssignFirstSlots
             pod.Server is null && !(pod.NeverStarted && HasUnusedVolume(view, pod)));
         if (unresponsive is not null)
         {
-            var message = $"waiting for {unresponsive.Name}, whose volume or memory may hold keys: {unresponsive.WhyNoAnswer}";
+            var message =
+                $"waiting for {unresponsive.Name}, whose volume or memory may hold keys: {unresponsive.WhyNoAnswer}";
             return Await((unresponsive.Shard, unresponsive.Ordinal), message, RetryAfter(view, unresponsive));
         }
 
@@ -91,7 +92,8 @@ public static class AssignFirstSlots
         // This wait counts as a normal pod start only while the cluster is new, however new the pod is.
         RuleResult Await((int, int) pod, string message, TimeSpan requeueAfter)
         {
-            var isNew = NormalStartup.IsRecent(view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
+            var isNew = NormalStartup.IsRecent(
+                view.Observation.At - view.Observation.Cluster.Metadata.CreationTimestamp);
             return RuleResult.Of(new Wait("WaitingForPods", message, requeueAfter) { Pod = isNew ? pod : null });
         }
     }

@@ -43,7 +43,8 @@ public static class AttachReplicas
             Pod = (replica.Shard, replica.Ordinal),
         };
         var isAtOldAddress = FollowsOldAddress(replica, master) && (isCutOff || !replica.Server.Info.IsMasterLinkUp);
-        return new RuleResult(isAtOldAddress ? [Follow(view, replica, master) with { IsReconnect = true }] : [], [wait], []);
+        return new RuleResult(
+            isAtOldAddress ? [Follow(view, replica, master) with { IsReconnect = true }] : [], [wait], []);
     }
 
     /// <summary>
@@ -59,7 +60,8 @@ public static class AttachReplicas
 
     static RuleResult Attach(ClusterView view, Member member, Member master)
     {
-        if (member.Server.NodeTable.Find(master.Id) is not { IsInHandshake: false, IsMaster: true, HasNoAddress: false })
+        if (member.Server.NodeTable.Find(master.Id)
+            is not { IsInHandshake: false, IsMaster: true, HasNoAddress: false })
         {
             var message = $"{member} does not know {master} as a master yet";
             return RuleResult.Of(new Wait("Meeting", message, view.GossipInterval));

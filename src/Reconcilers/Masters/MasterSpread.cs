@@ -27,7 +27,8 @@ public static class MasterSpread
     }
 
     /// <summary>Returns the handover that lowers the score the most; the first one if several tie.</summary>
-    static (SpreadMove Move, int Change)? FindBest(IReadOnlyList<ShardLocations> shards, MasterCounts masters, int except)
+    static (SpreadMove Move, int Change)? FindBest(
+        IReadOnlyList<ShardLocations> shards, MasterCounts masters, int except)
     {
         (SpreadMove Move, int Change)? best = null;
         for (var shard = 0; shard < shards.Count; shard++)

@@ -44,7 +44,10 @@ public sealed class PlacementRisk
         placeOf(shard.Master) is { } place && shard.Candidates.All(replica => placeOf(replica) == place) ? 1 : 0;
 
     int ChangeOf(
-        ShardLocations before, ShardLocations after, ILookup<string?, ShardLocations> led, Func<PodLocation, string?> placeOf)
+        ShardLocations before,
+        ShardLocations after,
+        ILookup<string?, ShardLocations> led,
+        Func<PodLocation, string?> placeOf)
     {
         var (from, to) = (placeOf(before.Master), placeOf(after.Master));
         var relief = from != to && from is not null && led[from].Count() > _maxMasters ? 1 : 0;

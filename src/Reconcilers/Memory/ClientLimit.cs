@@ -37,7 +37,8 @@ public sealed class ClientLimit
     {
         var use = server.Use;
         var arriving = CountArriving(server, master) * PerNewConnection;
-        var present = DirectiveValues.ParseBytes(server.Settings.GetValueOrDefault(MemoryDefaults.ClientsDirective, ""));
+        var present = DirectiveValues.ParseBytes(
+            server.Settings.GetValueOrDefault(MemoryDefaults.ClientsDirective, ""));
 
         // Free pages that the allocator still holds may or may not be reusable for the next buffer. The limit is
         // therefore computed both ways, and any value between the two results is kept.
@@ -68,7 +69,8 @@ public sealed class ClientLimit
         var counted = info.UsedMemory - use.WriteBuffers;
         var large = info.ClientMemory - use.FixedClientBuffers;
         var least = levels.MaxMemory / 10;
-        var blocksWrites = info is { IsMaster: true, EvictableFraction: 0 } && counted >= levels.MaxMemory && large > least;
+        var blocksWrites =
+            info is { IsMaster: true, EvictableFraction: 0 } && counted >= levels.MaxMemory && large > least;
         _blockedSince = blocksWrites ? _blockedSince ?? now : null;
         return now - _blockedSince >= MaxBlockedTime ? least : MemoryDefaults.ClientLimit(levels);
     }

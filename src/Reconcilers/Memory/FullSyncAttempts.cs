@@ -39,7 +39,8 @@ public sealed class FullSyncAttempts
     static bool IsUnfinished(ReplicaInfo replica) => replica is { Port: not 0, State: not "online" };
 
     /// <summary>Whether a failed full sync is about to be retried.</summary>
-    public bool IsRetryDue(MemoryTracker master) => _replicaFailures > 0 && !master.Info.HasFork && IsForkAwaited(master.Info)
+    public bool IsRetryDue(MemoryTracker master) =>
+        _replicaFailures > 0 && !master.Info.HasFork && IsForkAwaited(master.Info)
         && master.AnsweredAt - _failedAt >= Delay - TimeSpan.FromSeconds(1);
 
     public void Update(MemoryTracker master, IReadOnlyList<MemoryTracker> replicas)

@@ -16,7 +16,10 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         ServerCommands.Info("server", "clients", "memory", "persistence", "stats", "replication", "keyspace");
 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Settings = ServerCommands.ConfigGet(
-        MemoryDefaults.ClientsDirective, Defragmentation.Directive, VolumeReport.Directive, SocketReport.PeersDirective);
+        MemoryDefaults.ClientsDirective,
+        Defragmentation.Directive,
+        VolumeReport.Directive,
+        SocketReport.PeersDirective);
 
     static readonly RedisCommand<RedisInfo> PauseInfo = ServerCommands.Info("server", "clients", "commandstats");
 
@@ -154,7 +157,8 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         var replies = await Connection.ExecuteAsync(commands, CommandTimeout, CancellationToken.None);
         if (replies.Any(reply => reply.ErrorCode == "NOPERM"))
         {
-            await GuardPermissions.GrantAsync(async command => await Connection.ExecuteAsync([command], CommandTimeout, default));
+            await GuardPermissions.GrantAsync(
+                async command => await Connection.ExecuteAsync([command], CommandTimeout, default));
             replies = await Connection.ExecuteAsync(commands, CommandTimeout, CancellationToken.None);
         }
 

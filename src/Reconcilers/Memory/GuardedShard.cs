@@ -34,7 +34,8 @@ sealed record GuardedShard(
             !member.Pod.IsTerminating && ServerHealth.IsInSyncWithItsShard(view, member));
         var isSyncDue = awaitsReplica && members.Exists(member => member.Server.Info.UsedMemory >= MinMemory);
         var mayStrand = members.Exists(member => StrandedClients.IsAffected(member.Server.Info));
-        var isLimited = MemoryPolicy.Of(view).MaxMemory > 0 || pods.Exists(pod => ForkHeadroom.LimitOf(pod) is not null);
+        var isLimited = MemoryPolicy.Of(view).MaxMemory > 0
+            || pods.Exists(pod => ForkHeadroom.LimitOf(pod) is not null);
         if (!isSyncDue && !mayStrand && !isLimited)
         {
             return null;

@@ -8,7 +8,10 @@ public sealed class MaxMemoryControl
     /// <summary>The number of steps in which maxmemory changes, as the server logs a warning per decrease.</summary>
     const int Steps = 64;
 
-    /// <summary>The delay before raising maxmemory: after evictions, INFO is too low until the next sample.</summary>
+    /// <summary>
+    /// The delay before raising maxmemory: after evictions, INFO understates the memory use until the server's next
+    /// sample.
+    /// </summary>
     static readonly TimeSpan RaiseAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -34,7 +37,7 @@ public sealed class MaxMemoryControl
 
     /// <summary>Returns the maxmemory to set on the master; null to leave it unchanged.</summary>
     /// <param name="allowed">The highest maxmemory that every server of the shard can afford.</param>
-    /// <param name="isUnderPressure">Whether a server is above the level at which the guard takes over maxmemory.</param>
+    /// <param name="isUnderPressure">Whether a server is above the threshold for lowering maxmemory.</param>
     public long? Advance(MemoryTracker master, MemoryLevels levels, long allowed, bool isUnderPressure)
     {
         var (info, now) = (master.Info, master.AnsweredAt!.Value);

@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Memory;
 /// background, independently of reconciles, as writes can exhaust the headroom in less than a second.
 /// </summary>
 /// <param name="onChange">Called with a cluster's name when its memory report changes.</param>
-public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<NamespacedName> onChange) : IClusterWatcher
+public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<NamespacedName> onChange)
+    : IClusterWatcher
 {
     /// <summary>The poll rate that all idle shards share, so that a large fleet costs little CPU.</summary>
     const double IdlePollsPerSecond = 100;

@@ -25,11 +25,13 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Us
     /// <param name="value">The directive's value according to the spec.</param>
     public static bool Overrides(ClusterView view, Member member, string name, string value) => name switch
     {
-        MemoryDefaults.ClientsDirective => ForkHeadroom.LimitOf(member.Pod) is not null && !Of(view).UserDirectives.Contains(name),
+        MemoryDefaults.ClientsDirective =>
+            ForkHeadroom.LimitOf(member.Pod) is not null && !Of(view).UserDirectives.Contains(name),
         SocketReport.PeersDirective => SocketReport.IsIn(member.Server.Config),
 
         // Derived only from the servers' state, so that a new operator keeps what the previous one has set.
-        Directive when DirectiveValues.ParseBytes(value) is { } wanted && member.Server.Info.MaxMemory is > 0 and var present
+        Directive when DirectiveValues.ParseBytes(value) is { } wanted
+            && member.Server.Info.MaxMemory is > 0 and var present
             && (present < wanted || wanted == 0) =>
             IsUnderPressure(view, member.Shard, wanted) || IsUnderPressure(view, member.Shard, Of(view).MaxMemory),
         _ => false,
@@ -40,7 +42,9 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Us
     /// can evict keys. It is after throttling if writes would be refused, or if spec.config sets maxmemory.
     /// </summary>
     public long LoweringThreshold(RedisInfo master, MemoryLevels levels) =>
-        master.EvictableFraction < MinEvictable || UserDirectives.Contains(Directive) ? levels.RefuseWritesFrom : levels.EvictFrom;
+        master.EvictableFraction < MinEvictable || UserDirectives.Contains(Directive)
+            ? levels.RefuseWritesFrom
+            : levels.EvictFrom;
 
     static bool IsUnderPressure(ClusterView view, int shard, long maxMemory) => view.MembersOf(shard).Any(member =>
         ForkHeadroom.LimitOf(member.Pod) is { } limit

@@ -13,7 +13,7 @@ public sealed class MemoryTracker(string pod)
     /// <summary>Bytes that one write may copy: a page each for its value, its key and the hash table.</summary>
     const int WorkPerChange = 3 * 4096;
 
-    /// <summary>The fewest written bytes (as work) between two fork reports that yield a meaningful cost.</summary>
+    /// <summary>The least work between two fork reports that yields a meaningful cost.</summary>
     const long MinWork = 1000 * WorkPerChange;
 
     /// <summary>The least work for a fork to be representative. Every fork copies a few megabytes anyway.</summary>
@@ -59,7 +59,8 @@ public sealed class MemoryTracker(string pod)
     /// <remarks>A new replica forks while it catches up, which is when the estimate is least accurate.</remarks>
     public bool IsUnmeasuredReplica => Info.IsReplica && MeasuredCost is null;
 
-    public bool MustFinishFork => !IsSendingKeys && !IsUnmeasuredReplica && !Persistence.CanPostpone(AnsweredAt!.Value, Info);
+    public bool MustFinishFork =>
+        !IsSendingKeys && !IsUnmeasuredReplica && !Persistence.CanPostpone(AnsweredAt!.Value, Info);
 
     /// <summary>The server's latest INFO reply.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");

@@ -30,7 +30,10 @@ public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
         return TimeSpan.FromSeconds(Math.Max(seconds, fleetInterval().TotalSeconds));
     }
 
-    /// <summary>Whether to poll the replicas now. They mirror the master, so rarely while it has headroom.</summary>
+    /// <summary>
+    /// Whether to poll the replicas now. Their memory use mirrors the master's, so they are polled rarely while it has
+    /// headroom.
+    /// </summary>
     public bool TryPollReplicas(MemoryTracker master, IEnumerable<MemoryTracker> replicas, bool awaitsReplica)
     {
         var connections = master.Info.Number("connected_clients");

@@ -37,7 +37,7 @@ sealed class PolledServer(string pod, Interventions interventions)
     }
 
     /// <summary>
-    /// Adds the result of a completed poll, if any, to the server's history, and returns the history.
+    /// Adds the result of a completed poll, if any, to the server's tracker, and returns the tracker.
     /// </summary>
     public MemoryTracker CollectPoll()
     {

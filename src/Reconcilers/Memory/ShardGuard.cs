@@ -3,8 +3,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Memory;
 
 /// <summary>
-/// The loop that polls the servers of one shard, and does what <see cref="ShardPressure"/> and <see cref="WriteThrottle"/>
-/// decide.
+/// The loop that polls the servers of one shard, and does what <see cref="ShardPressure"/> and
+/// <see cref="WriteThrottle"/> decide.
 /// </summary>
 /// <param name="first">The shard's initial state, from the last reconcile.</param>
 /// <param name="idleInterval">The shortest poll interval while writes pose no risk.</param>
@@ -17,13 +17,16 @@ sealed class ShardGuard(
     /// </summary>
     static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>The longest write stop for an unabortable fork. Then it counts as hung; writes resume slowly.</summary>
+    /// <summary>
+    /// How long writes may be stopped for a fork that cannot be aborted. After that, the fork counts as hung, and
+    /// writes resume, throttled.
+    /// </summary>
     static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan ForkExitTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The time for a pod to kill a fork. After that it is assumed unable, as with set-proc-title no.
+    /// How long a pod may take to kill a fork. After that, the guard assumes that it cannot, as with set-proc-title no.
     /// </summary>
     static readonly TimeSpan ForkKillTimeout = WriteThrottle.Cycle * 1.5;
 

@@ -8,9 +8,10 @@ namespace Slotwise.Reconcilers.Memory;
 public sealed record Remedy(MemoryTracker Server, RedisCommand Command, Intervention? Intervention = null);
 
 /// <summary>
-/// Decides all memory remedies for one shard except throttling, which <see cref="WriteThrottle"/> decides. In the order in
-/// which rising memory triggers them: defragment, release free pages and cached scripts, evict, refuse writes. Replicas
-/// hold the same keys as their master, so the server with the least headroom determines the master's maxmemory.
+/// Decides all memory remedies for one shard except throttling, which <see cref="WriteThrottle"/> decides. In the order
+/// in which rising memory triggers them: defragment, release free pages and cached scripts, evict, refuse writes.
+/// Replicas hold the same keys as their master, so the server with the least headroom determines the master's
+/// maxmemory.
 /// </summary>
 public sealed class ShardPressure
 {
@@ -127,7 +128,8 @@ public sealed class ShardPressure
         var present = MaxMemoryControl.CurrentOf(master.Info, levels);
         var allowed = servers.Min(server => StateOf(server).Curve.Update(
             server.Use, server.Levels!.Value, policy.LoweringThreshold(master.Info, server.Levels.Value), present));
-        var isUnderPressure = servers.Exists(one => one.Use.SteadyState > policy.LoweringThreshold(master.Info, one.Levels!.Value));
+        var isUnderPressure = servers.Exists(one =>
+            one.Use.SteadyState > policy.LoweringThreshold(master.Info, one.Levels!.Value));
         return _maxMemory.Advance(master, levels, allowed, isUnderPressure) is not { } bytes ? null
             : bytes < levels.MaxMemory ? bytes
             : policy.MaxMemory;

@@ -23,7 +23,8 @@ public enum BudgetKind
 /// <param name="Spent">The bytes already consumed.</param>
 /// <param name="Rate">The bytes per second that writes currently consume.</param>
 /// <param name="TimeLeft">The estimated time until the operation completes.</param>
-public sealed record WriteBudget(BudgetKind Kind, MemoryTracker Server, long Size, long Spent, double Rate, TimeSpan TimeLeft)
+public sealed record WriteBudget(
+    BudgetKind Kind, MemoryTracker Server, long Size, long Spent, double Rate, TimeSpan TimeLeft)
 {
     /// <summary>The fraction of the budget that writes may consume. The rest covers estimation errors.</summary>
     const double TargetFraction = 0.8;
@@ -31,7 +32,10 @@ public sealed record WriteBudget(BudgetKind Kind, MemoryTracker Server, long Siz
     /// <summary>The fraction of the budget that writes may consume unthrottled. Most forks need no more.</summary>
     const double UnthrottledFraction = 0.6;
 
-    /// <summary>A reserve in which writes are always throttled, as even the slowest may need all of it.</summary>
+    /// <summary>
+    /// The bytes at the end of a budget in which writes are always throttled, as even the most throttled writes may
+    /// need all of them.
+    /// </summary>
     const long Reserve = 96 << 20;
 
     /// <summary>The reaction time: how long writes continue before the next decision can throttle them.</summary>

@@ -81,7 +81,11 @@ public sealed class WriteThrottle
     /// <param name="bufferLimit">The replica output buffer limit in bytes; null for no limit.</param>
     /// <param name="awaitsReplica">Whether a replica is missing, so that a fork may start at any moment.</param>
     public void Advance(
-        MemoryTracker master, IEnumerable<MemoryTracker> others, long? bufferLimit, bool awaitsReplica, MemoryPolicy policy)
+        MemoryTracker master,
+        IEnumerable<MemoryTracker> others,
+        long? bufferLimit,
+        bool awaitsReplica,
+        MemoryPolicy policy)
     {
         var now = master.AnsweredAt!.Value;
         var replicas = others.Where(one => one.Info.IsReplica && one.IsCurrentAt(now)).ToList();
@@ -103,7 +107,8 @@ public sealed class WriteThrottle
         LongPauses.Advance(master, OpenFraction <= MinOpenFraction ? Budgets : []);
         OpenFraction = Budgets is not [var tightest, ..] ? 1
             : wasHeld || LongPauses.HeldFor is not null ? MinOpenFraction
-            : Math.Clamp(OpenFraction * Math.Min(tightest.AllowedSpeedup(FullSyncs.Failures), MaxSpeedup), MinOpenFraction, 1);
+            : Math.Clamp(
+                OpenFraction * Math.Min(tightest.AllowedSpeedup(FullSyncs.Failures), MaxSpeedup), MinOpenFraction, 1);
         var isAlert = awaitsReplica || servers.Exists(server => server.Info.HasFork);
         NextPoll = FindNextPoll(master, bufferLimit, cost, isAlert);
     }
@@ -249,7 +254,9 @@ public sealed class WriteThrottle
             return null;
         }
 
-        var headroom = master.Limit is { } bytes ? new ContainerMemory(master.Use.SteadyState, bytes).Headroom : long.MaxValue;
+        var headroom = master.Limit is { } bytes
+            ? new ContainerMemory(master.Use.SteadyState, bytes).Headroom
+            : long.MaxValue;
         var available = Math.Clamp(limit.Value - info.BacklogMemory, 1 << 20, headroom);
         var timeLeft = isCopying ? SyncTimeLeft(master) : TimeSpan.FromSeconds(1);
         return new(BudgetKind.Buffer, master, available, spent.Value, master.ByteRate, timeLeft);

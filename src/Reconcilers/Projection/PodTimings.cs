@@ -26,7 +26,9 @@ public sealed record PodTimings(TimeSpan Start, TimeSpan Stop)
             let gap = pair.Second.Created - pair.First.Ready
             where pair.First.Shard == pair.Second.Shard && gap >= TimeSpan.Zero && gap < LongestStop
             select gap;
-        return pods.Count == 0 ? null : new PodTimings(Median(pods.Select(pod => pod.Ready - pod.Created)), Median(stops));
+        return pods.Count == 0
+            ? null
+            : new PodTimings(Median(pods.Select(pod => pod.Ready - pod.Created)), Median(stops));
     }
 
     /// <summary>Returns the lower median, as a pod that was briefly unready later seems to have taken days.</summary>

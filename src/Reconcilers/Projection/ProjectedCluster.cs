@@ -147,7 +147,9 @@ public sealed class ProjectedCluster
         var shards = Servers.ToLookup(server => server.Shard);
         var masters = shards.SelectMany(FollowLeader).ToList();
         var busPort = ClusterPorts.Bus(Seen.Cluster);
-        var lines = Servers.Zip(masters, (server, master) => server.ToClusterNode(Seen.Cluster, busPort, master)).ToList();
+        var lines = Servers
+            .Zip(masters, (server, master) => server.ToClusterNode(Seen.Cluster, busPort, master))
+            .ToList();
         var table = new ClusterNodesTable(lines);
         var pods = Servers.Select((server, index) => server.Observe(
             Seen, masters[index], shards[server.Shard].Count() - 1, table.AsSeenBy(lines[index]), _reportsResources));
@@ -160,7 +162,9 @@ public sealed class ProjectedCluster
     /// </summary>
     static IEnumerable<ProjectedServer> FollowLeader(IEnumerable<ProjectedServer> shard)
     {
-        var leader = shard.OrderByDescending(server => server.Slots.Count).ThenByDescending(server => server.IsMaster).First();
+        var leader = shard.OrderByDescending(server => server.Slots.Count)
+            .ThenByDescending(server => server.IsMaster)
+            .First();
         foreach (var server in shard)
         {
             server.IsMaster = server == leader || !server.Slots.IsEmpty;

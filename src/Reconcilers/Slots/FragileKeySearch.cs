@@ -5,12 +5,13 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Scans a master for <see cref="FragileKeyScanner"/>, which a migration would damage, before its slots move.
+/// Scans a master for keys that a migration would damage, before its slots move: see <see cref="FragileKeyScanner"/>.
 /// </summary>
 /// <param name="Leaving">The slots that will leave the master, for any target.</param>
 /// <param name="Series">The search for time series with compaction rules; null without that module.</param>
 /// <param name="Streams">The search for streams with deleted pending entries; null if keys move one by one.</param>
-public sealed record FragileKeySearch(SlotSet Owned, SlotSet Leaving, FragileKeyScanner? Series, FragileKeyScanner? Streams)
+public sealed record FragileKeySearch(
+    SlotSet Owned, SlotSet Leaving, FragileKeyScanner? Series, FragileKeyScanner? Streams)
 {
     public const string AvoidKeyByKey =
         "XACK the pending entries of deleted messages in that slot's streams, which make the slot move key by key";

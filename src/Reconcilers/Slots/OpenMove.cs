@@ -33,7 +33,11 @@ sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, S
             from move in earlier
             where move.IsTargetLost || view.Find(move.Target.Id) is not { Server.IsMaster: true }
             where move.MayBeOpen(view)
-            select move with { IsTargetLost = true, Target = view.MasterOf(move.TargetShard)?.MemberRef ?? move.Target };
+            select move with
+            {
+                IsTargetLost = true,
+                Target = view.MasterOf(move.TargetShard)?.MemberRef ?? move.Target,
+            };
         return view.Spec.Paused ? [] : [.. present.Concat(remembered).DistinctBy(one => (one.Source, one.Target.Id))];
     }
 

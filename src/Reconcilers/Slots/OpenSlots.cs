@@ -76,7 +76,12 @@ public static class OpenSlots
             {
                 var others = view.Members.Except([source, target]).Select(member => member.MemberRef);
                 steps.Add(new MoveSlots(
-                    source.MemberRef, target.MemberRef, slots, SlotMoveMethod.SetSlot, [.. others], ObjectReference.Of(set))
+                    source.MemberRef,
+                    target.MemberRef,
+                    slots,
+                    SlotMoveMethod.SetSlot,
+                    [.. others],
+                    ObjectReference.Of(set))
                 {
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
@@ -144,7 +149,8 @@ public static class OpenSlots
         }
 
         var migrating = marks.Find(mark => mark.IsMigrating && mark.Master == owner);
-        var target = others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindTargetHidingKeys(view, migrating);
+        var target =
+            others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindTargetHidingKeys(view, migrating);
 
         // Only the owner's mark redirects clients to keys that an unresponsive server may hold. Without it, clients
         // would consider these keys missing and write new ones.
@@ -170,7 +176,8 @@ public static class OpenSlots
 
         // Mark the target first: it rejects redirected clients until it has an IMPORTING mark, for any peer.
         var isImporting = marks.Exists(mark => mark.Master == target && !mark.IsMigrating);
-        var needed = FindNeededMark(marks, target, owner, isOwner: false).Concat(FindNeededMark(marks, owner, target, isOwner: true));
+        var needed = FindNeededMark(marks, target, owner, isOwner: false)
+            .Concat(FindNeededMark(marks, owner, target, isOwner: true));
         List<NeededMark> redirected = [.. isImporting ? needed.TakeLast(1) : needed.Take(1)];
         return new Decision(owner)
         {
@@ -228,7 +235,8 @@ public static class OpenSlots
     }
 
     /// <summary>
-    /// Whether a master of the same shard has replaced the server. One without slots must hold the keys.
+    /// Whether a master of the same shard has replaced the server. A master without slots counts only if it holds the
+    /// keys.
     /// </summary>
     static bool IsReplaced(ClusterView view, NodeId id, Member? holder)
     {

@@ -94,13 +94,15 @@ public static class RecoverUnclaimedSlots
 
         return KeyHolders.Of(view, slots.First()) switch
         {
-            { Unresponsive: { } unresponsive } => Decision.Wait($"{unresponsive} did not say whether it holds keys of them"),
+            { Unresponsive: { } unresponsive } =>
+                Decision.Wait($"{unresponsive} did not say whether it holds keys of them"),
             { Members: [var holder] } => new Decision { Master = holder },
             { Members: [_, ..] holders } => Decision.Refuse(
                 "SlotConflict",
                 $"are claimed by no master, and {string.Join(" and ", holders)} hold keys of them: "
                 + "decide whose keys are right and have that master claim the slots with CLUSTER ADDSLOTSRANGE"),
-            _ when gone is { } owner => FindSuccessor(view, owner) is { } successor ? ServeEmpty(view, successor) : null,
+            _ when gone is { } owner =>
+                FindSuccessor(view, owner) is { } successor ? ServeEmpty(view, successor) : null,
             _ when owners.Count == 0 => null,
             _ when FindMaster(view, owners) is { } master => new Decision { Master = master },
             _ => Decision.Wait("their owner is loading its data, or a replica is taking over from it"),

@@ -32,7 +32,8 @@ public static class SettleEpochs
             || HasIgnoredReplica(view, master)
             || HasEpochRegressed(view, master));
         return master is null ? RuleResult.Nothing
-            : IsClaimRejected(staleEntries.FindAll(node => node.HasNoAddress), master) ? RaiseAboveAll(view, absent, master)
+            : IsClaimRejected(staleEntries.FindAll(node => node.HasNoAddress), master)
+                ? RaiseAboveAll(view, absent, master)
             : Raise(view, master);
     }
 

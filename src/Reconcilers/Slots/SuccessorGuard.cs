@@ -21,7 +21,8 @@ sealed class SuccessorGuard
     static readonly TimeSpan MinUnresponsive = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The write pause, renewed by every check. It is left to expire, as UNPAUSE would lift others' too.
+    /// The write pause, renewed by every check. It is left to expire, as CLIENT UNPAUSE would also lift other clients'
+    /// pauses.
     /// </summary>
     static readonly RedisCommand Pause = new("CLIENT", "PAUSE", 1500, "WRITE");
 
@@ -154,7 +155,8 @@ sealed class SuccessorGuard
         return nodes.Myself is not { Migrating: [] } myself ? "the server knows the open slots"
             : myself.IsMaster ? null
             : myself.MasterId != Successor.Source ? "the replica follows another master"
-            : info.IsMasterSyncInProgress || (info.IsMasterLinkUp && !isUnresponsive) ? "the replica hears from its master"
+            : info.IsMasterSyncInProgress || (info.IsMasterLinkUp && !isUnresponsive)
+                ? "the replica hears from its master"
             : null;
     }
 

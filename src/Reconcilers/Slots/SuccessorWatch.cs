@@ -47,7 +47,8 @@ public sealed class SuccessorWatch : IClusterWatcher
         from leaving in moves.GroupBy(move => move.Source)
         from replica in view.Members
         where replica.Server.Myself.MasterId == leaving.Key
-        select new Successor(replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenTransfersOf(view, replica), context);
+        select new Successor(
+            replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenTransfersOf(view, replica), context);
 
     /// <returns>The cluster's previous moves and guards.</returns>
     Watched Replace(NamespacedName key, Watched watched)

@@ -18,7 +18,8 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     public string? Obstacle => record.CatchUp?.Stage switch
     {
         CatchUpStage.Copying => "see the condition Following",
-        CatchUpStage.Opening when _seen.PartlyRestored is not [] || view.Members.Count == 0 => "removing restore markers",
+        CatchUpStage.Opening when _seen.PartlyRestored is not [] || view.Members.Count == 0 =>
+            "removing restore markers",
         CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMarker) => "waiting for a failover",
 
         // After a promotion, replicas that have lost their link are not waited for.

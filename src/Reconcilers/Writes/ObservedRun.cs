@@ -26,7 +26,8 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
         : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.ObservedSince }.Max()!.Value;
 
     /// <summary>Whether to wait for a node autoscaler, which is only done while clients are not blocked.</summary>
-    bool AwaitsNode => !run.BlocksWrites && Job?.Pods.Any(pod => SchedulingWait.IsWaitingForNode(pod, _seen.At)) == true;
+    bool AwaitsNode =>
+        !run.BlocksWrites && Job?.Pods.Any(pod => SchedulingWait.IsWaitingForNode(pod, _seen.At)) == true;
 
     public bool IsApproved => run.IsApprovedBy(Order?.Resource);
 

@@ -25,7 +25,8 @@ public static class RepeatedRestore
         {
             _ when !RestoreSourceId.IsCreatedBy(preview.Source, identity, cluster.Metadata.CreationTimestamp!.Value) =>
                 "this cluster has not made the source, and does not know what an earlier cluster has restored",
-            _ when done is { IsFull: true } => $"the cluster remembers only its last {CompletedRestores.Capacity} restores",
+            _ when done is { IsFull: true } =>
+                $"the cluster remembers only its last {CompletedRestores.Capacity} restores",
             { Time: not (null or RestoreTime.Latest) } => null,
             { Id: not (null or RestoreTime.Latest or RedisRestoreSource.BeforeLoss) } => null,
             _ when preview.HasPredecessor => $"the store knows an earlier cluster of this name, and {NotFixed}",

@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.Writes;
 /// <summary>The inputs of <see cref="RestoreMachine"/>, other than the cluster's stored write record.</summary>
 public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
 {
-    /// <summary>Whether a master with slots has the <see cref="PartialRestoreMarker"/>; null while that is unknown.</summary>
+    /// <summary>Whether a master with slots has the <see cref="PartialRestoreMarker"/>; null if unknown.</summary>
     public bool? HasRestoreMarker { get; init; }
 
     /// <summary>Whether the user has accepted the partly restored keys as they are.</summary>

@@ -76,19 +76,22 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     }
 
     /// <summary>Returns the record with any update that does not change the stage; null if there is none.</summary>
-    static WriteRecord? UpdateWithinStage(WriteRecord record, RestoreFacts facts) => (record.Restore, record.PartialRestore) switch
+    static WriteRecord? UpdateWithinStage(
+        WriteRecord record, RestoreFacts facts) => (record.Restore, record.PartialRestore) switch
     {
         // A marker that the record does not know means that a shard has recovered from a file or a replica that holds a
         // partial restore.
         (_, not { HasBegun: true }) when facts.HasRestoreMarker == true => record with
         {
-            PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, choice: "", undoBackup: null)) with { HasBegun = true },
+            PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, choice: "", undoBackup: null))
+                with { HasBegun = true },
         },
         ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
             record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
 
         // Missing markers count only after the Job is locked out, as a second pod may have started over.
-        ({ Stage: Ending } run, { } half) when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
+        ({ Stage: Ending } run, { } half)
+            when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
             && (IsReplaced(run) || !half.HasBegun) => record with { PartialRestore = null },
         (null or { Stage: Ended }, _) when facts is { IsAccepted: true, HasRestoreMarker: false } =>
             record with { PartialRestore = null },

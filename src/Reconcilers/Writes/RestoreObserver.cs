@@ -53,7 +53,9 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
                 : null),
         Obstacle = observed.Obstacle,
         Signal = _seen.RestoreSignal,
-        ApprovalReason = run is { IsExact: false, Stage: RestoreStage.Checking } ? FindApprovalReason(observed.Order) : null,
+        ApprovalReason = run is { IsExact: false, Stage: RestoreStage.Checking }
+            ? FindApprovalReason(observed.Order)
+            : null,
         JobReport = observed.Job?.Report,
         HasJobFinished = observed.Job?.FinishedAt is not null,
         JobProblem = observed.Job?.Problem,
@@ -68,7 +70,8 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
     {
         var identity = JobSecret.IdentityOf(_seen.Cluster, JobSecret.Find(_seen.Key.Name, _seen.Objects.Secrets));
         return order is not null && _seen.RestoreSignal?.Preview is { } preview
-            ? RepeatedRestore.FindApprovalReason(order.Resource, preview, _seen.Cluster, identity, record.CompletedRestores)
+            ? RepeatedRestore.FindApprovalReason(
+                order.Resource, preview, _seen.Cluster, identity, record.CompletedRestores)
             : null;
     }
 

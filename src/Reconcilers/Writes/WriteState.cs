@@ -56,9 +56,12 @@ public sealed class WriteState
     public static WriteState Of(ClusterView view) =>
         view.GetOrCompute(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
 
-    /// <summary>Whether the server must keep a follower's read-only marker, as ACLs do not replace it yet.</summary>
+    /// <summary>
+    /// Whether the server must keep the read-only marker that a follower set, as no read-only ACL has replaced it yet.
+    /// </summary>
     public bool NeedsMarker(Member member) =>
-        MarkerOf(member) is >= ReadOnlyMarker.Tentative and var marker && (Current.IsHandedOver ? Writers.Any() : marker != Current.OwnToken);
+        MarkerOf(member) is >= ReadOnlyMarker.Tentative and var marker
+        && (Current.IsHandedOver ? Writers.Any() : marker != Current.OwnToken);
 
     /// <summary>Returns the next record while the spec is invalid, when only a restore may change it.</summary>
     public WriteRecord AdvanceRestoreOnly()
@@ -93,7 +96,8 @@ public sealed class WriteState
         {
             IsReadOnly = isClosed,
             IsUnchanged = next.IsUnchanged && isClosed && next.Restore?.Stage != RestoreStage.Writing,
-            WasAlwaysWritable = !isClosed && !next.StartsUnreadable && (stored?.WasAlwaysWritable ?? next.Restore is not null),
+            WasAlwaysWritable =
+                !isClosed && !next.StartsUnreadable && (stored?.WasAlwaysWritable ?? next.Restore is not null),
             HasVectorSets = isClosed
                 && (next.HasVectorSets || _view.Members.Any(one => one.Server.Info.Modules.Contains("vectorset"))),
         };
@@ -120,7 +124,8 @@ public sealed class WriteState
         {
             IsHandedOver = record.IsHandedOver && !isReopened,
             IsUnchanged = record.IsUnchanged
-                && _view.Masters.All(master => MarkerOf(master) >= ReadOnlyMarker.Tentative || !WritersOn(master).Any()),
+                && _view.Masters.All(master =>
+                    MarkerOf(master) >= ReadOnlyMarker.Tentative || !WritersOn(master).Any()),
         };
     }
 
@@ -162,7 +167,8 @@ public sealed class WriteState
                 when seen.Follower is { IsReportRead: true, Report: null or { WritableSourceWarning: not null } } =>
                 record with { Stage = FollowStage.Promoted },
             FollowStage.Promoted when wanted is null => ended,
-            FollowStage.Promoted when Report?.WritableSourceWarning is { } found && found != record.WritableSourceWarning =>
+            FollowStage.Promoted
+                when Report?.WritableSourceWarning is { } found && found != record.WritableSourceWarning =>
                 record with { WritableSourceWarning = found },
             FollowStage.Promoted when Report?.Former is { } former && former != record.FormerSource =>
                 record with { FormerSource = former },
@@ -211,7 +217,8 @@ public sealed class WriteState
         var arrived = Report?.LastWrites switch
         {
             SourceWrites.None => $"{StablePhrases.AllWritesArrived}, as the source counted none in its last seconds",
-            SourceWrites.NoneChosen => $"{StablePhrases.AllWritesArrived}, as no chosen key changed in the last seconds",
+            SourceWrites.NoneChosen =>
+                $"{StablePhrases.AllWritesArrived}, as no chosen key changed in the last seconds",
             SourceWrites.SameReadings => "the chosen keys were the same before and after the last round",
             SourceWrites.LikeExpiry =>
                 $"chosen keys still changed, as they do by expiry, so a client's changes after {until} may be lost",
@@ -224,7 +231,8 @@ public sealed class WriteState
             : Report!.Token is null ? $"{arrived}; {source} is still writable: keep writers away from it"
             : $"{StablePhrases.AllWritesArrived}, and {source} refuses writes{guard}";
         var differences = Preflight.FindDifferences(Report?.Traits ?? new(), _view.Observation.Cluster);
-        var left = string.Join("; ", Report?.UnsavedConfigWarning is { } unsaved ? differences.Prepend(unsaved) : differences);
+        var left = string.Join(
+            "; ", Report?.UnsavedConfigWarning is { } unsaved ? differences.Prepend(unsaved) : differences);
         result += left == "" ? "" : StablePhrases.LeftToDo + left;
         return record with
         {
