@@ -13,7 +13,9 @@ public static partial class KeyText
         return $"\"{string.Concat(name)}{(key.Length > maxLength ? "..." : "")}\"";
     }
 
-    /// <summary>Formats key names for a message. <see cref="Redact"/> redacts only this form, so use no other.</summary>
+    /// <summary>
+    /// Formats key names for a message. <see cref="Redact"/> recognizes only this form, so use no other.
+    /// </summary>
     public static string FormatNames(IEnumerable<string> quoted, bool isAll) =>
         $"({(isAll ? "namely" : "such as")} {string.Join(", ", quoted)})";
 

@@ -51,5 +51,6 @@ public static class RedisClusterAnnotations
     public static readonly Annotation<string> Restart =
         new("slotwise.dev/restart", StoredOn.RedisCluster | StoredOn.PodTemplate, Lasts.UntilUserRemoves, Codecs.Text);
 
-    static int? ParseConfirmation(string text) => text.Split('-') is ["yes", var token] ? Codecs.Count.Parse(token) : null;
+    static int? ParseConfirmation(string text) =>
+        text.Split('-') is ["yes", var token] ? Codecs.Count.Parse(token) : null;
 }

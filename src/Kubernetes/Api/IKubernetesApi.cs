@@ -22,8 +22,9 @@ public interface IKubernetesApi
     Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>;
 
-    /// <summary>Trims each object with keep. Over HTTP that happens while reading, which saves memory.</summary>
-    async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> trim, CancellationToken cancellationToken)
+    /// <summary>Reads one page and trims each object. The HTTP client trims while reading, to save memory.</summary>
+    async Task<KubernetesList<T>> ListAsync<T>(
+        string? ns, ListOptions options, Func<T, T> trim, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var page = await ListAsync<T>(ns, options, cancellationToken);

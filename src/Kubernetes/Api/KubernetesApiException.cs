@@ -42,7 +42,8 @@ public sealed class KubernetesApiException(HttpStatusCode code, V1Status status,
 
     /// <summary>Whether the object itself is invalid, so a retry would fail again.</summary>
     public bool IsInvalid =>
-        ((Code is HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest) && !IsUidMismatch) || IsUndeclaredField;
+        ((Code is HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest) && !IsUidMismatch)
+        || IsUndeclaredField;
 
     // Applying a field that is not in the schema returns 500, although the request is at fault.
     public bool IsUndeclaredField => Code == HttpStatusCode.InternalServerError

@@ -26,7 +26,8 @@ public static class DesiredState
     static readonly SortedSet<string> Rules = new(StringComparer.Ordinal) { "ingress", "egress" };
 
     /// <summary>Whether the live object has every desired value. Other fields are ignored.</summary>
-    public static bool IsSatisfiedBy(JsonNode? desired, JsonNode? live) => IsSatisfied(desired, live, new FieldContext("", IsQuantity: false, IsRule: false));
+    public static bool IsSatisfiedBy(JsonNode? desired, JsonNode? live) =>
+        IsSatisfied(desired, live, new FieldContext("", IsQuantity: false, IsRule: false));
 
     static bool IsSatisfied(JsonNode? desired, JsonNode? live, FieldContext context) => desired switch
     {
@@ -36,9 +37,10 @@ public static class DesiredState
         _ => IsValueSatisfied(desired, live, context),
     };
 
-    static bool IsObjectSatisfied(JsonObject desired, JsonNode? live, FieldContext context) => live is JsonObject current
-        ? desired.All(field => IsSatisfied(field.Value, current[field.Key], context.Of(field.Key)))
-        : live is null && desired.Count == 0 && OmittedWhenEmpty.Contains(context.Field);
+    static bool IsObjectSatisfied(JsonObject desired, JsonNode? live, FieldContext context) =>
+        live is JsonObject current
+            ? desired.All(field => IsSatisfied(field.Value, current[field.Key], context.Of(field.Key)))
+            : live is null && desired.Count == 0 && OmittedWhenEmpty.Contains(context.Field);
 
     static bool IsListSatisfied(JsonArray desired, JsonNode? live, FieldContext context)
     {
@@ -47,10 +49,14 @@ public static class DesiredState
             return live is null && desired.Count == 0;
         }
 
-        var key = context.IsRule ? null : ElementKeys.FirstOrDefault(key => IsUniqueKey(desired, key) && IsUniqueKey(current, key));
+        var key = context.IsRule
+            ? null
+            : ElementKeys.FirstOrDefault(key => IsUniqueKey(desired, key) && IsUniqueKey(current, key));
         return key is null
-            ? desired.Count == current.Count && desired.Zip(current).All(pair => IsSatisfied(pair.First, pair.Second, context.OfElement))
-            : desired.All(wanted => current.Any(element => JsonNode.DeepEquals(element![key], wanted![key]) && IsSatisfied(wanted, element, context.OfElement)));
+            ? desired.Count == current.Count
+                && desired.Zip(current).All(pair => IsSatisfied(pair.First, pair.Second, context.OfElement))
+            : desired.All(wanted => current.Any(element =>
+                JsonNode.DeepEquals(element![key], wanted![key]) && IsSatisfied(wanted, element, context.OfElement)));
     }
 
     static bool IsUniqueKey(JsonArray elements, string key)
@@ -66,7 +72,9 @@ public static class DesiredState
             return live is null && desired.GetValueKind() == JsonValueKind.String && desired.GetValue<string>().Length == 0; // omitted when empty
         }
 
-        if (context.IsQuantity && Quantity.TryParse(desired.ToString(), out var wanted) && Quantity.TryParse(live.ToString(), out var given))
+        if (context.IsQuantity
+            && Quantity.TryParse(desired.ToString(), out var wanted)
+            && Quantity.TryParse(live.ToString(), out var given))
         {
             return wanted == given;
         }
@@ -78,6 +86,9 @@ public static class DesiredState
     {
         public FieldContext OfElement => this with { Field = "" };
 
-        public FieldContext Of(string field) => new(field, QuantityMaps.Contains(Field) || QuantityFields.Contains(field), IsRule || Rules.Contains(field));
+        public FieldContext Of(string field) => new(
+            field,
+            QuantityMaps.Contains(Field) || QuantityFields.Contains(field),
+            IsRule || Rules.Contains(field));
     }
 }

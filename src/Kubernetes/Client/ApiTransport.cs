@@ -28,14 +28,16 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
             {
                 using var request = create();
                 using var response = await ClientFor(credential).SendAsync(request, credential, linkedToken);
-                return await read(response.Content, () => timeout.CancelAfter(KubernetesApi.RequestTimeout), linkedToken);
+                return await read(
+                    response.Content, () => timeout.CancelAfter(KubernetesApi.RequestTimeout), linkedToken);
             },
             cancellationToken);
 
     /// <summary>Opens a watch or a WebSocket. The timeout covers only the opening, which is immediate.</summary>
     public Task<T> OpenAsync<T>(
         Func<LibraryClient, Credential, CancellationToken, Task<T>> open, CancellationToken cancellationToken) =>
-        SendAuthenticatedAsync((credential, _, linkedToken) => open(ClientFor(credential), credential, linkedToken), cancellationToken);
+        SendAuthenticatedAsync(
+            (credential, _, linkedToken) => open(ClientFor(credential), credential, linkedToken), cancellationToken);
 
     public static bool IsConnectionFailure(Exception exception, CancellationToken cancellationToken) =>
         exception is HttpRequestException or IOException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
@@ -57,7 +59,8 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
     }
 
     /// <summary>Authenticates and sends. After a 401, it retries once with a renewed credential.</summary>
-    async Task<T> SendAuthenticatedAsync<T>(Func<Credential, CancellationTokenSource, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
+    async Task<T> SendAuthenticatedAsync<T>(
+        Func<Credential, CancellationTokenSource, CancellationToken, Task<T>> send, CancellationToken cancellationToken)
     {
         for (var attempt = 0; ; attempt++)
         {

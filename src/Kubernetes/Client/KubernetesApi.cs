@@ -38,7 +38,10 @@ public sealed class KubernetesApi(
 
     /// <summary>The cheapest way to see whether the server can be reached.</summary>
     public Task<KubernetesVersion> GetVersionAsync(CancellationToken cancellationToken) =>
-        ReadOneAsync(new Call(HttpMethod.Get, "/version", Retryable: true), ClientJson.Default.KubernetesVersion, cancellationToken);
+        ReadOneAsync(
+            new Call(HttpMethod.Get, "/version", Retryable: true),
+            ClientJson.Default.KubernetesVersion,
+            cancellationToken);
 
     /// <summary>Whether the server has an API group. Also false if this user may not use discovery.</summary>
     public async Task<bool> HasGroupAsync(string group, CancellationToken cancellationToken)
@@ -57,7 +60,10 @@ public sealed class KubernetesApi(
 
     public Task<T> GetAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> =>
-        ReadOneAsync(new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Retryable: true), T.JsonTypeInfo, cancellationToken);
+        ReadOneAsync(
+            new Call(HttpMethod.Get, RequestUri.Object<T>(ns, name), Retryable: true),
+            T.JsonTypeInfo,
+            cancellationToken);
 
     public async Task<JsonArray> GetFieldManagersAsync<T>(string? ns, string name, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
@@ -71,7 +77,8 @@ public sealed class KubernetesApi(
         where T : class, IKubernetesObject<T> =>
         ListAsync<T>(ns, options, trim: item => item, cancellationToken);
 
-    public async Task<KubernetesList<T>> ListAsync<T>(string? ns, ListOptions options, Func<T, T> trim, CancellationToken cancellationToken)
+    public async Task<KubernetesList<T>> ListAsync<T>(
+        string? ns, ListOptions options, Func<T, T> trim, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var call = new Call(HttpMethod.Get, RequestUri.List<T>(ns, options), Retryable: true);
@@ -92,7 +99,8 @@ public sealed class KubernetesApi(
             semaphore?.Release();
         }
 
-        async Task<KubernetesList<T>> ReadPageAsync(HttpContent content, Action onProgress, CancellationToken linkedToken)
+        async Task<KubernetesList<T>> ReadPageAsync(
+            HttpContent content, Action onProgress, CancellationToken linkedToken)
         {
             await using var body = await content.ReadAsStreamAsync(linkedToken);
             return await new ListReader<T>(trim).ReadAsync(body, onProgress, linkedToken);
@@ -136,7 +144,12 @@ public sealed class KubernetesApi(
         where T : class, IKubernetesObject<T>
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(obj, ClientJson.Default.JsonObject);
-        var call = new Call(HttpMethod.Post, $"{KubernetesKind.Of<T>().Path(ns)}?dryRun=All", Retryable: false, body, "application/json");
+        var call = new Call(
+            HttpMethod.Post,
+            $"{KubernetesKind.Of<T>().Path(ns)}?dryRun=All",
+            Retryable: false,
+            body,
+            "application/json");
         return ReadOneAsync(call with { IsDryRun = true }, T.JsonTypeInfo, cancellationToken);
     }
 
@@ -144,7 +157,11 @@ public sealed class KubernetesApi(
         where T : class, IKubernetesObject<T>
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(obj, T.JsonTypeInfo);
-        var call = new Call(HttpMethod.Patch, RequestUri.Apply(obj, options), Retryable: true, body, "application/apply-patch+yaml") { IsDryRun = options.DryRun };
+        var call = new Call(
+            HttpMethod.Patch, RequestUri.Apply(obj, options), Retryable: true, body, "application/apply-patch+yaml")
+        {
+            IsDryRun = options.DryRun,
+        };
         return ReadOneAsync(call, T.JsonTypeInfo, cancellationToken);
     }
 
@@ -163,14 +180,18 @@ public sealed class KubernetesApi(
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(lease, V1Lease.JsonTypeInfo);
         var uri = RequestUri.Object<V1Lease>(lease.Metadata.NamespaceProperty, lease.Metadata.Name ?? "");
-        return ReadOneAsync(new Call(HttpMethod.Put, uri, Retryable: false, body, "application/json"), V1Lease.JsonTypeInfo, cancellationToken);
+        return ReadOneAsync(
+            new Call(HttpMethod.Put, uri, Retryable: false, body, "application/json"),
+            V1Lease.JsonTypeInfo,
+            cancellationToken);
     }
 
     public async Task DeleteAsync<T>(string? ns, string name, DeleteOptions options, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
     {
         var body = DeletionBodies.ForDelete(options);
-        var call = new Call(HttpMethod.Delete, RequestUri.Object<T>(ns, name), Retryable: true, body, "application/json");
+        var call = new Call(
+            HttpMethod.Delete, RequestUri.Object<T>(ns, name), Retryable: true, body, "application/json");
         var attempts = 0;
         try
         {
@@ -193,13 +214,22 @@ public sealed class KubernetesApi(
         var body = DeletionBodies.ForEviction(ns, pod, options);
 
         // Never retried: a 429 means that the disruption budget is exhausted, and the caller must decide again.
-        await SendAsync(new Call(HttpMethod.Post, RequestUri.Object<V1Pod>(ns, pod, "eviction"), Retryable: false, body, "application/json"), cancellationToken);
+        await SendAsync(
+            new Call(
+                HttpMethod.Post,
+                RequestUri.Object<V1Pod>(ns, pod, "eviction"),
+                Retryable: false,
+                body,
+                "application/json"),
+            cancellationToken);
     }
 
     /// <summary>Reads the last log lines of a container, or of its previous run.</summary>
     public async Task<string> ReadLogAsync(NamespacedName pod, string container, int lines, bool isPrevious, CancellationToken cancellationToken)
     {
-        var body = await SendAsync(new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Retryable: false), cancellationToken);
+        var body = await SendAsync(
+            new Call(HttpMethod.Get, RequestUri.Log(pod, container, lines, isPrevious), Retryable: false),
+            cancellationToken);
         return System.Text.Encoding.UTF8.GetString(body);
     }
 
@@ -227,7 +257,8 @@ public sealed class KubernetesApi(
         Array.ForEach(_secretLists, semaphore => semaphore.Dispose());
     }
 
-    async Task<TResponse> ReadOneAsync<TResponse>(Call call, JsonTypeInfo<TResponse> type, CancellationToken cancellationToken)
+    async Task<TResponse> ReadOneAsync<TResponse>(
+        Call call, JsonTypeInfo<TResponse> type, CancellationToken cancellationToken)
     {
         var body = await SendAsync(call, cancellationToken);
         try
@@ -243,7 +274,8 @@ public sealed class KubernetesApi(
     Task<byte[]> SendAsync(Call call, CancellationToken cancellationToken) =>
         SendAsync(call, ReadBodyAsync, cancellationToken);
 
-    static Task<byte[]> ReadBodyAsync(HttpContent content, Action onProgress, CancellationToken linkedToken) => content.ReadAsByteArrayAsync(linkedToken);
+    static Task<byte[]> ReadBodyAsync(HttpContent content, Action onProgress, CancellationToken linkedToken) =>
+        content.ReadAsByteArrayAsync(linkedToken);
 
     async Task<T> SendAsync<T>(Call call, ResponseReader<T> read, CancellationToken cancellationToken) =>
         call.Retryable

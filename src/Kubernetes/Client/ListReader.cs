@@ -72,7 +72,8 @@ sealed class ListReader<T>(Func<T, T> trim)
             return false;
         }
 
-        _items.Add(trim(JsonSerializer.Deserialize(ref item, T.JsonTypeInfo) ?? throw new JsonException("an item is null")));
+        _items.Add(
+            trim(JsonSerializer.Deserialize(ref item, T.JsonTypeInfo) ?? throw new JsonException("an item is null")));
         return true;
     }
 

@@ -13,7 +13,9 @@ static partial class WatchReader
 
     /// <param name="stream">The response body.</param>
     /// <param name="trim">Trims an object to the fields that are needed.</param>
-    /// <param name="semaphore">Limits the large events being read. A namespace's deletion causes hundreds at once.</param>
+    /// <param name="semaphore">
+    /// Limits how many large events are read at a time. A namespace's deletion causes hundreds at once.
+    /// </param>
     public static async IAsyncEnumerable<WatchEvent<T>> ReadAsync<T>(
         Stream stream,
         Func<T, T> trim,

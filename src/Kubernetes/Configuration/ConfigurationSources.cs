@@ -1,7 +1,12 @@
 namespace Slotwise.Kubernetes.Configuration;
 
 /// <summary>The environment and directories from which the configuration is loaded.</summary>
-sealed record ConfigurationSources(Func<string, string?> Variable, string HomeDirectory, string ServiceAccountDirectory, LoginTerminal Terminal, TimeProvider Time)
+sealed record ConfigurationSources(
+    Func<string, string?> Variable,
+    string HomeDirectory,
+    string ServiceAccountDirectory,
+    LoginTerminal Terminal,
+    TimeProvider Time)
 {
     public static ConfigurationSources OfThisProcess(TimeProvider time) => new(
         Environment.GetEnvironmentVariable,

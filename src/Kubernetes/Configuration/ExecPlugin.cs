@@ -53,9 +53,11 @@ sealed record ExecPlugin
             var output = process.StandardOutput.ReadToEndAsync(timeout.Token);
             var errors = Terminal.IsAttended ? Task.FromResult("") : process.StandardError.ReadToEndAsync(timeout.Token);
             var exited = Task.WhenAll(output, errors, process.WaitForExitAsync(timeout.Token));
-            if (Terminal.IsAttended && await Task.WhenAny(exited, Task.Delay(ReminderDelay, time, timeout.Token)) != exited)
+            if (Terminal.IsAttended
+                && await Task.WhenAny(exited, Task.Delay(ReminderDelay, time, timeout.Token)) != exited)
             {
-                await Terminal.Messages.WriteLineAsync($"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");
+                await Terminal.Messages.WriteLineAsync(
+                    $"Waiting for the login of \"{Command}\" ({Field}). Ctrl-C cancels.");
             }
 
             await exited;

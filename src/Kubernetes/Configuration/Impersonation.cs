@@ -40,7 +40,7 @@ static class Impersonation
             ? Check(section, $"{name}[{i}]", item.GetValue<string>())
             : throw section.Invalid($"{name}[{i}]", $"is {item?.ToJsonString() ?? "null"}, not a text; quote it"));
 
-    /// <summary>A line break or a separator in a value would start another header.</summary>
+    /// <summary>Rejects control characters, as a line break or a separator would start another header.</summary>
     static string Check(KubeconfigSection section, string name, string value) => value.Any(char.IsControl)
         ? throw section.Invalid(name, $"\"{JsonEncodedText.Encode(value)}\" has a control character; remove it")
         : value;

@@ -9,7 +9,8 @@ namespace Slotwise.Kubernetes.Configuration;
 /// </summary>
 static class KubeconfigUser
 {
-    public static ICredentialSource Read(KubeconfigSection user, KubeconfigSection cluster, ConfigurationSources sources)
+    public static ICredentialSource Read(
+        KubeconfigSection user, KubeconfigSection cluster, ConfigurationSources sources)
     {
         var certificate = ReadCertificate(user);
         var token = user.Text("token") is { } text ? certificate with { Authorization = $"Bearer {text}" } : null;
@@ -88,7 +89,8 @@ static class KubeconfigUser
         var version = exec.Text("apiVersion") ?? throw exec.Invalid("apiVersion", "is not set");
         if (version is not ("client.authentication.k8s.io/v1" or "client.authentication.k8s.io/v1beta1"))
         {
-            throw exec.Invalid("apiVersion", $"\"{version}\" is not supported; client.authentication.k8s.io/v1 and v1beta1 are");
+            throw exec.Invalid(
+                "apiVersion", $"\"{version}\" is not supported; client.authentication.k8s.io/v1 and v1beta1 are");
         }
 
         var command = exec.Text("command") ?? throw exec.Invalid("command", "is not set");
@@ -107,8 +109,14 @@ static class KubeconfigUser
             {
                 "Never" => false,
                 "IfAvailable" or null => terminal.HasInput,
-                "Always" => terminal.HasInput ? true : throw exec.Invalid("interactiveMode", "is \"Always\", but standard input is no terminal; run this at a terminal, or use a user with a token"),
-                var other => throw exec.Invalid("interactiveMode", $"\"{other}\" is none of Never, IfAvailable and Always"),
+                "Always" => terminal.HasInput
+                    ? true
+                    : throw exec.Invalid(
+                        "interactiveMode",
+                        "is \"Always\", but standard input is no terminal; run this at a terminal, "
+                        + "or use a user with a token"),
+                var other => throw exec.Invalid(
+                    "interactiveMode", $"\"{other}\" is none of Never, IfAvailable and Always"),
             },
         };
     }

@@ -34,7 +34,8 @@ sealed class OidcLogin
         var issuer = config.Text("idp-issuer-url") ?? throw config.Invalid("idp-issuer-url", "is not set");
         _issuer = Uri.TryCreate(issuer.TrimEnd('/') + "/.well-known/openid-configuration", UriKind.Absolute, out var address) && address.Scheme is "https" or "http"
             ? address
-            : throw config.Invalid("idp-issuer-url", $"\"{issuer}\" is not an address such as https://accounts.example.com");
+            : throw config.Invalid(
+                "idp-issuer-url", $"\"{issuer}\" is not an address such as https://accounts.example.com");
         _clientId = config.Text("client-id") ?? throw config.Invalid("client-id", "is not set");
         _authorities = config.Pem("idp-certificate-authority-data", "idp-certificate-authority") is { } pem ? PemCertificates.ReadAuthorities(pem.Pem, pem.Origin) : null;
         _idToken = config.Text("id-token");
@@ -53,7 +54,8 @@ sealed class OidcLogin
 
     async Task RefreshAsync()
     {
-        var refreshToken = _refreshToken ?? throw _config.Invalid("id-token", "has expired, and there is no refresh-token to renew it; log in again");
+        var refreshToken = _refreshToken ?? throw _config.Invalid(
+            "id-token", "has expired, and there is no refresh-token to renew it; log in again");
         var discovery = await SendAsync(new HttpRequestMessage(HttpMethod.Get, _issuer));
         if (!Uri.TryCreate(discovery.Answer?["token_endpoint"]?.ToString(), UriKind.Absolute, out var endpoint))
         {
@@ -61,20 +63,28 @@ sealed class OidcLogin
         }
 
         var secret = _config.Text("client-secret");
-        var (status, answer) = await SendAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: secret is not null));
+        var (status, answer) = await SendAsync(
+            RefreshRequest(endpoint, refreshToken, secret, secretInHeader: secret is not null));
         if (status is 400 or 401 && secret is not null)
         {
-            (status, answer) = await SendAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: false)); // some issuers know only the other way
+            // Some issuers accept the secret only in the body.
+            (status, answer) = await SendAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: false));
         }
 
         if (status != 200)
         {
-            throw _config.Invalid("refresh-token", $"was refused by {endpoint} ({status} {answer?["error"]} {answer?["error_description"]}); log in again".ReplaceLineEndings(" "));
+            throw _config.Invalid(
+                "refresh-token",
+                $"was refused by {endpoint} ({status} {answer?["error"]} {answer?["error_description"]}); log in again"
+                    .ReplaceLineEndings(" "));
         }
 
         var old = (_idToken, refreshToken);
         _idToken = answer?["id_token"]?.ToString()
-            ?? throw _config.Invalid("refresh-token", $"gives no id_token at {endpoint}: the login did not ask for the scope openid, or the issuer does not renew it; log in again");
+            ?? throw _config.Invalid(
+                "refresh-token",
+                $"gives no id_token at {endpoint}: the login did not ask for the scope openid, "
+                + "or the issuer does not renew it; log in again");
         _refreshToken = answer["refresh_token"]?.ToString() is { Length: > 0 } next ? next : refreshToken;
         await SaveTokensAsync(old.refreshToken, old._idToken);
     }
@@ -123,14 +133,17 @@ sealed class OidcLogin
             }
             catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
             {
-                throw _config.Invalid("idp-issuer-url", $"cannot be asked for a new id-token: {address}: {exception.GetBaseException().Message}");
+                throw _config.Invalid(
+                    "idp-issuer-url",
+                    $"cannot be asked for a new id-token: {address}: {exception.GetBaseException().Message}");
             }
         }
     }
 
     async Task SaveTokensAsync(string oldRefreshToken, string? oldIdToken)
     {
-        var isSaved = await KubeconfigTokens.TryReplaceAsync(_config.File, oldRefreshToken, _refreshToken!, _sources.Time);
+        var isSaved = await KubeconfigTokens.TryReplaceAsync(
+            _config.File, oldRefreshToken, _refreshToken!, _sources.Time);
         if (oldIdToken is not null)
         {
             await KubeconfigTokens.TryReplaceAsync(_config.File, oldIdToken, _idToken!, _sources.Time);
@@ -138,7 +151,9 @@ sealed class OidcLogin
 
         if (!isSaved)
         {
-            var lost = _config.Invalid("refresh-token", "is used up, and the new one could not be written there; kubectl will need a new login");
+            var lost = _config.Invalid(
+                "refresh-token",
+                "is used up, and the new one could not be written there; kubectl will need a new login");
             await _sources.Terminal.Messages.WriteLineAsync(lost.Message);
         }
     }
@@ -148,7 +163,9 @@ sealed class OidcLogin
         var claims = idToken.Split('.') is [_, var payload, _] && Base64Url.IsValid(payload) ? TryParse(Encoding.UTF8.GetString(Base64Url.DecodeFromChars(payload))) : null;
         return claims is null
             ? throw _config.Invalid("id-token", "is not a JSON Web Token; log in again")
-            : DateTimeOffset.FromUnixTimeSeconds(claims["exp"]?.GetValueKind() == JsonValueKind.Number ? (long)claims["exp"]!.GetValue<double>() : 0) - ClockSkew;
+            : DateTimeOffset.FromUnixTimeSeconds(
+                claims["exp"]?.GetValueKind() == JsonValueKind.Number ? (long)claims["exp"]!.GetValue<double>() : 0)
+            - ClockSkew;
     }
 
     static JsonObject? TryParse(string text)

@@ -64,10 +64,11 @@ public sealed partial class Controller<T>(
     }
 
     /// <summary>
-    /// Queues reconciles when an object without an owner changes. <paramref name="mapToResources"/> maps the old and the new
-    /// object to the affected resources. The old is null for an addition, the new for a deletion.
+    /// Queues reconciles when an object without an owner changes. <paramref name="mapToResources"/> maps the old and
+    /// the new object to the affected resources. The old is null for an addition, the new for a deletion.
     /// </summary>
-    public void WatchRelated<TRelated>(Informer<TRelated> informer, Func<TRelated?, TRelated?, IEnumerable<NamespacedName>> mapToResources)
+    public void WatchRelated<TRelated>(
+        Informer<TRelated> informer, Func<TRelated?, TRelated?, IEnumerable<NamespacedName>> mapToResources)
         where TRelated : class, IKubernetesObject<TRelated>
     {
         _informers.Add(informer);

@@ -58,7 +58,8 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
             else
             {
                 EvictOldestIfFull();
-                _remembered[key] = known = new Occurrence(Build(regarding, type, reason, action, message, now)) { LastSeen = now };
+                _remembered[key] = known =
+                    new Occurrence(Build(regarding, type, reason, action, message, now)) { LastSeen = now };
             }
 
             known.LastWritten = now;
@@ -169,7 +170,8 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
         return name[..Math.Min(name.Length, 253 - suffix.Length)] + suffix;
     }
 
-    EventsV1Event Build(IKubernetesObject regarding, EventType type, string reason, string action, string message, DateTimeOffset now)
+    EventsV1Event Build(
+        IKubernetesObject regarding, EventType type, string reason, string action, string message, DateTimeOffset now)
     {
         var ns = regarding.Metadata.NamespaceProperty;
         return new EventsV1Event

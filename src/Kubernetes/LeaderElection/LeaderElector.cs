@@ -84,7 +84,8 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
 
                 reached = time.GetTimestamp();
             }
-            catch (Exception exception) when (IsTransient(exception, cancellationToken) && time.GetElapsedTime(reached) < UnreachableTimeout)
+            catch (Exception exception) when (
+                IsTransient(exception, cancellationToken) && time.GetElapsedTime(reached) < UnreachableTimeout)
             {
                 LogTrouble(logger, name.Namespace, name.Name, exception.Message);
             }
@@ -227,7 +228,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         };
     }
 
-    /// <summary>If this fails, the lease expires by itself.</summary>
+    /// <summary>Releases the lease. If that fails, the lease expires by itself.</summary>
     async Task ReleaseAsync()
     {
         if (_observed?.Spec is not { } spec || spec.HolderIdentity != identity)

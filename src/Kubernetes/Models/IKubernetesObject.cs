@@ -9,7 +9,7 @@ public interface IKubernetesObject
     V1ObjectMeta Metadata { get; }
 }
 
-/// <summary>Read and written without reflection. It needs a <see cref="KubernetesEntityAttribute"/>.</summary>
+/// <summary>An object serialized without reflection. It needs a <see cref="KubernetesEntityAttribute"/>.</summary>
 /// <remarks>
 /// A property that is never null writes its default twice, <c>{ get; init => field = value ?? X; } = X</c>: generated
 /// readers set every init-only property, also those that are not on the wire, and would leave null there.

@@ -30,7 +30,7 @@ public readonly record struct Quantity : IComparable<Quantity>
         Amount = amount;
     }
 
-    /// <summary>In cores, bytes or pieces.</summary>
+    /// <summary>The amount in cores or bytes, or a plain count.</summary>
     public decimal Amount { get; }
 
     public static implicit operator Quantity(string text) => new(text);

@@ -1,6 +1,5 @@
 namespace Slotwise.Kubernetes.Models;
 
-/// <summary>A Kubernetes node, which the code also calls a host to distinguish it from a Redis node.</summary>
 [KubernetesEntity(ApiVersion = "v1", Kind = "Node", PluralName = "nodes", Namespaced = false)]
 public sealed record V1Node : KubernetesObject<V1Node>, IKubernetesObject<V1Node>
 {

@@ -8,7 +8,7 @@ public sealed record V1ConfigMap : KubernetesObject<V1ConfigMap>, IKubernetesObj
     public IReadOnlyDictionary<string, string>? Data { get; init; }
 }
 
-/// <summary>Never log a value.</summary>
+/// <summary>A Secret. Its values must never be logged.</summary>
 [KubernetesEntity(ApiVersion = "v1", Kind = "Secret", PluralName = "secrets")]
 public sealed record V1Secret : KubernetesObject<V1Secret>, IKubernetesObject<V1Secret>
 {

@@ -29,7 +29,7 @@ public sealed record V1PodSpec
 
     public IReadOnlyList<V1PodReadinessGate>? ReadinessGates { get; init; }
 
-    /// <summary><c>ClusterFirst</c>, <c>Default</c> (the host's own) or <c>None</c>.</summary>
+    /// <summary><c>ClusterFirst</c>, <c>Default</c> (the node's own) or <c>None</c>.</summary>
     public string? DnsPolicy { get; init; }
 
     public V1PodDNSConfig? DnsConfig { get; init; }
@@ -79,7 +79,7 @@ public sealed record V1PodSpec
     /// <summary>What the runtime class costs besides the containers. Admission sets it.</summary>
     public IReadOnlyDictionary<string, Quantity>? Overhead { get; init; }
 
-    /// <summary>Amounts for the whole pod, which count instead of the sum of its containers.</summary>
+    /// <summary>The pod-level resources, which replace the sum over its containers.</summary>
     public V1ResourceRequirements? Resources { get; init; }
 
     /// <summary>The pod is not scheduled while there are any; whoever added one removes it.</summary>
@@ -147,7 +147,7 @@ public sealed record V1ContainerStatus
 
     public int RestartCount { get; init; }
 
-    /// <summary>What the running container has; null where the kubelet cannot resize it.</summary>
+    /// <summary>The running container's actual resources; null where the kubelet cannot resize it.</summary>
     public V1ResourceRequirements? Resources { get; init; }
 
     public V1ContainerState? State { get; init; }

@@ -8,8 +8,8 @@ public sealed record V1PodTemplateSpec
     public V1PodSpec? Spec { get; init; }
 
     /// <summary>
-    /// The whole template, with fields that these models do not know. If set, only this is written: a copy with another
-    /// <see cref="Metadata"/> or <see cref="Spec"/> has to change it too.
+    /// The complete template, with fields that these models do not know. If set, only this is written: a copy with
+    /// another <see cref="Metadata"/> or <see cref="Spec"/> has to change it too.
     /// </summary>
     public JsonObject? Whole { get; init; }
 }
@@ -18,7 +18,7 @@ sealed class V1PodTemplateSpecConverter : JsonConverter<V1PodTemplateSpec>
 {
     public override V1PodTemplateSpec? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        // an element is read from its text, but a node would be written first
+        // A JsonElement is deserialized directly from its text, whereas a JsonNode would be serialized first.
         var whole = JsonElement.ParseValue(ref reader);
         return whole.ValueKind is not JsonValueKind.Object ? null : new V1PodTemplateSpec
         {

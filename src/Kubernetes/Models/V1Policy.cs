@@ -25,7 +25,7 @@ public sealed record V1PodDisruptionBudgetStatus
 
     public int ExpectedPods { get; init; }
 
-    /// <summary>When the eviction of pods that still run was allowed.</summary>
+    /// <summary>The pods that still run although their eviction was admitted, with the time of each.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset>? DisruptedPods { get; init; }
 
     public IReadOnlyList<V1Condition>? Conditions { get; init; }

@@ -37,7 +37,11 @@ static class GatewayCommand
             DefaultValueFactory = _ => (int)new GatewayOptions().ShutdownDelay.TotalSeconds,
         }.Within(0, (int)MaxShutdownDelay.TotalSeconds);
 
-        var command = new Command("gateway", "Proxies external clients to the servers of one cluster. The operator runs it for spec.access") { settings, seeds, healthPort, shutdownDelay };
+        var command = new Command(
+            "gateway", "Proxies external clients to the servers of one cluster. The operator runs it for spec.access")
+        {
+            settings, seeds, healthPort, shutdownDelay,
+        };
         command.SetAction((result, cancellationToken) => GatewayHost.RunAsync(
             new GatewayOptions
             {

@@ -21,11 +21,15 @@ static class RunCommand
         var kubernetes = new KubernetesOptions();
         var namespaces = new Option<string[]>("--namespace", "-n")
         {
-            Description = "Manage only the clusters in this namespace; may be given several times [default: all namespaces]",
+            Description =
+                "Manage only the clusters in this namespace; may be given several times [default: all namespaces]",
             HelpName = "NAMESPACE",
             DefaultValueFactory = _ => [],
         };
-        var leaderElect = new Option<bool>("--leader-elect") { Description = "Enable leader election, so that several replicas can run" };
+        var leaderElect = new Option<bool>("--leader-elect")
+        {
+            Description = "Enable leader election, so that several replicas can run",
+        };
         var leaseNamespace = new Option<string?>("--leader-election-namespace")
         {
             Description = "The Lease's namespace [default: the namespace of the pod, or of the kubeconfig's context]",
@@ -44,7 +48,8 @@ static class RunCommand
         }.Within(0, 65535);
         var metricsAuthentication = new Option<bool?>("--metrics-authentication")
         {
-            Description = $"true (default): HTTPS, with a token that the API server authorizes. false: plain HTTP, no authentication. Or set {MetricsAuthenticationVariable}",
+            Description = "true (default): HTTPS, with a token that the API server authorizes. "
+                + $"false: plain HTTP, no authentication. Or set {MetricsAuthenticationVariable}",
             HelpName = "true|false",
         };
         var logLevel = new Option<string>("--log-level")

@@ -54,10 +54,16 @@ static class SlotwiseCommand
         try
         {
             var parsed = root.Parse(MoveCommandFirst(args));
-            var shutdownTimeout = parsed.CommandResult.Command == gateway ? GatewayCommand.MaxShutdownDelay + ShutdownTimeout
-                : parsed.CommandResult.Command.Name == ArchiverObjects.Command ? ArchiverObjects.ShutdownDelay + ShutdownTimeout
+            var shutdownTimeout = parsed.CommandResult.Command == gateway
+                ? GatewayCommand.MaxShutdownDelay + ShutdownTimeout
+                : parsed.CommandResult.Command.Name == ArchiverObjects.Command
+                    ? ArchiverObjects.ShutdownDelay + ShutdownTimeout
                 : ShutdownTimeout;
-            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = shutdownTimeout });
+            return await parsed.InvokeAsync(new InvocationConfiguration
+            {
+                EnableDefaultExceptionHandler = false,
+                ProcessTerminationTimeout = shutdownTimeout,
+            });
         }
         catch (OperationCanceledException)
         {

@@ -16,7 +16,8 @@ sealed class LineLogFormatter(TimeProvider time) : ConsoleFormatter(FormatterNam
             ? $"{subject.GetValueOrDefault("namespace")}/{name}: "
             : "";
         var message = logEntry.Formatter(logEntry.State, logEntry.Exception);
-        textWriter.WriteLine($"{time.GetLocalNow():HH:mm:ss.fff} {LogFields.LevelName(logEntry.LogLevel),-11} {cluster}{message}");
+        textWriter.WriteLine(
+            $"{time.GetLocalNow():HH:mm:ss.fff} {LogFields.LevelName(logEntry.LogLevel),-11} {cluster}{message}");
         if (logEntry.Exception is { } error)
         {
             textWriter.WriteLine(error);

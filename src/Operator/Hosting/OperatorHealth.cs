@@ -28,7 +28,8 @@ sealed class OperatorHealth
     /// The reason why the process is not ready, or null. A synced cache stays ready while the API server is
     /// unreachable, because a restart would not help.
     /// </summary>
-    public string? NotReadyReason => _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
-        ? $"the cache of {behind.Name} has not synced yet{(behind.LastError is { } trouble ? $": {trouble}" : "")}"
-        : null);
+    public string? NotReadyReason =>
+        _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
+            ? $"the cache of {behind.Name} has not synced yet{(behind.LastError is { } trouble ? $": {trouble}" : "")}"
+            : null);
 }

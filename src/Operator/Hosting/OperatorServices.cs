@@ -49,7 +49,8 @@ static class OperatorServices
                 provider.GetRequiredService<KubernetesApi>(), provider.GetRequiredService<TimeProvider>()));
         }
 
-        services.AddSingleton(_ => new RedisConnectionPool(new() { Name = ReadOnlyMarker.OperatorClientName, IsEvictionExempt = true }));
+        services.AddSingleton(_ =>
+            new RedisConnectionPool(new() { Name = ReadOnlyMarker.OperatorClientName, IsEvictionExempt = true }));
         services.AddSingleton<RouteChecks>();
         services.AddSingleton(OperatorLoops.AllKinds);
         services.AddSingleton<Func<OperatorEnvironment, KindServices>>(provider =>
@@ -81,7 +82,8 @@ static class OperatorServices
         Random.Shared,
         provider.GetRequiredService<ILogger<LeaderElector>>());
 
-    static KindServices CreateKindServices(IServiceProvider provider, OperatorOptions options, OperatorEnvironment place) =>
+    static KindServices CreateKindServices(
+        IServiceProvider provider, OperatorOptions options, OperatorEnvironment place) =>
         new(
             options,
             place,

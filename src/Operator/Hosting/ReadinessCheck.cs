@@ -6,5 +6,6 @@ namespace Slotwise.Operator.Hosting;
 sealed class ReadinessCheck(OperatorHealth health) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
-        Task.FromResult(health.NotReadyReason is { } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy());
+        Task.FromResult(
+            health.NotReadyReason is { } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy());
 }

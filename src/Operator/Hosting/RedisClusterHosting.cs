@@ -15,7 +15,12 @@ static class RedisClusterHosting
         var (informers, image, jobs) = (services.Clusters, services.Image, services.Jobs);
         var (caches, log) = (informers.Caches, loggers.CreateLogger<RedisClusterController>());
         var gateways = new GatewayObserver(caches, routes, image.TryFind);
-        var observer = new ClusterObserver(caches, redis, time) { Gateways = gateways, Jobs = jobs, Environment = place };
+        var observer = new ClusterObserver(caches, redis, time)
+        {
+            Gateways = gateways,
+            Jobs = jobs,
+            Environment = place,
+        };
         var passwords = new RandomPasswordSource();
         var watchers = new ClusterWatchers(caches, api, redis, passwords, events, time, log);
         var reconciler = new RedisClusterController(caches, observer, api, redis, passwords, events, time, log)

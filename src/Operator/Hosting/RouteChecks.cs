@@ -40,7 +40,9 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
             Dictionary<RouteProbe, ProbeLoop> after = [];
             foreach (var probe in probes.Distinct())
             {
-                after[probe] = before is not null && before.Remove(probe, out var known) ? known : Start(cluster, probe);
+                after[probe] = before is not null && before.Remove(probe, out var known)
+                    ? known
+                    : Start(cluster, probe);
             }
 
             Stop(before);
@@ -90,14 +92,19 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
             }
 
             failingSince = check.Result == RouteResult.Confirmed ? null : failingSince ?? time.GetTimestamp();
-            check = check with { IsPersistent = failingSince is { } since && time.GetElapsedTime(since) >= GracePeriod };
+            check = check with
+            {
+                IsPersistent = failingSince is { } since && time.GetElapsedTime(since) >= GracePeriod,
+            };
             if (check != loop.Latest)
             {
                 loop.Latest = check;
                 Changed?.Invoke(cluster);
             }
 
-            var pause = failingSince is null ? IntervalWhileHealthy : check.IsPersistent ? IntervalWhileFailing : IntervalWhileNew;
+            var pause = failingSince is null ? IntervalWhileHealthy
+                : check.IsPersistent ? IntervalWhileFailing
+                : IntervalWhileNew;
             await Task.Delay(pause, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

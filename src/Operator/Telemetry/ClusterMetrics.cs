@@ -33,7 +33,8 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
     }
 
     /// <summary>Returns an instrument's cardinality limit; null if it is not a cluster metric.</summary>
-    public int? CardinalityLimitFor(Instrument instrument) => _cardinalityLimits.TryGetValue(instrument.Name, out var limit) ? limit : null;
+    public int? CardinalityLimitFor(Instrument instrument) =>
+        _cardinalityLimits.TryGetValue(instrument.Name, out var limit) ? limit : null;
 
     public ClusterMetricValues? Find(NamespacedName cluster) => _clusters.GetValueOrDefault(cluster);
 
@@ -76,7 +77,8 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
         var clusters = _clusters.Count;
         var shards = _clusters.Sum(cluster => cluster.Value.Shards.Count);
         _spare = (2 * MinSpare) + (clusters / 8);
-        _cardinalityLimits = ClusterSeries.All.ToDictionary(series => series.Name, series => series.MaxSeries * ((series.IsByShard ? shards : clusters) + _spare));
+        _cardinalityLimits = ClusterSeries.All.ToDictionary(
+            series => series.Name, series => series.MaxSeries * ((series.IsByShard ? shards : clusters) + _spare));
         _meter?.Dispose();
         _meter = new Meter("Slotwise.Clusters");
         foreach (var series in ClusterSeries.All)

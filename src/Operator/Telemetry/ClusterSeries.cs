@@ -12,7 +12,11 @@ namespace Slotwise.Operator.Telemetry;
 /// <param name="Unit">The OpenTelemetry unit; null for a plain number.</param>
 /// <param name="Help">What it measures.</param>
 /// <param name="Read">Returns one cluster's values at a given time, by <see cref="Label"/>.</param>
-sealed record ClusterSeries(string Name, string? Unit, string Help, Func<ClusterMetricValues, DateTimeOffset, IEnumerable<(string? Label, long Value)>> Read)
+sealed record ClusterSeries(
+    string Name,
+    string? Unit,
+    string Help,
+    Func<ClusterMetricValues, DateTimeOffset, IEnumerable<(string? Label, long Value)>> Read)
 {
     const string Bytes = "By";
     const string ShardLabel = "shard";
@@ -26,7 +30,11 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
     const int MaxConditions = 24;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
-        [("process_ended", MasterChange.ProcessExited), ("pod_deleted", MasterChange.PodDeleted), ("unreachable", MasterChange.Unreachable)];
+    [
+        ("process_ended", MasterChange.ProcessExited),
+        ("pod_deleted", MasterChange.PodDeleted),
+        ("unreachable", MasterChange.Unreachable),
+    ];
 
     static readonly (string Cause, Intervention Kind)[] Disconnections =
     [
@@ -65,7 +73,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         Counter("handovers", "Masters that handed over to a replica.", cluster => cluster.MasterChanges[(int)MasterChange.Handover]),
         Counter("writes_paused", "Time for which masters paused writes to stay within their memory.", cluster =>
             (long)Math.Ceiling(cluster.Memory.Paused.TotalSeconds)) with { Unit = "s" },
-        Counter("copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Memory.AbortedCopies),
+        Counter(
+            "copies_given_up", "Forks that were ended to save their server.", cluster => cluster.Memory.AbortedCopies),
         new("slotwise.cluster.disconnections", null, "Connections that a memory safeguard has closed.", (cluster, _) =>
             Disconnections.Select(one => ((string?)one.Cause, cluster.Interventions[(int)one.Kind])))
         {
@@ -98,7 +107,8 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
         },
         new("slotwise.cluster.follow_lag", "s", "Age of the oldest write of the source that may be missing.",
             (cluster, _) => cluster.FollowLag is { } lag ? [(null, (long)lag.TotalSeconds)] : []),
-        FollowerGauge("pending", "Writes of the source that are not applied.", one => one.LagBytes) with { Unit = Bytes },
+        FollowerGauge("pending", "Writes of the source that are not applied.", one => one.LagBytes)
+            with { Unit = Bytes },
         FollowerGauge("phase", "0 checking, 1 copying, 2 streaming, 3 scanning, more switching over.", one =>
             (int)one.Phase),
         FollowerGauge("keys_left", "Keys that the running copies still lack.", one => one.TotalKeys - one.CopiedKeys),
@@ -115,9 +125,11 @@ sealed record ClusterSeries(string Name, string? Unit, string Help, Func<Cluster
 
     public bool IsByShard => Label == ShardLabel;
 
-    static ClusterSeries Gauge(string name, string help, Func<ClusterMetricValues, long> read) => new($"slotwise.cluster.{name}", null, help, (cluster, _) => [(null, read(cluster))]);
+    static ClusterSeries Gauge(string name, string help, Func<ClusterMetricValues, long> read) =>
+        new($"slotwise.cluster.{name}", null, help, (cluster, _) => [(null, read(cluster))]);
 
-    static ClusterSeries Counter(string name, string help, Func<ClusterMetricValues, long> read) => Gauge(name, help, read) with { IsCounter = true };
+    static ClusterSeries Counter(string name, string help, Func<ClusterMetricValues, long> read) =>
+        Gauge(name, help, read) with { IsCounter = true };
 
     static ClusterSeries FollowerGauge(string name, string help, Func<FollowReport, long> read) =>
         new($"slotwise.cluster.follow_{name}", null, help,

@@ -46,7 +46,10 @@ sealed class OperatorTelemetry : IDisposable
         var metrics = Sdk.CreateMeterProviderBuilder()
             .ConfigureResource(Describe)
             .AddMeter(Sources)
-            .AddView(instrument => new MetricStreamConfiguration { CardinalityLimit = Clusters.CardinalityLimitFor(instrument) ?? MaxSeries });
+            .AddView(instrument => new MetricStreamConfiguration
+            {
+                CardinalityLimit = Clusters.CardinalityLimitFor(instrument) ?? MaxSeries,
+            });
         if (isScraped)
         {
             metrics.AddPrometheusExporter(prometheus =>

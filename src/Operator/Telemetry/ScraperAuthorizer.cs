@@ -28,7 +28,8 @@ sealed class ScraperAuthorizer(IKubernetesApi kubernetes, TimeProvider time) : I
     readonly SemaphoreSlim _gate = new(1);
 
     /// <summary>Returns why the scraper is rejected; null if it may read.</summary>
-    public async Task<(HttpStatusCode Code, string Text)?> FindRejectionAsync(string? authorization, CancellationToken cancellationToken)
+    public async Task<(HttpStatusCode Code, string Text)?> FindRejectionAsync(
+        string? authorization, CancellationToken cancellationToken)
     {
         if (authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) != true || authorization[Scheme.Length..].Trim() is not { Length: > 0 } token)
         {
@@ -55,7 +56,8 @@ sealed class ScraperAuthorizer(IKubernetesApi kubernetes, TimeProvider time) : I
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            return (HttpStatusCode.ServiceUnavailable, $"the API server did not review the token within {ReviewTimeout.TotalSeconds} s");
+            return (HttpStatusCode.ServiceUnavailable,
+                $"the API server did not review the token within {ReviewTimeout.TotalSeconds} s");
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
@@ -81,7 +83,8 @@ sealed class ScraperAuthorizer(IKubernetesApi kubernetes, TimeProvider time) : I
                 return (HttpStatusCode.Unauthorized, "the API server does not accept this token");
             }
 
-            var review = new V1SubjectAccessReviewSpec(user.Username, user.Uid, user.Groups, user.Extra, new V1NonResourceAttributes("get", Path));
+            var review = new V1SubjectAccessReviewSpec(
+                user.Username, user.Uid, user.Groups, user.Extra, new V1NonResourceAttributes("get", Path));
             var access = await kubernetes.CreateAsync(new V1SubjectAccessReview { Spec = review }, cancellationToken);
             return access.Status is { Allowed: true }
                 ? null

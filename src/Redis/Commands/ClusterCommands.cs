@@ -32,7 +32,8 @@ public static class ClusterCommands
     /// Starts a handshake. OK only means that the address is valid; hostnames are rejected. It also works for a server
     /// that CLUSTER FORGET has banned (Redis 7.0).
     /// </summary>
-    public static RedisCommand<string> Meet(string ip, int port, int busPort) => new(Replies.Status, "CLUSTER", "MEET", ip, port, busPort);
+    public static RedisCommand<string> Meet(string ip, int port, int busPort) =>
+        new(Replies.Status, "CLUSTER", "MEET", ip, port, busPort);
 
     /// <summary>Claims one or more slots. Fails for all if the server knows an owner of any (Redis 7.0).</summary>
     public static RedisCommand<string> AddSlotsRange(SlotSet slots) => OfRanges("ADDSLOTSRANGE", slots);
@@ -40,8 +41,9 @@ public static class ClusterCommands
     /// <summary>Marks one or more slots as unassigned in this server's view (Redis 7.0).</summary>
     public static RedisCommand<string> DelSlotsRange(SlotSet slots) => OfRanges("DELSLOTSRANGE", slots);
 
-    /// <summary>Fails once the server knows another server or its epoch is not 0.</summary>
-    public static RedisCommand<string> SetConfigEpoch(long epoch) => new(Replies.Status, "CLUSTER", "SET-CONFIG-EPOCH", epoch);
+    /// <summary>Sets the config epoch. Fails once the server knows another server or its epoch is not 0.</summary>
+    public static RedisCommand<string> SetConfigEpoch(long epoch) =>
+        new(Replies.Status, "CLUSTER", "SET-CONFIG-EPOCH", epoch);
 
     /// <summary>
     /// Makes the server a replica of a master that it knows. If the server is a master itself, it must have no slots or
@@ -64,18 +66,22 @@ public static class ClusterCommands
     };
 
     /// <summary>The first step of a slot migration, sent to the target. Replaces an earlier importing state.</summary>
-    public static RedisCommand<string> SetSlotImporting(int slot, NodeId source) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "IMPORTING", source);
+    public static RedisCommand<string> SetSlotImporting(int slot, NodeId source) =>
+        new(Replies.Status, "CLUSTER", "SETSLOT", slot, "IMPORTING", source);
 
     /// <summary>The second step, sent to the source. Replaces an earlier migrating state.</summary>
-    public static RedisCommand<string> SetSlotMigrating(int slot, NodeId target) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
+    public static RedisCommand<string> SetSlotMigrating(int slot, NodeId target) =>
+        new(Replies.Status, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
 
     /// <summary>Clears the importing or migrating state without changing the owner.</summary>
-    public static RedisCommand<string> SetSlotStable(int slot) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "STABLE");
+    public static RedisCommand<string> SetSlotStable(int slot) =>
+        new(Replies.Status, "CLUSTER", "SETSLOT", slot, "STABLE");
 
     /// <summary>Assigns the slot. Send it to the target first, then to the source (redis #7116).</summary>
-    public static RedisCommand<string> SetSlotNode(int slot, NodeId owner) => new(Replies.Status, "CLUSTER", "SETSLOT", slot, "NODE", owner);
+    public static RedisCommand<string> SetSlotNode(int slot, NodeId owner) =>
+        new(Replies.Status, "CLUSTER", "SETSLOT", slot, "NODE", owner);
 
-    /// <summary>The command is cached per slot, because each poll may count thousands of slots.</summary>
+    /// <summary>Counts a slot's keys. The command is cached, as each poll may count thousands of slots.</summary>
     public static RedisCommand<long> CountKeysInSlot(int slot) => Counts[slot] ??= new(Replies.Integer, "CLUSTER", "COUNTKEYSINSLOT", slot);
 
     public static RedisCommand<IReadOnlyList<byte[]>> GetKeysInSlot(int slot, int count) => new(Replies.Blobs, "CLUSTER", "GETKEYSINSLOT", slot, count);

@@ -29,7 +29,10 @@ public sealed class RedisInfo
     public TimeSpan Uptime => TimeSpan.FromSeconds(Number("uptime_in_seconds"));
 
     /// <summary>An upper bound for the age of the process.</summary>
-    public TimeSpan MaxProcessAge => Uptime + (_fields.FindNumber("server_time_usec") is { } now ? TimeSpan.FromMicroseconds(now % 1_000_000) : TimeSpan.FromSeconds(1));
+    public TimeSpan MaxProcessAge =>
+        Uptime + (_fields.FindNumber("server_time_usec") is { } now
+            ? TimeSpan.FromMicroseconds(now % 1_000_000)
+            : TimeSpan.FromSeconds(1));
 
     /// <summary>The server's clock in Unix milliseconds; null if the server does not report it.</summary>
     public long? ClockMilliseconds => _fields.FindNumber("server_time_usec") / 1000;
@@ -57,7 +60,11 @@ public sealed class RedisInfo
     /// The time since the replica last received data from its master. The link can appear up meanwhile, for example
     /// after the master's node lost power.
     /// </summary>
-    public TimeSpan? TimeSinceMasterIo => MasterLinkDownFor ?? (_fields.FindNumber("master_last_io_seconds_ago") is { } seconds and >= 0 ? TimeSpan.FromSeconds(seconds) : null);
+    public TimeSpan? TimeSinceMasterIo =>
+        MasterLinkDownFor
+        ?? (_fields.FindNumber("master_last_io_seconds_ago") is { } seconds and >= 0
+            ? TimeSpan.FromSeconds(seconds)
+            : null);
 
     /// <summary>Whether a full sync is in progress.</summary>
     public bool IsMasterSyncInProgress => _fields.IsSet("master_sync_in_progress");
@@ -249,7 +256,8 @@ public sealed class RedisInfo
 
     internal static RedisInfo Read(RespValue reply) => new(Replies.Bytes(reply));
 
-    static double ParseDouble(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
+    static double ParseDouble(string? text) =>
+        double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
 }
 
 /// <summary>A connected replica. State is online or a stage of the full sync; Offset is in bytes.</summary>

@@ -4,13 +4,17 @@ namespace Slotwise.Redis;
 static class Replies
 {
     public static ReadOnlyMemory<byte> Bytes(RespValue reply) =>
-        reply.Kind is RespKind.BulkString or RespKind.SimpleString or RespKind.VerbatimString ? reply.AsMemory() : throw Unexpected("text", reply);
+        reply.Kind is RespKind.BulkString or RespKind.SimpleString or RespKind.VerbatimString
+            ? reply.AsMemory()
+            : throw Unexpected("text", reply);
 
     public static string Text(RespValue reply) => reply.AsText() ?? throw Unexpected("text", reply);
 
-    public static long Integer(RespValue reply) => reply.TryGetInteger(out var number) ? number : throw Unexpected("number", reply);
+    public static long Integer(RespValue reply) =>
+        reply.TryGetInteger(out var number) ? number : throw Unexpected("number", reply);
 
-    public static NodeId NodeId(RespValue reply) => Redis.NodeId.TryParse(reply.Bytes, out var id) ? id : throw Unexpected("node id", reply);
+    public static NodeId NodeId(RespValue reply) =>
+        Redis.NodeId.TryParse(reply.Bytes, out var id) ? id : throw Unexpected("node id", reply);
 
     /// <summary>For commands where only success or failure matters.</summary>
     public static string Status(RespValue reply) => reply.AsText() ?? "";
@@ -36,5 +40,6 @@ static class Replies
         ? value
         : throw new FormatException($"a map with {key} was expected, not {map.Kind}");
 
-    static FormatException Unexpected(string expected, RespValue reply) => new($"a {expected} was expected, not {reply.Kind}");
+    static FormatException Unexpected(string expected, RespValue reply) =>
+        new($"a {expected} was expected, not {reply.Kind}");
 }

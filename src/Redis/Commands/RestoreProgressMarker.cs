@@ -1,8 +1,8 @@
 namespace Slotwise.Redis;
 
 /// <summary>
-/// Marks a master as partly restored, and records the progress. The mark is a function library, so it is replicated and
-/// persisted with the keys, belongs to no slot, and is never evicted.
+/// Marks a master as partly restored, and records the progress. The marker is a function library, so it is replicated
+/// and persisted with the keys, belongs to no slot, and is never evicted.
 /// </summary>
 /// <param name="Source">Identifies what is being restored. It must not contain spaces.</param>
 public sealed record RestoreProgressMarker(

@@ -38,11 +38,16 @@ public static class ServerCommands
     public static RedisCommand<IReadOnlyDictionary<string, string>> ConfigGet(params string[] patterns) =>
         new(Replies.Map, ["CONFIG", "GET", .. Arguments(patterns)]);
 
-    public static RedisCommand<string> ConfigSet(string directive, string value) => new(Replies.Status, "CONFIG", "SET", directive, value);
+    public static RedisCommand<string> ConfigSet(string directive, string value) =>
+        new(Replies.Status, "CONFIG", "SET", directive, value);
 
     /// <summary>Sets all directives or none (Redis 7.0).</summary>
     public static RedisCommand<string> ConfigSet(IEnumerable<KeyValuePair<string, string>> directives) =>
-        new(Replies.Status, ["CONFIG", "SET", .. Arguments(directives.SelectMany(directive => new[] { directive.Key, directive.Value }))]);
+        new(Replies.Status, [
+            "CONFIG",
+            "SET",
+            .. Arguments(directives.SelectMany(directive => new[] { directive.Key, directive.Value })),
+        ]);
 
     /// <summary>Loads the libraries of a dump. Fails if a library of the same name exists.</summary>
     public static RedisCommand<string> FunctionRestore(byte[] dump) => new(Replies.Status, "FUNCTION", "RESTORE", dump);

@@ -34,7 +34,8 @@ static class LibCrypto
     public static extern int BIO_free(nint source);
 
     [DllImport(Name)]
-    public static extern nint PEM_read_bio_PrivateKey(nint source, nint reused, nint passphraseCallback, byte[] passphrase);
+    public static extern nint PEM_read_bio_PrivateKey(
+        nint source, nint reused, nint passphraseCallback, byte[] passphrase);
 
     [DllImport(Name)]
     static extern int X509_check_private_key(nint certificate, nint key);

@@ -4,7 +4,12 @@ namespace Slotwise.Redis;
 
 /// <summary>A pooled server with one connection. Once retired, it still works but closes it after each use.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "a semaphore that was never asked for a wait handle holds nothing to dispose")]
-sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credentials, RedisConnectionOptions options, SemaphoreSlim dials, Action onDisconnected) : IRedisServer
+sealed class PooledRedisServer(
+    RedisEndpoint endpoint,
+    RedisCredentials? credentials,
+    RedisConnectionOptions options,
+    SemaphoreSlim dials,
+    Action onDisconnected) : IRedisServer
 {
     readonly SemaphoreSlim _gate = new(1);
     readonly Lock _lock = new();
@@ -87,7 +92,7 @@ sealed class PooledRedisServer(RedisEndpoint endpoint, RedisCredentials? credent
         }
     }
 
-    // The caller must hold _turn.
+    // The caller must hold _gate.
     async Task<RedisConnection> ConnectAsync(CancellationToken cancellationToken)
     {
         if (_connection is { IsUsable: true } open)

@@ -139,7 +139,11 @@ public sealed class RedisConnection : IBulkSession
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or RedisProtocolException)
         {
             Close();
-            throw new RedisConnectionException(Endpoint, $"the connection broke during {commands[0].Name}: {e.Message}", e) { MayHaveExecuted = true };
+            throw new RedisConnectionException(
+                Endpoint, $"the connection broke during {commands[0].Name}: {e.Message}", e)
+            {
+                MayHaveExecuted = true,
+            };
         }
         finally
         {
@@ -167,7 +171,7 @@ public sealed class RedisConnection : IBulkSession
         }
     }
 
-    /// <summary>Requires exclusive use of the connection, which must be closed after an exception.</summary>
+    /// <summary>Sends a batch and reads its replies. It needs exclusive use, and a close after an exception.</summary>
     internal async Task<IReadOnlyList<RespValue>> ExchangeAsync(IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken)
     {
         await SendAsync(commands, cancellationToken);
@@ -195,7 +199,7 @@ public sealed class RedisConnection : IBulkSession
         return replies;
     }
 
-    /// <summary>Does not wait for an answer; after an exception the connection must be closed.</summary>
+    /// <summary>Sends a batch without waiting for replies. After an exception, close the connection.</summary>
     async Task SendAsync(IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken)
     {
         var length = 0;

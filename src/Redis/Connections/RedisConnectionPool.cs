@@ -37,12 +37,15 @@ public sealed class RedisConnectionPool : IRedisServers, IAsyncDisposable
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (_servers.TryGetValue(key, out replaced) && replaced.Endpoint == endpoint && replaced.Credentials == credentials)
+            if (_servers.TryGetValue(key, out replaced)
+                && replaced.Endpoint == endpoint
+                && replaced.Credentials == credentials)
             {
                 return replaced;
             }
 
-            _servers[key] = server = new PooledRedisServer(endpoint, credentials, _options, _dials, () => OnDisconnected?.Invoke(key));
+            _servers[key] = server =
+                new PooledRedisServer(endpoint, credentials, _options, _dials, () => OnDisconnected?.Invoke(key));
         }
 
         replaced?.Retire();

@@ -78,7 +78,8 @@ static class RedisDialer
         }
         catch (OperationCanceledException e)
         {
-            throw deadline.ToException(e, endpoint, "no answer to the handshake", wasSent: false, duringHandshake: true);
+            throw deadline.ToException(
+                e, endpoint, "no answer to the handshake", wasSent: false, duringHandshake: true);
         }
     }
 
@@ -112,7 +113,8 @@ static class RedisDialer
 
         // A server set up by an earlier release may reject CLIENT NO-EVICT. The connection still works.
         var isOwn = credentials?.User.StartsWith("slotwise-", StringComparison.Ordinal) == true;
-        RedisCommand[] handshake = options.IsEvictionExempt && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];
+        RedisCommand[] handshake =
+            options.IsEvictionExempt && isOwn ? [hello, new("CLIENT", "NO-EVICT", "on")] : [hello];
         var reply = (await connection.ExchangeAsync(handshake, cancellationToken))[0];
         if (!reply.IsError)
         {
@@ -130,7 +132,8 @@ static class RedisDialer
             throw new RedisAuthenticationException(connection.Endpoint, new RedisServerException(reply.ErrorText));
         }
 
-        var isHelloUnsupported = reply.ErrorCode is "NOPROTO" or "NOPERM" || reply.ErrorText.Contains("unknown command", StringComparison.OrdinalIgnoreCase);
+        var isHelloUnsupported = reply.ErrorCode is "NOPROTO" or "NOPERM"
+            || reply.ErrorText.Contains("unknown command", StringComparison.OrdinalIgnoreCase);
         if (!isHelloUnsupported)
         {
             throw new RedisConnectionException(connection.Endpoint, "the server refused the connection: " + reply.ErrorText);
@@ -147,6 +150,7 @@ static class RedisDialer
 
         return 2;
 
-        async Task<RespValue> SendAsync(RedisCommand command) => (await connection.ExchangeAsync([command], cancellationToken))[0];
+        async Task<RespValue> SendAsync(RedisCommand command) =>
+            (await connection.ExchangeAsync([command], cancellationToken))[0];
     }
 }

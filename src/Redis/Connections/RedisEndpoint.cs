@@ -1,6 +1,6 @@
 namespace Slotwise.Redis;
 
-/// <summary>The host is a name, or an IPv4 or IPv6 address without brackets.</summary>
+/// <summary>A server's address. The host is a name, or an IPv4 or IPv6 address without brackets.</summary>
 public readonly record struct RedisEndpoint(string Host, int Port)
 {
     /// <summary>Null for a plain connection.</summary>

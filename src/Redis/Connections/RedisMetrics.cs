@@ -24,7 +24,8 @@ static class RedisMetrics
         }
     }
 
-    public static void RecordConnect(RedisConnectionException? failure) => Count("connect", failure is null ? "ok" : ResultOf(failure));
+    public static void RecordConnect(RedisConnectionException? failure) =>
+        Count("connect", failure is null ? "ok" : ResultOf(failure));
 
     static string VerbOf(RedisCommand command) => command.ArgumentText(0).ToLowerInvariant();
 

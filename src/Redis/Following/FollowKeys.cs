@@ -21,7 +21,8 @@ public static class FollowKeys
     public static string Idle(int slot) => Mark(slot) + ":idle";
 
     /// <summary>All persistent keys that a follower may have in the slot, except its report.</summary>
-    public static RedisArgument[] StateKeysOf(int slot) => [Mark(slot), Expiring(slot), PendingRereads(slot), Idle(slot)];
+    public static RedisArgument[] StateKeysOf(int slot) =>
+        [Mark(slot), Expiring(slot), PendingRereads(slot), Idle(slot)];
 
     public static bool IsOwn(ReadOnlySpan<byte> key) => key.StartsWith("slotwise-follow:"u8);
 

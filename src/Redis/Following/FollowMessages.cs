@@ -106,10 +106,12 @@ public sealed record FollowReport(string Run)
     /// <summary>The cluster has every write from before this time; null until the first full copy completes.</summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
-    /// <summary>When the follower last saw a <see cref="PartialRestoreMarker"/> or a new restore ID in the source.</summary>
+    /// <summary>
+    /// When the follower last saw a <see cref="PartialRestoreMarker"/> or a new restore ID in the source.
+    /// </summary>
     public DateTimeOffset? SawRestoreAt { get; init; }
 
-    /// <summary>The most recent restore IDs from the source's <see cref="PartialRestoreMarker.TraceLibrary"/>.</summary>
+    /// <summary>The latest restore IDs from the source's <see cref="PartialRestoreMarker.TraceLibrary"/>.</summary>
     public IReadOnlyList<string>? KnownRestores { get; init; }
 
     /// <summary>If set, asks the operator to block reads until a restore in the source has been replicated.</summary>
@@ -169,7 +171,7 @@ public sealed record FollowReport(string Run)
     [JsonPropertyName("foundOpen")]
     public string? WritableSourceWarning { get; init; }
 
-    /// <param name="closesSource">Whether the switchover is to make the whole source read-only.</param>
+    /// <param name="closesSource">Whether the switchover is to make the entire source read-only.</param>
     public IReadOnlyList<Hazard> UnacceptedHazards(string? accepted, bool closesSource)
     {
         Hazard[] ofClosing = IsShared && closesSource ? [Hazard.SharedSource with { SeenAt = At }] : [];
@@ -196,7 +198,8 @@ public sealed record FollowReport(string Run)
 /// <summary>A reason to ask for approval before the cluster's keys are replaced.</summary>
 /// <param name="Subject">Identifies the reason, for example by the process that restarted empty.</param>
 /// <param name="LostSlots">The slots whose keys the source may have lost.</param>
-public sealed record FollowObjection(string Subject, string Situation, string? LostSlots = null, bool IsApproved = false);
+public sealed record FollowObjection(
+    string Subject, string Situation, string? LostSlots = null, bool IsApproved = false);
 
 public enum SourceWrites
 {

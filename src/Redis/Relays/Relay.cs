@@ -21,7 +21,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     // A blocking pop must not outlive its client, or the popped element is lost.
     static readonly TimeSpan BlockedTimeout = TimeSpan.FromMilliseconds(100);
 
-    // guards the conversation, its scanners and the fields below
+    // Guards the reply tracker, the scanners and the fields below.
     readonly Lock _lock = new();
     readonly ReplyTracker _tracker = new();
     readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -48,7 +48,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var draining = drain.Register(() => SetFlag(ref _isDraining, true));
-        var directions = Task.WhenAll(RunToEndAsync(ForwardRepliesAsync, stop.Token), RunToEndAsync(ForwardRequestsAsync, stop.Token));
+        var directions = Task.WhenAll(
+            RunToEndAsync(ForwardRepliesAsync, stop.Token), RunToEndAsync(ForwardRequestsAsync, stop.Token));
         await _stopped.Task;
         await stop.CancelAsync();
         await directions;
@@ -293,7 +294,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         output.Write(rewritten is null ? line.Span : Encoding.UTF8.GetBytes(rewritten));
     }
 
-    async ValueTask WriteTopologyAsync(ArrayBufferWriter<byte> output, ReadOnlyMemory<byte> part, ReplySegment piece, CancellationToken stop)
+    async ValueTask WriteTopologyAsync(
+        ArrayBufferWriter<byte> output, ReadOnlyMemory<byte> part, ReplySegment piece, CancellationToken stop)
     {
         var topology = _topology ?? new ArrayBufferWriter<byte>(part.Length);
         topology.Write(part.Span);

@@ -7,7 +7,8 @@ namespace Slotwise.Redis.Relays;
 /// <param name="Topology">The kind of topology request that the bytes answer, if any.</param>
 /// <param name="IsRedirection">Whether the bytes are one complete MOVED or ASK error.</param>
 /// <param name="EndsTopology">Whether the bytes complete the topology reply.</param>
-readonly record struct ReplySegment(int Length, RequestKind Topology = RequestKind.Ordinary, bool IsRedirection = false, bool EndsTopology = false);
+readonly record struct ReplySegment(
+    int Length, RequestKind Topology = RequestKind.Ordinary, bool IsRedirection = false, bool EndsTopology = false);
 
 /// <summary>Finds the replies with addresses in a server's output, split at any byte, without buffering.</summary>
 sealed class ReplyScanner(ReplyTracker tracker)
@@ -34,7 +35,7 @@ sealed class ReplyScanner(ReplyTracker tracker)
 
     long Index => _items - _open[0].Left;
 
-    /// <summary>Returns the first piece of the input. The caller passes the remainder to the next call.</summary>
+    /// <summary>Returns the first segment of the input. The caller passes the remainder to the next call.</summary>
     public ReplySegment Next(ReadOnlySpan<byte> input)
     {
         var at = 0;
@@ -60,7 +61,8 @@ sealed class ReplyScanner(ReplyTracker tracker)
 
                 if (_topology == RequestKind.Ordinary)
                 {
-                    var isRedirection = line is { Type: RespType.Error, IsTruncated: false } && IsRedirection(line.Text);
+                    var isRedirection =
+                        line is { Type: RespType.Error, IsTruncated: false } && IsRedirection(line.Text);
                     var topology = TopologyOf(line.Type);
                     if ((isRedirection || topology != RequestKind.Ordinary) && at > 0)
                     {

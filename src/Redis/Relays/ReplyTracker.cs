@@ -55,7 +55,8 @@ sealed class ReplyTracker
     public bool ArraysArePushes => !IsResp3 && (_subscriptions.Any || OldestPending.ChangesSubscriptions());
 
     /// <summary>The kind of the oldest request that has no reply yet.</summary>
-    public RequestKind OldestPending => _tracked.TryPeek(out var request) && request.Position == _answered ? request.Kind : RequestKind.Ordinary;
+    public RequestKind OldestPending =>
+        _tracked.TryPeek(out var request) && request.Position == _answered ? request.Kind : RequestKind.Ordinary;
 
     /// <summary>Returns the kind of the queued request at an index of the next EXEC reply.</summary>
     public RequestKind QueuedAt(long index) => _queuedTopologies.Count == 0 ? RequestKind.Ordinary : _queuedTopologies.GetValueOrDefault(index);
@@ -166,7 +167,8 @@ sealed class ReplyTracker
         if (channels == 0 ? left == 0 : ++_confirmed == channels)
         {
             CountReply();
-            _slotJustLeft = kind == RequestKind.ShardUnsubscribe && channels > 0 && HasPendingReply ? slot ?? NoSlot : NoSlot;
+            _slotJustLeft =
+                kind == RequestKind.ShardUnsubscribe && channels > 0 && HasPendingReply ? slot ?? NoSlot : NoSlot;
         }
     }
 

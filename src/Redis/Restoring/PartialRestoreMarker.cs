@@ -8,7 +8,7 @@ public static class PartialRestoreMarker
 {
     public const string Library = "slotwise_restoring";
 
-    /// <summary>A second library that outlives the mark, so a standby can detect a restore that it missed.</summary>
+    /// <summary>A second library that outlives the marker, so a standby can detect a restore that it missed.</summary>
     public const string TraceLibrary = "slotwise_exact";
 
     /// <summary>
@@ -30,7 +30,8 @@ public static class PartialRestoreMarker
     /// <param name="id">A hash that is unique to this restore.</param>
     public static RedisCommand[] Begin(string id)
     {
-        var code = $"#!lua name={TraceLibrary}\nredis.register_function('{TraceLibrary}', function() return '{id}' end)";
+        var code =
+            $"#!lua name={TraceLibrary}\nredis.register_function('{TraceLibrary}', function() return '{id}' end)";
         return [Write, new("FUNCTION", "LOAD", "REPLACE", code)];
     }
 

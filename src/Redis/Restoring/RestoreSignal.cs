@@ -48,8 +48,8 @@ public sealed record RestorePreview(string Source, long Added, long Changed, lon
     public bool HasPredecessor { get; init; }
 
     public string Describe() =>
-        $"the restore would add {Plural.WithSeparators(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} and keep "
-        + $"{Kept:N0}{(Warning is null ? "" : $"; {Warning}")}. Its source is {Source}";
+        $"the restore would add {Plural.WithSeparators(Added, "key")}, change {Changed:N0}, delete {Deleted:N0} "
+        + $"and keep {Kept:N0}{(Warning is null ? "" : $"; {Warning}")}. Its source is {Source}";
 }
 
 [JsonSourceGenerationOptions(

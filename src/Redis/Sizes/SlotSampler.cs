@@ -72,7 +72,9 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
         while (left.Count > 0 && !isTimeUp())
         {
             var batch = new List<SlotSize>();
-            for (var keys = 0L; keys < BatchSize && left.TryDequeue(out var next); keys += Math.Min(next.Stats.Keys, maxKeys))
+            for (var keys = 0L;
+                keys < BatchSize && left.TryDequeue(out var next);
+                keys += Math.Min(next.Stats.Keys, maxKeys))
             {
                 batch.Add(next);
             }
@@ -84,7 +86,8 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
             foreach (var (slot, keys) in batch.Zip(names))
             {
                 // A key may have expired or moved meanwhile.
-                slot.RecordSample([.. keys.Select(key => (key, sizes.Dequeue().TryGetInteger(out var bytes) ? bytes : 0))]);
+                slot.RecordSample(
+                    [.. keys.Select(key => (key, sizes.Dequeue().TryGetInteger(out var bytes) ? bytes : 0))]);
             }
         }
     }

@@ -104,7 +104,8 @@ public sealed class FragileKeyScanner
         // Use small batches, as the reply for a stream includes its first message.
         foreach (var batch in keys.Chunk(64))
         {
-            foreach (var (key, reply) in batch.Zip(await SendAsync([.. batch.Select(key => _describe(key.AsMemory()))])))
+            foreach (var (key, reply) in batch.Zip(
+                await SendAsync([.. batch.Select(key => _describe(key.AsMemory()))])))
             {
                 var hasGone = reply.ErrorCode is "ERR" or "WRONGTYPE" or "MOVED" or "ASK";
                 if (!hasGone && await _isFragile(key.AsMemory(), reply.ThrowIfError(), SendAsync))

@@ -29,7 +29,8 @@ sealed class KeyComparison(SlotMove move)
 
     async Task<bool> AreSameAsync(byte[] key, CancellationToken cancellationToken)
     {
-        var (source, target) = await QueryBothAsync([new RedisCommand("TYPE", key), new RedisCommand("DUMP", key)], cancellationToken);
+        var (source, target) = await QueryBothAsync(
+            [new RedisCommand("TYPE", key), new RedisCommand("DUMP", key)], cancellationToken);
         if (IsGone(source[1]) || IsGone(target[1]) || source[1] == target[1])
         {
             return true;
@@ -76,10 +77,12 @@ sealed class KeyComparison(SlotMove move)
     static string Latin(RespValue text) => System.Text.Encoding.Latin1.GetString(text.Bytes);
 
     // The target does not own the slot yet and answers only after ASKING.
-    async Task<(IReadOnlyList<RespValue> Source, IReadOnlyList<RespValue> Target)> QueryBothAsync(RedisCommand[] commands, CancellationToken cancellationToken)
+    async Task<(IReadOnlyList<RespValue> Source, IReadOnlyList<RespValue> Target)> QueryBothAsync(
+        RedisCommand[] commands, CancellationToken cancellationToken)
     {
         var source = await move.Source.Session.ExecuteAsync(commands, ReplyTimeout, cancellationToken);
-        var target = await move.Target.Session.ExecuteAsync([.. commands.SelectMany(command => new[] { Asking, command })], ReplyTimeout, cancellationToken);
+        var target = await move.Target.Session.ExecuteAsync(
+            [.. commands.SelectMany(command => new[] { Asking, command })], ReplyTimeout, cancellationToken);
         return ([.. source.Select(ThrowIfRefused)], [.. target.Where((_, index) => int.IsOddInteger(index)).Select(ThrowIfRefused)]);
     }
 

@@ -35,7 +35,9 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
 
         var names = slots.Select((slot, index) => (Slot: slot, Names: list[index].Read(lists[index]))).Where(entry => entry.Names.Count > 0).ToList();
         var sizes = new Queue<RespValue>();
-        foreach (var queries in names.SelectMany(entry => entry.Names).Select(ServerCommands.MemoryUsage).Chunk(MaxSizeQueries))
+        foreach (var queries in names.SelectMany(entry => entry.Names)
+            .Select(ServerCommands.MemoryUsage)
+            .Chunk(MaxSizeQueries))
         {
             foreach (var size in await move.Source.Session.ExecuteAsync(queries, ReplyTimeout, cancellationToken))
             {
@@ -75,7 +77,11 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
         obstacles.Block(new SlotMoveObstacle(
             SlotMoveObstacleKind.LargeKey,
             SlotSet.Of(slot),
-            string.Create(CultureInfo.InvariantCulture, $"slot {slot} has a key of {ByteText.Of(largest)}, which would block {move.Source.Session.Endpoint} and {move.Target.Session.Endpoint} for about {stall.TotalSeconds:0.#} s"))
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"slot {slot} has a key of {ByteText.Of(largest)}, which would block "
+                + $"{move.Source.Session.Endpoint} and {move.Target.Session.Endpoint} "
+                + $"for about {stall.TotalSeconds:0.#} s"))
         {
             Stall = stall,
         });
@@ -89,5 +95,5 @@ sealed record ListedSlot(int Slot, IReadOnlyList<SizedKey> Keys)
     public long Bytes => Keys.Sum(key => key.Bytes);
 }
 
-/// <summary>The size is what MEMORY USAGE estimates at the source.</summary>
+/// <summary>A key and its size, as MEMORY USAGE estimates it at the source.</summary>
 readonly record struct SizedKey(byte[] Name, long Bytes);

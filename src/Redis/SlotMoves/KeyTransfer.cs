@@ -1,7 +1,8 @@
 namespace Slotwise.Redis.SlotMoves;
 
 /// <summary>Migrates the keys of open slots in batches that block neither server for long.</summary>
-sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetHeadroom headroom, SlotMoveObstacles obstacles, TimeProvider time)
+sealed class KeyTransfer(
+    SlotMove move, KeyListing listing, TargetHeadroom headroom, SlotMoveObstacles obstacles, TimeProvider time)
 {
     /// <summary>After this many failures to reach the target, the rest is left for the next call.</summary>
     const int MaxInterruptions = 3;
@@ -31,7 +32,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetHeadroom headr
     public SlotSet Unfinished { get; private set; } = SlotSet.Empty;
 
     /// <summary>Sends the keys of open slots, the listed ones first, until none is left or time runs out.</summary>
-    public async Task SendAsync(SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isTimeUp, CancellationToken cancellationToken)
+    public async Task SendAsync(
+        SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isTimeUp, CancellationToken cancellationToken)
     {
         Unfinished = slots;
         do
@@ -49,7 +51,9 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetHeadroom headr
             listed = await listing.ReadAsync(Unfinished.Except(obstacles.Blocked), expected: 0, cancellationToken);
             Unfinished = Unfinished.Intersect(obstacles.Blocked.Union(SlotSet.Of([.. listed.Select(slot => slot.Slot)])));
         }
-        while (!Unfinished.IsSubsetOf(obstacles.Blocked) && !isTimeUp() && await headroom.FitsAsync(listed, cancellationToken));
+        while (!Unfinished.IsSubsetOf(obstacles.Blocked)
+            && !isTimeUp()
+            && await headroom.FitsAsync(listed, cancellationToken));
     }
 
     // Groups the keys into pipelines that fit the window. Each batch in a pipeline has keys of one slot.
@@ -123,7 +127,12 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetHeadroom headr
                 obstacles.Block(new SlotMoveObstacle(
                     SlotMoveObstacleKind.KeyConflict,
                     SlotSet.Of(batch.Slot),
-                    string.Create(CultureInfo.InvariantCulture, $"slot {batch.Slot} stays open: {different.Count} of its keys have other values at {move.Target.Session.Endpoint} than at {move.Source.Session.Endpoint}, which serves them; compare them (CLUSTER GETKEYSINSLOT {batch.Slot} lists the keys) and delete the unwanted copies")));
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"slot {batch.Slot} stays open: {different.Count} of its keys have other values at "
+                        + $"{move.Target.Session.Endpoint} than at {move.Source.Session.Endpoint}, which serves them; "
+                        + $"compare them (CLUSTER GETKEYSINSLOT {batch.Slot} lists the keys) "
+                        + $"and delete the unwanted copies")));
             }
 
             batch = batch with { Keys = same };
@@ -178,7 +187,8 @@ sealed class KeyTransfer(SlotMove move, KeyListing listing, TargetHeadroom headr
 
         var error = reply.ErrorText;
         var slots = SlotSet.Of(batch.Slot);
-        var message = $"{move.Source.Session.Endpoint} could not send slot {batch.Slot} to {move.Target.Session.Endpoint}: {error}";
+        var message = $"{move.Source.Session.Endpoint} could not send slot {batch.Slot} "
+            + $"to {move.Target.Session.Endpoint}: {error}";
         if (error.StartsWith("IOERR", StringComparison.Ordinal) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
         {
             // What was not acknowledged is still at the source and is sent again.

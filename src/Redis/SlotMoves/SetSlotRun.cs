@@ -9,7 +9,7 @@ sealed class SetSlotRun
     // Open slots cause ASK redirections, but every group makes all servers rewrite their nodes.conf.
     const int MaxGroupSlots = 128;
 
-    // A call may take this many time slices to finish the slots that it opened, so few stay open between calls.
+    // A call may take this many time budgets to finish the slots that it opened, so few stay open between calls.
     const int MaxTimeBudgets = 3;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
@@ -145,7 +145,11 @@ sealed class SetSlotRun
     {
         var open = await ImportAsync(group, cancellationToken);
         var (opened, nonEmpty) = await MigrateAsync(open, cancellationToken);
-        await _transfer.SendAsync(nonEmpty, listed, () => _time.GetElapsedTime(_started) >= _move.TimeBudget * MaxTimeBudgets, cancellationToken);
+        await _transfer.SendAsync(
+            nonEmpty,
+            listed,
+            () => _time.GetElapsedTime(_started) >= _move.TimeBudget * MaxTimeBudgets,
+            cancellationToken);
         await FinishAsync(opened.Except(_transfer.Unfinished), cancellationToken);
     }
 
@@ -156,11 +160,19 @@ sealed class SetSlotRun
         var unknown = slots.Intersect(_state.UnknownToTarget);
         if (!unknown.IsEmpty)
         {
-            await _move.Target.Session.ExecuteAsync([.. unknown.Select(slot => ClusterCommands.SetSlotNode(slot, _move.Source.Id))], ReplyTimeout, cancellationToken);
+            await _move.Target.Session.ExecuteAsync(
+                [.. unknown.Select(slot => ClusterCommands.SetSlotNode(slot, _move.Source.Id))],
+                ReplyTimeout,
+                cancellationToken);
         }
 
         var set = SlotSet.Of([.. slots.Where(slot => !_state.IsImporting(slot))]);
-        var (accepted, emptySlots) = await SetAndCountAsync(_move.Target, slots, set, slot => ClusterCommands.SetSlotImporting(slot, _move.Source.Id), cancellationToken);
+        var (accepted, emptySlots) = await SetAndCountAsync(
+            _move.Target,
+            slots,
+            set,
+            slot => ClusterCommands.SetSlotImporting(slot, _move.Source.Id),
+            cancellationToken);
 
         // These slots were closed and are empty on the target, so all keys that arrive there come from the source or
         // through its redirections.
@@ -173,13 +185,22 @@ sealed class SetSlotRun
     async Task<(SlotSet Opened, SlotSet NonEmpty)> MigrateAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         var set = SlotSet.Of([.. slots.Where(slot => !_state.IsMigrating(slot))]);
-        var (accepted, emptySlots) = await SetAndCountAsync(_move.Source, slots, set, slot => ClusterCommands.SetSlotMigrating(slot, _move.Target.Id), cancellationToken);
+        var (accepted, emptySlots) = await SetAndCountAsync(
+            _move.Source,
+            slots,
+            set,
+            slot => ClusterCommands.SetSlotMigrating(slot, _move.Target.Id),
+            cancellationToken);
         return (accepted, accepted.Except(emptySlots));
     }
 
     // Sends SETSLOT for toSet, and counts the keys of all slots. Rejected slots are in neither result.
     async Task<(SlotSet Accepted, SlotSet Empty)> SetAndCountAsync(
-        SlotMoveSide side, SlotSet slots, SlotSet toSet, Func<int, RedisCommand> set, CancellationToken cancellationToken)
+        SlotMoveSide side,
+        SlotSet slots,
+        SlotSet toSet,
+        Func<int, RedisCommand> set,
+        CancellationToken cancellationToken)
     {
         var commands = new List<RedisCommand>();
         foreach (var slot in slots)

@@ -13,9 +13,12 @@ public static class SlotJobCommands
     public static RedisCommand<IReadOnlyList<SlotMoveJob>> RedisTasks { get; } = new(reply => ReadAll(reply, ReadRedisTask), "CLUSTER", "MIGRATION", "STATUS", "ALL");
 
     /// <summary>Cancels all jobs of the source, or replies <c>No migrations ongoing</c> (Valkey 9.0).</summary>
-    public static RedisCommand<string> CancelValkeyJobs { get; } = new(Replies.Status, "CLUSTER", "CANCELSLOTMIGRATIONS");
+    public static RedisCommand<string> CancelValkeyJobs { get; } =
+        new(Replies.Status, "CLUSTER", "CANCELSLOTMIGRATIONS");
 
-    /// <summary>Send it to the target, which retries if only the source cancels. Returns a count (Redis 8.4).</summary>
+    /// <summary>
+    /// Cancels a task and returns a count (Redis 8.4). Send it to the target, which retries if only the source cancels.
+    /// </summary>
     public static RedisCommand<long> CancelRedisTask(string id) => new(Replies.Integer, "CLUSTER", "MIGRATION", "CANCEL", "ID", id);
 
     /// <summary>Starts one job on the source for one or more slots, or fails for all (Valkey 9.0).</summary>

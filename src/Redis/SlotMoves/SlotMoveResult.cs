@@ -1,6 +1,9 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Moved has the slots that both servers assign to the target. Without obstacles, only time ran out.</summary>
+/// <summary>
+/// The result of one call of a mover. Moved has the slots that both servers assign to the target. If slots remain and
+/// there are no obstacles, only time ran out.
+/// </summary>
 public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<SlotMoveObstacle> Obstacles)
 {
     /// <summary>The memory that the keys took at the source.</summary>

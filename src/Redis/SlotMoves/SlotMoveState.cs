@@ -52,22 +52,30 @@ sealed class SlotMoveState
 
     public IReadOnlyList<SlotMoveObstacle> Obstacles => Array.FindAll<SlotMoveObstacle>(
         [
-            new(SlotMoveObstacleKind.NotReady, MigratingElsewhere, $"slots {MigratingElsewhere} are being moved to another server"),
+            new(
+                SlotMoveObstacleKind.NotReady,
+                MigratingElsewhere,
+                $"slots {MigratingElsewhere} are being moved to another server"),
             new(SlotMoveObstacleKind.NotReady, OwnedByNeither, $"slots {OwnedByNeither} belong to neither server"),
         ],
         obstacle => !obstacle.Slots.IsEmpty);
 
     /// <summary>Returns false and a reason if no slot can be migrated between these servers now.</summary>
-    public static bool TryRead(SlotMove move, SlotMoveView source, SlotMoveView target, out SlotMoveState state, out string reason)
+    public static bool TryRead(
+        SlotMove move, SlotMoveView source, SlotMoveView target, out SlotMoveState state, out string reason)
     {
         state = null!;
-        reason = FindObjection(source, move.Source.Id, move.Target.Id) ?? FindObjection(target, move.Target.Id, move.Source.Id) ?? FindEpochObjection(source, target) ?? "";
+        reason = FindObjection(source, move.Source.Id, move.Target.Id)
+            ?? FindObjection(target, move.Target.Id, move.Source.Id)
+            ?? FindEpochObjection(source, target)
+            ?? "";
         if (reason.Length > 0)
         {
             return false;
         }
 
-        state = new SlotMoveState(move, source.Nodes.Myself!, target.Nodes.Myself!, target.Nodes.CoveredSlots, target.Server.IsValkey);
+        state = new SlotMoveState(
+            move, source.Nodes.Myself!, target.Nodes.Myself!, target.Nodes.CoveredSlots, target.Server.IsValkey);
         return true;
     }
 
@@ -95,7 +103,9 @@ sealed class SlotMoveState
             return $"{view.Endpoint} does not serve queries: its cluster_state is not ok";
         }
 
-        return view.Nodes.Find(other) is { IsMaster: true, HasFailed: false } ? null : $"{view.Endpoint} does not know {other} as a healthy master";
+        return view.Nodes.Find(other) is { IsMaster: true, HasFailed: false }
+            ? null
+            : $"{view.Endpoint} does not know {other} as a healthy master";
     }
 
     // The target raises its epoch above all that it knows. If that does not exceed the source's, an older message from
@@ -109,7 +119,10 @@ sealed class SlotMoveState
             return $"{target.Endpoint} has not yet received the latest config epoch of {source.Endpoint}";
         }
 
-        return target.Nodes.Myself!.ConfigEpoch == epoch ? $"{source.Endpoint} and {target.Endpoint} have the same config epoch, and have not resolved the collision yet" : null;
+        return target.Nodes.Myself!.ConfigEpoch == epoch
+            ? $"{source.Endpoint} and {target.Endpoint} have the same config epoch, "
+                + "and have not resolved the collision yet"
+            : null;
     }
 
     static SlotSet Towards(IReadOnlyList<OpenSlot> open, NodeId peer) => SlotSet.Of([.. open.Where(slot => slot.Peer == peer).Select(slot => slot.Slot)]);
@@ -123,7 +136,8 @@ sealed record SlotMoveView(RedisEndpoint Endpoint, ClusterNodesTable Nodes, Clus
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1);
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
 
-    public static async Task<(SlotMoveView Source, SlotMoveView Target)> QueryBothAsync(SlotMove move, CancellationToken cancellationToken)
+    public static async Task<(SlotMoveView Source, SlotMoveView Target)> QueryBothAsync(
+        SlotMove move, CancellationToken cancellationToken)
     {
         var source = QueryAsync(move.Source.Session, cancellationToken);
         var target = QueryAsync(move.Target.Session, cancellationToken);

@@ -20,7 +20,9 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// </summary>
     public async Task<string?> RecheckAsync(SlotSet slots, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(SendAsync(move.Source, [ClusterCommands.Nodes], cancellationToken), SendAsync(move.Target, [ClusterCommands.Nodes], cancellationToken));
+        var answers = await Task.WhenAll(
+            SendAsync(move.Source, [ClusterCommands.Nodes], cancellationToken),
+            SendAsync(move.Target, [ClusterCommands.Nodes], cancellationToken));
         var source = ClusterCommands.Nodes.Read(answers[0][0]).Myself;
         var target = ClusterCommands.Nodes.Read(answers[1][0]).Myself;
         var sourceOwnsAll = source is { IsMaster: true } && slots.IsSubsetOf(source.Slots);
@@ -42,7 +44,8 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// the others are added without a broadcast, and the last announces all. One transaction keeps outdated claims from
     /// spreading. Valkey gets single SETSLOTs, as its replicas confirm each one, which is worth the cost.
     /// </summary>
-    public async Task<(SlotSet Slots, string Error)> AssignOnTargetAsync(SlotSet slots, CancellationToken cancellationToken) =>
+    public async Task<(SlotSet Slots, string Error)> AssignOnTargetAsync(
+        SlotSet slots, CancellationToken cancellationToken) =>
         slots.Count > 2 && !isTargetValkey && await AssignInTransactionAsync(slots, cancellationToken)
             ? (SlotSet.Empty, "")
             : await AssignAsync(move.Target, slots, cancellationToken);
@@ -90,22 +93,26 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     /// (owner_not_claiming_slot in cluster.c), and when it owns them again it loses them to any older claim. With slots
     /// moving back and forth under load, one run in eight lost a slot in this way.
     /// </summary>
-    public async Task<(SlotSet Slots, string Error)> AssignOnSourceAsync(SlotSet slots, CancellationToken cancellationToken)
+    public async Task<(SlotSet Slots, string Error)> AssignOnSourceAsync(
+        SlotSet slots, CancellationToken cancellationToken)
     {
         var unconfirmed = slots;
         for (var poll = 0; poll < MaxPolls && !unconfirmed.IsEmpty; poll++)
         {
             var replies = await SendAsync(move.Source, [ClusterCommands.Nodes], cancellationToken);
-            unconfirmed = slots.Except(ClusterCommands.Nodes.Read(replies[0]).Find(move.Target.Id)?.Slots ?? SlotSet.Empty);
+            unconfirmed = slots.Except(
+                ClusterCommands.Nodes.Read(replies[0]).Find(move.Target.Id)?.Slots ?? SlotSet.Empty);
         }
 
         var refused = await AssignAsync(move.Source, slots.Except(unconfirmed), cancellationToken);
         return (refused.Slots.Union(unconfirmed), refused.Error);
     }
 
-    async Task<(SlotSet Slots, string Error)> AssignAsync(SlotMoveSide side, SlotSet slots, CancellationToken cancellationToken)
+    async Task<(SlotSet Slots, string Error)> AssignAsync(
+        SlotMoveSide side, SlotSet slots, CancellationToken cancellationToken)
     {
-        var replies = await SendAsync(side, [.. slots.Select(slot => ClusterCommands.SetSlotNode(slot, move.Target.Id))], cancellationToken);
+        var replies = await SendAsync(
+            side, [.. slots.Select(slot => ClusterCommands.SetSlotNode(slot, move.Target.Id))], cancellationToken);
         var refused = new SlotSetBuilder();
         var error = "";
         foreach (var (slot, reply) in slots.Zip(replies))
@@ -125,6 +132,7 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
         error.Contains("Please use SETSLOT only with masters", StringComparison.Ordinal)
         || error.Contains("Please use SETSLOT only with primaries", StringComparison.Ordinal);
 
-    static Task<IReadOnlyList<RespValue>> SendAsync(SlotMoveSide side, IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken) =>
+    static Task<IReadOnlyList<RespValue>> SendAsync(
+        SlotMoveSide side, IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken) =>
         side.Session.ExecuteAsync(commands, ReplyTimeout, cancellationToken);
 }

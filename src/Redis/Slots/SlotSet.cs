@@ -80,7 +80,7 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return FromBits(bits);
     }
 
-    /// <summary>Both ends included.</summary>
+    /// <summary>Creates a set from an inclusive range.</summary>
     public static SlotSet FromRange(int first, int last)
     {
         Span<ulong> bits = stackalloc ulong[WordCount];
@@ -96,7 +96,9 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         {
             if (!SlotRange.TryParse(Encoding.UTF8.GetBytes(part), out var range))
             {
-                throw new FormatException($"'{text}' is not a list of slot ranges: write for example 0-5460,5462 with slots from 0 to {SlotCount - 1}.");
+                throw new FormatException(
+                    $"'{text}' is not a list of slot ranges: write for example 0-5460,5462 "
+                    + $"with slots from 0 to {SlotCount - 1}.");
             }
 
             slots.Add(range.First, range.Last);

@@ -6,7 +6,7 @@ public sealed class SlotSetBuilder
     readonly ulong[] _bits = new ulong[SlotSet.WordCount];
     bool _isEmpty = true;
 
-    /// <summary>Both ends included.</summary>
+    /// <summary>Adds an inclusive range.</summary>
     public void Add(int first, int last)
     {
         SlotSet.SetRange(_bits, first, last);

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Slotwise.Redis;
 
-/// <summary>40 hexadecimal digits, kept as 20 bytes. Ids compare as their texts do.</summary>
+/// <summary>A server's ID in the cluster: 40 hexadecimal digits, kept as 20 bytes and ordered like the text.</summary>
 public readonly record struct NodeId : IComparable<NodeId>
 {
     public const int TextLength = 40;

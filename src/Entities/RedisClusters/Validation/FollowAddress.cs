@@ -26,7 +26,8 @@ public sealed partial record FollowAddress(string Server, string Host, int Port,
     }
 
     /// <summary>Whether an address must be hidden entirely, as a password in it may have any character.</summary>
-    public static bool MayHoldPassword(string address) => Parse(address) is null && !WithoutCredentials().IsMatch(address);
+    public static bool MayHoldPassword(string address) =>
+        Parse(address) is null && !WithoutCredentials().IsMatch(address);
 
     static int? Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

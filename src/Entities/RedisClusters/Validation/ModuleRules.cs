@@ -43,7 +43,8 @@ static class ModuleRules
         }
     }
 
-    static bool IsPathCharacter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '+' or '-';
+    static bool IsPathCharacter(char letter) =>
+        char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '+' or '-';
 
     static bool IsWord(string argument) => argument is { Length: > 0 }
         && argument.All(letter => letter is > ' ' and <= '~' and not ('"' or '\'' or '\\' or '$'));

@@ -52,7 +52,10 @@ static class PodTemplateRules
         List<FieldError> errors =
         [
             .. Properties(root).Where(field => field.Name is not ("metadata" or "spec"))
-                .Select(field => new FieldError($"{Root}.{field.Name}", DisplayValue(field.Value), "a pod template has metadata and spec only: remove it")),
+                .Select(field => new FieldError(
+                    $"{Root}.{field.Name}",
+                    DisplayValue(field.Value),
+                    "a pod template has metadata and spec only: remove it")),
             .. Member(root, "metadata") is { } metadata ? CheckMetadata(metadata) : [],
             .. Member(root, "spec") is { } spec ? CheckPod(spec) : [],
         ];
@@ -108,7 +111,13 @@ static class PodTemplateRules
         }
         catch (JsonException e)
         {
-            return [new FieldError($"{Root}.{part}{e.Path?.TrimStart('$')}", "set", $"has the wrong type, or lacks a required field: write it as kubectl explain pod.{part} says")];
+            return
+            [
+                new FieldError(
+                    $"{Root}.{part}{e.Path?.TrimStart('$')}",
+                    "set",
+                    $"has the wrong type, or lacks a required field: write it as kubectl explain pod.{part} says"),
+            ];
         }
     }
 
@@ -125,13 +134,22 @@ static class PodTemplateRules
     [
         .. from field in Properties(metadata)
            where field.Name is not ("labels" or "annotations")
-           select new FieldError($"{Root}.metadata.{field.Name}", DisplayValue(field.Value), "only labels and annotations may be added: remove it"),
+           select new FieldError(
+               $"{Root}.metadata.{field.Name}",
+               DisplayValue(field.Value),
+               "only labels and annotations may be added: remove it"),
         .. from label in Properties(Member(metadata, "labels"))
            where OwnedLabels.Contains(label.Name)
-           select new FieldError($"{Root}.metadata.labels[{label.Name}]", DisplayValue(label.Value), "the operator finds its pods by this label: remove it"),
+           select new FieldError(
+               $"{Root}.metadata.labels[{label.Name}]",
+               DisplayValue(label.Value),
+               "the operator finds its pods by this label: remove it"),
         .. from annotation in Properties(Member(metadata, "annotations"))
            where annotation.Name.StartsWith(OwnedAnnotations, StringComparison.Ordinal)
-           select new FieldError($"{Root}.metadata.annotations[{annotation.Name}]", DisplayValue(annotation.Value), "this prefix is reserved for the operator: remove it"),
+           select new FieldError(
+               $"{Root}.metadata.annotations[{annotation.Name}]",
+               DisplayValue(annotation.Value),
+               "this prefix is reserved for the operator: remove it"),
     ];
 
     static IEnumerable<FieldError> CheckPod(JsonElement spec) =>
@@ -139,7 +157,8 @@ static class PodTemplateRules
         .. from field in Properties(spec)
            let remedy = HostFields.Contains(field.Name) && field.Value.ValueKind != JsonValueKind.False
                ? "a server must not share its node's namespaces: remove it"
-               : OwnedPodFields.Contains(field.Name) ? "is set by the operator, or through another field of spec: remove it"
+               : OwnedPodFields.Contains(field.Name)
+                   ? "is set by the operator, or through another field of spec: remove it"
                : null
            where remedy is not null
            select new FieldError($"{PodPath}.{field.Name}", DisplayValue(field.Value), remedy),
@@ -177,7 +196,9 @@ static class PodTemplateRules
                let hostPort = Member(port.Value, "hostPort")
                where hostPort is not null
                select new FieldError(
-                   $"{port.Path}.hostPort", DisplayValue(hostPort.Value), "a pod must not take a port of its node: remove it"),
+                   $"{port.Path}.hostPort",
+                   DisplayValue(hostPort.Value),
+                   "a pod must not take a port of its node: remove it"),
             .. CheckSecurity(container, path),
         ],
     };
@@ -187,15 +208,21 @@ static class PodTemplateRules
     [
         .. from field in Properties(container)
            where !RedisContainerFields.Contains(field.Name)
-           select new FieldError($"{path}.{field.Name}", DisplayValue(field.Value), "the container redis may add env and volumeMounts only: remove it"),
+           select new FieldError(
+               $"{path}.{field.Name}",
+               DisplayValue(field.Value),
+               "the container redis may add env and volumeMounts only: remove it"),
         .. from variable in Items(container, "env", path)
            let name = Text(variable.Value, "name")
            where OwnedVariables.Contains(name)
            select new FieldError($"{variable.Path}.name", name, "the server is started with this variable already: choose another one"),
         .. from mount in Items(container, "volumeMounts", path)
            let mountPath = Text(mount.Value, "mountPath")
-           where mountPath is not null && OwnedMountPaths.Any(owned => mountPath == owned || mountPath.StartsWith(owned + "/", StringComparison.Ordinal))
-           select new FieldError($"{mount.Path}.mountPath", mountPath, "the server's own files are there: mount it elsewhere"),
+           where mountPath is not null
+               && OwnedMountPaths.Any(owned =>
+                   mountPath == owned || mountPath.StartsWith(owned + "/", StringComparison.Ordinal))
+           select new FieldError(
+               $"{mount.Path}.mountPath", mountPath, "the server's own files are there: mount it elsewhere"),
     ];
 
     static IEnumerable<FieldError> CheckSecurity(JsonElement owner, string path) =>
@@ -211,7 +238,10 @@ static class PodTemplateRules
             _ => false,
         }
         where isRefused
-        select new FieldError($"{path}.securityContext.{field.Name}", DisplayValue(field.Value), "the pod must stay within the restricted Pod Security Standard: remove it");
+        select new FieldError(
+            $"{path}.securityContext.{field.Name}",
+            DisplayValue(field.Value),
+            "the pod must stay within the restricted Pod Security Standard: remove it");
 
     static JsonProperty[] Properties(JsonElement? value) =>
         value is { ValueKind: JsonValueKind.Object } element ? [.. element.EnumerateObject()] : [];

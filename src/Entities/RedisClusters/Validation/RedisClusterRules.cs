@@ -55,9 +55,13 @@ public static partial class RedisClusterRules
             Id = "node-limit",
             Path = "spec",
             Cel = $"self.shards * (1 + self.replicasPerShard) <= {MaxServers}",
-            Message = $"shards x (1 + replicasPerShard) must not exceed {MaxServers}, the size up to which the gossip of Redis Cluster is sound: ask for fewer shards or replicas",
+            Message = $"shards x (1 + replicasPerShard) must not exceed {MaxServers}, "
+                + "the size up to which the gossip of Redis Cluster is sound: ask for fewer shards or replicas",
             FieldPath = ".shards",
-            Check = cluster => When((long)cluster.Spec.Shards * cluster.Spec.NodesPerShard > MaxServers, "spec.shards", $"{cluster.Spec.Shards}"),
+            Check = cluster => When(
+                (long)cluster.Spec.Shards * cluster.Spec.NodesPerShard > MaxServers,
+                "spec.shards",
+                $"{cluster.Spec.Shards}"),
         },
         new()
         {

@@ -50,7 +50,10 @@ public static class RedisClusterValidation
     }
 
     static IEnumerable<FieldError> CheckExporter(RedisClusterSpec spec, RedisClusterMetrics metrics) =>
-        [.. ResourceRules.Check("spec.metrics.resources", metrics.Resources), .. PodTemplateRules.CheckExporterConflicts(spec.PodTemplate, metrics)];
+        [
+            .. ResourceRules.Check("spec.metrics.resources", metrics.Resources),
+            .. PodTemplateRules.CheckExporterConflicts(spec.PodTemplate, metrics),
+        ];
 
     static IEnumerable<FieldError> ToErrors(ValidationRule rule, IEnumerable<Violation>? violations) =>
         (violations ?? []).Select(violation => new FieldError(violation.Field, violation.Value, rule.Message));

@@ -32,7 +32,8 @@ static class MetricsEndpoint
             await context.RespondAsync(HttpStatusCode.NotFound, $"there is {ScraperAuthorizer.Path}");
         }
         else if (check is not null
-            && await check.FindRejectionAsync(context.Request.Headers.Authorization, context.RequestAborted) is { } refusal)
+            && await check.FindRejectionAsync(context.Request.Headers.Authorization, context.RequestAborted)
+                is { } refusal)
         {
             await context.RespondAsync(refusal.Code, refusal.Text);
         }
