@@ -11,7 +11,10 @@ public static class AddressWarnings
 {
     public static IReadOnlyList<(string Reason, string Message)> Find(ClusterView view) =>
         view.Observation.Published is { } published
-            ? [.. published.Reachable.SelectMany(entry => FindMisleading(view, published, entry)), .. FindNotInCertificate(view)]
+            ? [
+                .. published.Reachable.SelectMany(entry => FindMisleading(view, published, entry)),
+                .. FindNotInCertificate(view),
+            ]
             : [];
 
     static IEnumerable<(string, string)> FindMisleading(ClusterView view, PublishedRoutes published, GatewayRoute entry)
@@ -22,7 +25,8 @@ public static class AddressWarnings
         }
 
         var service = $"Service {ExternalServices.NameOf(view.Observation.Key.Name, entry)}";
-        var balancer = Routes.BalancerOf(Routes.Of(view).FirstOrDefault(route => route.Entry.Pod == entry.Pod)?.Service);
+        var balancer = Routes.BalancerOf(
+            Routes.Of(view).FirstOrDefault(route => route.Entry.Pod == entry.Pod)?.Service);
         var right = balancer is null ? "the nodes" : $"{balancer} ({service})";
         var subject = $"{check.Probe.Address}, the address for {Route.TargetOf(entry)},";
         var remedy = view.Spec.Access!.Hostname is { } name
@@ -33,7 +37,8 @@ public static class AddressWarnings
         return check.Result switch
         {
             RouteResult.UnknownName => [("HostnameNotResolved", $"{subject} does not resolve: {remedy}")],
-            RouteResult.UnexpectedReply => [("WrongPod", $"{subject} leads to {DescribeReached(published, check)}: {remedy}")],
+            RouteResult.UnexpectedReply =>
+                [("WrongPod", $"{subject} leads to {DescribeReached(published, check)}: {remedy}")],
             _ => [],
         };
     }

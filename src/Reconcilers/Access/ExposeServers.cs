@@ -45,7 +45,8 @@ public static class ExposeServers
         IReadOnlyList<GatewayRoute> entries = [.. Routes.Of(view).Select(route => route.Entry)];
         var (name, uid) = (seen.Key, seen.Cluster.Metadata.Uid!);
         var needsLogin = view.Spec.Auth is { Enabled: true };
-        var settings = new GatewaySettings(name.Namespace, name.Name, uid, password, entries, RequiresLogin: needsLogin);
+        var settings =
+            new GatewaySettings(name.Namespace, name.Name, uid, password, entries, RequiresLogin: needsLogin);
 
         // The gateway takes TLS from the servers' configuration file, which has TLS once every server does.
         if (tls.NextConfig()?.Settings is not { } presented)

@@ -25,7 +25,8 @@ public static class ExposureProblems
         [
             FindSharedAddresses(view),
             ExposureProtection.FindPending(view) is { } pending
-                ? NonBlocking(new Wait("AwaitingProtection", $"the cluster is not exposed yet: {pending}", RequeueDelay))
+                ? NonBlocking(
+                    new Wait("AwaitingProtection", $"the cluster is not exposed yet: {pending}", RequeueDelay))
                 : FindStoppedGateway(view),
             .. Routes.Of(view).Select(route => FindMissingAddress(view, route)),
             FindOutdatedGateway(view),
@@ -42,7 +43,9 @@ public static class ExposureProblems
             .. from route in Routes.Of(view)
                where route.Entry.Host is not null
                orderby route.Entry.Pod is null
-               let wanted = name is null ? null : ExternalServices.ExpandPodName(name, view.Observation.Key.Name, route.Entry)
+               let wanted = name is null
+                   ? null
+                   : ExternalServices.ExpandPodName(name, view.Observation.Key.Name, route.Entry)
                group route.Target by new RedisEndpoint(wanted ?? route.Entry.Host!, route.Entry.Port) into sharing
                where sharing.Count() > 1
                let more = sharing.Count() > 2 ? $" and {sharing.Count() - 2} more" : ""
@@ -63,7 +66,8 @@ public static class ExposureProblems
         if (view.Spec.Access!.Type != AccessType.LoadBalancer)
         {
             return route.Entry.Host is null
-                ? NonBlocking(new Wait("AddressPending", $"{subject} has no ready node to forward its traffic yet", RequeueDelay))
+                ? NonBlocking(
+                    new Wait("AddressPending", $"{subject} has no ready node to forward its traffic yet", RequeueDelay))
                 : RuleResult.Nothing;
         }
 

@@ -36,7 +36,8 @@ public static class ExposureProtection
             : user is null or { Login: AclUser.NoPassword } || access.ServersLacking(user).Count > 0
                 ? "not every server requires the password yet: see the condition PasswordRequired"
             : view.Observation.Pods.FirstOrDefault(MayRunUnobserved) is { } unresponsive
-                ? $"{unresponsive.Name} does not answer, and may not require the password: if that lasts, repair the pod"
+                ? $"{unresponsive.Name} does not answer, and may not require the password: "
+                    + "if that lasts, repair the pod"
             : null;
     }
 

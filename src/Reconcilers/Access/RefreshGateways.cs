@@ -26,11 +26,13 @@ static class RefreshGateways
     static bool IsDue(ClusterObservation seen, PublishedRoutes published, V1Pod pod)
     {
         var refreshedAt = published.SyncRequestedAt(pod);
-        return !seen.Gateway.ReadyPods.Contains(pod) ? refreshedAt is null : seen.Gateway.CheckOf(published.ProbeFor(pod)) switch
-        {
-            { Result: RouteResult.UnexpectedReply, IsPersistent: false } => !(refreshedAt + RetryDelay > seen.At),
-            { Result: RouteResult.UnexpectedReply or RouteResult.NoReply } => refreshedAt is null,
-            _ => false,
-        };
+        return !seen.Gateway.ReadyPods.Contains(pod)
+            ? refreshedAt is null
+            : seen.Gateway.CheckOf(published.ProbeFor(pod)) switch
+            {
+                { Result: RouteResult.UnexpectedReply, IsPersistent: false } => !(refreshedAt + RetryDelay > seen.At),
+                { Result: RouteResult.UnexpectedReply or RouteResult.NoReply } => refreshedAt is null,
+                _ => false,
+            };
     }
 }

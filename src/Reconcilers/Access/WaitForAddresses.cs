@@ -27,7 +27,8 @@ public static class WaitForAddresses
         }
 
         var isBehind = gateway.ReadyPods.Any(pod =>
-            gateway.CheckOf(published.ProbeFor(pod))?.Result is RouteResult.NotProbedYet or RouteResult.UnexpectedReply);
+            gateway.CheckOf(published.ProbeFor(pod))?.Result
+                is RouteResult.NotProbedYet or RouteResult.UnexpectedReply);
         var canCheck = published.Reachable.Any(entry => Check(entry) == RouteResult.Confirmed);
         var fresh = new SortedSet<string?>(
             from route in Routes.Of(view)

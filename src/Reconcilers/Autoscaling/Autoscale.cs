@@ -57,7 +57,9 @@ public static class Autoscale
             return ScaleTo(unstarted, $"the pods of shard {unstarted} do not start", retrySeconds);
         }
 
-        if (Math.Min(demand.NeededShards, demand.Range.MaxShards) is var needed && needed > shards && !demand.WouldEvict)
+        if (Math.Min(demand.NeededShards, demand.Range.MaxShards) is var needed
+            && needed > shards
+            && !demand.WouldEvict)
         {
             // No slot moves while pods start, so further shards would keep the newly added ones empty.
             return demand.IsScalingOut && seen.At - recorded.At < FillTimeout ? null
@@ -67,7 +69,9 @@ public static class Autoscale
                 : null;
         }
 
-        return isSettled && demand.HasStayedLow() && demand.FitsInFewerShards() ? ScaleTo(shards - 1, demand.Summary) : null;
+        return isSettled && demand.HasStayedLow() && demand.FitsInFewerShards()
+            ? ScaleTo(shards - 1, demand.Summary)
+            : null;
 
         RecordShardCount ScaleTo(int next, string why, int? retryAfter = null) =>
             new(

@@ -7,7 +7,8 @@ namespace Slotwise.Reconcilers.Autoscaling;
 /// <summary>
 /// Writes the <see cref="AutoscaledShards"/> annotation, unless the ConfigMap changed since it was read.
 /// </summary>
-public sealed record RecordShardCount(V1ObjectMeta ConfigMap, AutoscaledShards? Annotation, string Description) : IObjectStep
+public sealed record RecordShardCount(V1ObjectMeta ConfigMap, AutoscaledShards? Annotation, string Description)
+    : IObjectStep
 {
     /// <summary>The explanation of the scaling decision; null if the shard count stays the same.</summary>
     public string? Reason { get; init; }
@@ -20,7 +21,8 @@ public sealed record RecordShardCount(V1ObjectMeta ConfigMap, AutoscaledShards? 
         await ObjectReference.Of(ConfigMap).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Reason is null
             ? new(StepResult.Done, Description)
-            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}") with { IsWarning = Annotation!.RetryAfter > 0 };
+            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}")
+                with { IsWarning = Annotation!.RetryAfter > 0 };
     }
 
     public void Project(ProjectedCluster cluster)

@@ -61,7 +61,8 @@ public sealed class ShardDemand
     /// <summary>
     /// Whether scaling out would evict keys: clients of a full cache fill new shards before all slots arrive.
     /// </summary>
-    public bool WouldEvict => IsCache && !_view.AllowsEviction && UsageBalancing.IsAnyMasterAbove(_view, UsageBalancing.NearlyFull);
+    public bool WouldEvict =>
+        IsCache && !_view.AllowsEviction && UsageBalancing.IsAnyMasterAbove(_view, UsageBalancing.NearlyFull);
 
     public string Summary =>
         $"the keys take {ByteText.Of(Bytes)}"
@@ -102,7 +103,8 @@ public sealed class ShardDemand
 
     /// <summary>Whether the keys would fit comfortably into one fewer shard right now.</summary>
     public bool FitsInFewerShards() =>
-        IsIdle && Shards > Math.Max(Range.MinShards, NeededShards) && Bytes <= ScaleInThreshold * _budget.Bytes * (Shards - 1)
+        IsIdle && Shards > Math.Max(Range.MinShards, NeededShards)
+        && Bytes <= ScaleInThreshold * _budget.Bytes * (Shards - 1)
         && _view.Observation.Usage.Metrics?.WithKeysAbove(SlotMove.BytesPerStallSecond)
             .Overlaps(_plan.Holders[^1].Slots) != true
         && LargestShardBytesWith(Shards - 1) <= _budget.Bytes;
@@ -141,7 +143,8 @@ public sealed class ShardDemand
                select new ShardShare(index, holders.ElementAtOrDefault(index)?.Slots ?? SlotSet.Empty, index < shards),
         ];
         var bytes = shares.ConvertAll(one => holders.ElementAtOrDefault(one.Shard)?.Master?.Server.Info.KeyMemory ?? 0);
-        foreach (var move in UsageBalancing.PlanScaling(_view, shares, true) ?? SlotBalancer.Plan(shares, rebalance: true))
+        foreach (var move in UsageBalancing.PlanScaling(_view, shares, true)
+            ?? SlotBalancer.Plan(shares, rebalance: true))
         {
             var size = MoveSize.Of(_view, holders[move.From].Master, move.Slots).Bytes;
             bytes[move.From] -= size;

@@ -24,8 +24,11 @@ public static class BackupJob
         };
         var job = JobObjects.Build(cluster, backup, task, seen.WithDefaultImage(spec.Job)!, isOpenShift);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
-        var retentionHash = keep is null ? null : ContentHash.Of($"{keep} {exempt.LostAt:O} {string.Join(' ', exempt.Pinned)}");
-        var metadata = job.Metadata.With(JobAnnotations.InputHash.To(ContentHash.Of(pod)), JobAnnotations.RetentionHash.To(retentionHash));
+        var retentionHash = keep is null
+            ? null
+            : ContentHash.Of($"{keep} {exempt.LostAt:O} {string.Join(' ', exempt.Pinned)}");
+        var metadata = job.Metadata.With(
+            JobAnnotations.InputHash.To(ContentHash.Of(pod)), JobAnnotations.RetentionHash.To(retentionHash));
         return StoreAffinity.Prefer(job with { Metadata = metadata }, task.Store, seen.MountedStores);
     }
 
@@ -41,7 +44,8 @@ public static class BackupJob
             : Differs(JobAnnotations.RetentionHash);
         return isRetentionChanged || (!run.IsRunning && run.FinishedAt is null && Differs(JobAnnotations.InputHash));
 
-        bool Differs(Annotation<string> annotation) => annotation.Read(run.Job) is { } hash && hash != annotation.Read(wanted);
+        bool Differs(Annotation<string> annotation) =>
+            annotation.Read(run.Job) is { } hash && hash != annotation.Read(wanted);
     }
 
     public static RetentionExemptions ExemptionsOf(

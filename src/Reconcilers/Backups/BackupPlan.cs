@@ -50,7 +50,8 @@ public sealed class BackupPlan
             Schedule(cluster, secret!.Metadata.CreationTimestamp!.Value);
         }
 
-        Steps.AddRange(seen.Pods.Where(TerminateFailedPod.IsNeeded).Select(pod => new TerminateFailedPod(ObjectReference.Of(pod))));
+        Steps.AddRange(seen.Pods.Where(TerminateFailedPod.IsNeeded)
+            .Select(pod => new TerminateFailedPod(ObjectReference.Of(pod))));
         var awaitsCluster = RequeueAfter is null && cluster?.Spec.Backup?.Schedule is not null;
         RequeueAfter = open.Count > 0 || awaitsCluster || Steps.Count > 0 ? TimeSpan.FromSeconds(2) : RequeueAfter;
         RemoveOldResources();
@@ -72,7 +73,8 @@ public sealed class BackupPlan
     public string Message { get; private set; } = "";
 
     /// <summary>Whether retention has deleted the backup's files.</summary>
-    public bool HasExpired(StoredBackup backup) => _backups.Exists(later => later.Report?.Kept?.Excludes(backup) == true);
+    public bool HasExpired(StoredBackup backup) =>
+        _backups.Exists(later => later.Report?.Kept?.Excludes(backup) == true);
 
     /// <summary>
     /// Whether another cluster may be restoring from the source's store, which suspends retention. Only its first day
@@ -124,7 +126,8 @@ public sealed class BackupPlan
         Message = run.Report is { IsTransient: true } failed ? $"the Job tries again, after: {failed.Message}"
             : IsRunning ? $"Job {run.Job.Metadata.Name} is running; its log shows the progress"
             : run.DescribeWait("backup", _now);
-        var hasFailed = _now - run.FinishedAt > ReportTimeout || (!run.IsRunning && _now - run.ChangedAt > StartTimeout);
+        var hasFailed = _now - run.FinishedAt > ReportTimeout
+            || (!run.IsRunning && _now - run.ChangedAt > StartTimeout);
         if (Current is null)
         {
             Steps.Add(new DeleteJob(ObjectReference.Of(run.Job)));

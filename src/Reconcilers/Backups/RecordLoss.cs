@@ -6,7 +6,9 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Backups;
 
-/// <summary>Records a loss of keys in the <see cref="KeyLossAnnotation"/>, which the alert and retention read.</summary>
+/// <summary>
+/// Records a loss of keys in the <see cref="KeyLossAnnotation"/>, for the alert and backup retention.
+/// </summary>
 public static class RecordLoss
 {
     /// <summary>Within this time, a retried step that reassigns slots without their keys is the same loss.</summary>
@@ -27,7 +29,9 @@ public static class RecordLoss
         var lostSlots = steps.Where(step => IsLoss(view, step)).Select(step => SlotsOf(view, step)).ToList();
         var isRepeated = now - recorded?.At < SameLossWithin
             && SlotSet.UnionOf(lostSlots).IsSubsetOf(recorded!.Lost?.Slots ?? SlotSet.Full);
-        var lostAt = lostSlots.Count > 0 && !isRepeated ? now : fresh.Max(one => (DateTimeOffset?)now - one.Info.Uptime);
+        var lostAt = lostSlots.Count > 0 && !isRepeated
+            ? now
+            : fresh.Max(one => (DateTimeOffset?)now - one.Info.Uptime);
         if (secret is null || lostAt is not { } at)
         {
             return RuleResult.Nothing;
@@ -35,7 +39,8 @@ public static class RecordLoss
 
         var earlier = at - recorded?.At < SameAlertWithin ? recorded!.Lost : null;
         var slots = SlotSet.UnionOf([.. lostSlots, .. fresh.Select(ShardSlotsOf), earlier?.Slots ?? SlotSet.Empty]);
-        var annotation = new KeyLossAnnotation(recorded?.At > at ? recorded.At : at, [.. serversWithLoss.Select(one => one.Info.RunId)])
+        var annotation = new KeyLossAnnotation(
+            recorded?.At > at ? recorded.At : at, [.. serversWithLoss.Select(one => one.Info.RunId)])
         {
             Lost = slots.IsEmpty ? null : new(earlier?.Since ?? at, slots),
         };

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Balancing;
 /// </summary>
 /// <param name="Shards">The shards, each numbered by its index in this list.</param>
 /// <param name="Bytes">The size of each slot, which is the cost of moving it.</param>
-/// <param name="Headroom">The bytes that each shard can receive. Outgoing slots free none, as they may move last.</param>
+/// <param name="Headroom">The bytes each shard can receive. Outgoing slots free none, as they may move last.</param>
 public sealed record BalanceProblem(
     IReadOnlyList<ShardShare> Shards, SlotWeights Weights, SlotWeights Bytes, IReadOnlyList<double> Headroom)
 {

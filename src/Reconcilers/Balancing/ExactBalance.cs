@@ -55,7 +55,8 @@ sealed class ExactBalance(SlotLayout layout)
     {
         var (excess, toMove) = FindBounds(left);
         var isCheaper = bytes + (Math.Max(0, toMove - _best.Excess) * _minBytesPerWeight) < _best.Bytes * 0.99;
-        if ((_searchBudget -= layout.Staying.Length) < 0 || excess > _best.Excess + (isCheaper ? 1 : -1) * layout.Epsilon)
+        if ((_searchBudget -= layout.Staying.Length) < 0
+            || excess > _best.Excess + (isCheaper ? 1 : -1) * layout.Epsilon)
         {
             return;
         }

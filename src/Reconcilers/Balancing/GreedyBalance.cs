@@ -38,7 +38,8 @@ sealed class GreedyBalance(SlotLayout layout)
         {
             if (RankOf(slot) > 0 || layout[to] >= until || !layout.Fits(slot, to))
             {
-                to = layout.Staying.MinBy(one => layout.Fits(slot, one) ? (0, layout[one]) : (1, -layout.HeadroomOf(one)));
+                to = layout.Staying.MinBy(one =>
+                    layout.Fits(slot, one) ? (0, layout[one]) : (1, -layout.HeadroomOf(one)));
                 until = layout[to] + Math.Max(layout.Mean / 100, (layout.Mean - layout[to]) / 2);
             }
 

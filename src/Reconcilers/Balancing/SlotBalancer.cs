@@ -98,7 +98,8 @@ public static class SlotBalancer
     }
 
     /// <summary>Whether exactly the shards that stay own slots.</summary>
-    public static bool OwnersMatchSpec(IEnumerable<ShardShare> shards) => shards.All(one => one.Stays != one.Slots.IsEmpty);
+    public static bool OwnersMatchSpec(IEnumerable<ShardShare> shards) =>
+        shards.All(one => one.Stays != one.Slots.IsEmpty);
 
     /// <summary>Whether every shard is close to its share, and none that should own slots is empty.</summary>
     /// <param name="tolerancePercent">The allowed deviation in percent of the share; at least one slot.</param>

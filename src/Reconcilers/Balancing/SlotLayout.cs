@@ -48,7 +48,8 @@ sealed class SlotLayout
     public IEnumerable<int> Movable => _movable.SelectMany(slots => slots);
 
     /// <summary>The total weight outside the tolerance; infinite if a shard lacks the memory for its slots.</summary>
-    public double Excess => Staying.Sum(shard => _headroom[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
+    public double Excess =>
+        Staying.Sum(shard => _headroom[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
 
     public double MovedBytes => Movable.Where(HasMoved).Sum(slot => Problem.Bytes[slot]);
 

@@ -55,8 +55,10 @@ public static class UsageBalancing
             // Slots with large keys stay, unless a shard would then remain too heavy.
             var pinningLargeKeys = BuildProblem(view, shards, byLoad, view.AllowsEviction);
             var first = Plan(pinningLargeKeys);
-            var heaviest = SlotBalancer.After(shards, first ?? []).Max(shard => pinningLargeKeys.Weights.Of(shard.Slots));
-            return pinningLargeKeys.Pinned.IsEmpty || heaviest < 1.25 * pinningLargeKeys.Weights.Total / shards.Count(one => one.Stays)
+            var heaviest = SlotBalancer.After(shards, first ?? [])
+                .Max(shard => pinningLargeKeys.Weights.Of(shard.Slots));
+            return pinningLargeKeys.Pinned.IsEmpty
+                || heaviest < 1.25 * pinningLargeKeys.Weights.Total / shards.Count(one => one.Stays)
                 ? first
                 : Plan(pinningLargeKeys with { Pinned = figures.WithKeysAbove(UnmovableKeySize) });
         });
@@ -100,7 +102,7 @@ public static class UsageBalancing
     public static bool IsAnyMasterAbove(ClusterView view, double fraction) =>
         view.Masters.Any(master => master.Server.Info.UsedMemory > fraction * MemoryHeadroom.CapacityOf(view, master));
 
-    /// <summary>Caches a plan until the next usage survey or move, as it takes up to some tenths of a second.</summary>
+    /// <summary>Caches a plan until the next usage survey or move, as planning can take tenths of a second.</summary>
     static IReadOnlyList<SlotTransfer>? GetOrPlan(
         ClusterView view, string what, IReadOnlyList<ShardShare> shards, Func<IReadOnlyList<SlotTransfer>?> plan) =>
         view.Cache.GetOrCompute(

@@ -16,7 +16,7 @@ public static class WeightBalancer
     /// <summary>
     /// Plans moves that bring every shard close to the mean weight. Slots without weight are ignored.
     /// </summary>
-    /// <returns>The moves, and how much they reduce the weight that lies outside <see cref="TargetDeviation"/>.</returns>
+    /// <returns>The moves, and how much they reduce the weight outside <see cref="TargetDeviation"/>.</returns>
     public static (IReadOnlyList<SlotTransfer> Transfers, double Gain) Plan(BalanceProblem problem)
     {
         problem = problem.WithoutNegligible().CapOversized();
@@ -25,7 +25,8 @@ public static class WeightBalancer
         // Prefer moving a few heavy slots to thousands of light ones, which would fragment the slot ranges.
         var light = SlotSet.Of([.. cheapest.Movable.Where(slot => !cheapest.IsHeavy(slot))]);
         var coarse = problem with { Pinned = problem.Pinned.Union(light) };
-        var closer = TighterDeviations.Append(TargetDeviation).Where(_ => !light.IsEmpty).Select(deviation => (Problem: coarse, TargetDeviation: deviation))
+        var closer = TighterDeviations.Append(TargetDeviation).Where(_ => !light.IsEmpty)
+            .Select(deviation => (Problem: coarse, TargetDeviation: deviation))
             .Concat(TighterDeviations.Select(deviation => (Problem: problem, TargetDeviation: deviation)))
             .Where(_ => cheapest.Excess <= cheapest.Epsilon)
             .Select(other => Solve(other.Problem, other.TargetDeviation))

@@ -11,9 +11,9 @@ namespace Slotwise.Reconcilers.Encryption;
 /// </summary>
 /// <remarks>
 /// First each server opens its TLS port, which disrupts nothing. Then all switch the links between them to TLS at once
-/// (<see cref="LinkEncryption"/>). The links are up again after a second, without a failed write. Only then is TLS added
-/// to the startup configuration (<see cref="TlsState.NextConfig"/>). Last, the pods are replaced by ones without a
-/// plaintext port (<see cref="TlsState.IsTlsOnly"/>).
+/// (<see cref="LinkEncryption"/>). The links are up again after a second, without a failed write. Only then is TLS
+/// added to the startup configuration (<see cref="TlsState.NextConfig"/>). Last, the pods are replaced by ones without
+/// a plaintext port (<see cref="TlsState.IsTlsOnly"/>).
 /// </remarks>
 public static class EncryptServers
 {
@@ -38,7 +38,8 @@ public static class EncryptServers
 
         var change = view.Members.Count == 0 ? null : tls.IsWanted ? SwitchOn(view, tls) : SwitchOff(view, tls);
         var rest = new RuleResult([.. RefreshFiles(view, tls)], [], tls.Problem is { } problem ? [problem] : []);
-        return RuleResult.Join([change ?? RuleResult.Nothing, rest, tls.HasExpired ? BlockChanges(view) : RuleResult.Nothing]);
+        return RuleResult.Join(
+            [change ?? RuleResult.Nothing, rest, tls.HasExpired ? BlockChanges(view) : RuleResult.Nothing]);
     }
 
     /// <summary>
@@ -122,7 +123,7 @@ public static class EncryptServers
         }
 
         // Stragglers (after a start from a stale file, or an operator crash) may be cut off, so they switch at once. No
-        // keys can move in the half-way mode, because MIGRATE would use TLS on the plaintext port.
+        // keys can move in the BusOnly mode, because MIGRATE would use TLS on the plaintext port.
         var tls = TlsState.Of(view);
         var areStragglers = members.Count < view.Members.Count || tls.StartsEncrypted == tls.IsWanted;
         var isStable = from == LinkEncryption.BusOnly

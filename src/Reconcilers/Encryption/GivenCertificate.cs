@@ -9,7 +9,8 @@ namespace Slotwise.Reconcilers.Encryption;
 public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? Problem)
 {
     /// <summary>
-    /// Returns null without TLS, or while a Secret has not been read yet. The first read triggers another reconcile.
+    /// Reads and validates the certificate. Returns null without TLS, or while a Secret has not been read yet. The
+    /// first read triggers another reconcile.
     /// </summary>
     public static GivenCertificate? Of(ClusterView view)
     {

@@ -40,7 +40,8 @@ public static class NewCertificate
         var isDue = tls.Goal == newest
             && tls.Stored.RootsOf(newest.Authorities) is not null
             && view.Members.All(member => TlsSettings.IsSupportedBy(member.Server.Config));
-        var isTrusted = view.Members.All(member => !isDue || tls.NextSettings(member).Certificate == newest.Certificate);
+        var isTrusted =
+            view.Members.All(member => !isDue || tls.NextSettings(member).Certificate == newest.Certificate);
         var certificate = Describe(Certificate, offered => IsSame(offered, newest)) with { IsDue = isDue && isTrusted };
         var hasOtherRoots = !isTrusted || CanaryTests(view, newest).Any(test => test.Field == Roots);
         return hasOtherRoots
@@ -67,8 +68,9 @@ public static class NewCertificate
         && CanaryTests(view, newest).All(test => test.PassedOn.Count > 0)
         && (view.Members.Count == 0 || view.Members.Any(member => IsSame(TlsState.SettingsOf(member), newest)));
 
-    static IEnumerable<CanaryTest> CanaryTests(ClusterView view, TlsSettings settings) => CanaryAnnotation.Of(view).Tests
-        .Where(test => test.Field is Roots or Certificate && test.Fingerprint == FingerprintOf(settings));
+    static IEnumerable<CanaryTest> CanaryTests(ClusterView view, TlsSettings settings) =>
+        CanaryAnnotation.Of(view).Tests
+            .Where(test => test.Field is Roots or Certificate && test.Fingerprint == FingerprintOf(settings));
 
     static bool IsSame(TlsSettings? one, TlsSettings other) =>
         one is not null && FingerprintOf(one) == FingerprintOf(other);

@@ -39,7 +39,8 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
         var problems = await SwitchAsync(context, Members, To, cancellationToken);
         if (problems.Find(problem => problem.IsRefusal) is { } refusal)
         {
-            await SwitchAsync(context, Members.Where(member => member.Server != refusal.Server), From, cancellationToken);
+            await SwitchAsync(
+                context, Members.Where(member => member.Server != refusal.Server), From, cancellationToken);
             return StepOutcome.Refused(
                 $"spec.tls: {refusal.Server} refuses to {Description}: {refusal.Message}; all servers went back",
                 "TlsRefused");
@@ -82,12 +83,17 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
     }
 
     static async Task<List<Problem>> SwitchAsync(
-        StepContext context, IEnumerable<MemberReference> members, LinkEncryption links, CancellationToken cancellationToken)
+        StepContext context,
+        IEnumerable<MemberReference> members,
+        LinkEncryption links,
+        CancellationToken cancellationToken)
     {
         // Replicas go first: since Redis 7.2, their own setting decides which of a master's announced ports they use.
         var set = ServerCommands.ConfigSet(links.Directives);
-        var replicas = await Task.WhenAll(members.Where(member => !member.IsMaster).Select(member => SendAsync(member.Server)));
-        var masters = await Task.WhenAll(members.Where(member => member.IsMaster).Select(member => SendAsync(member.Server)));
+        var replicas = await Task.WhenAll(
+            members.Where(member => !member.IsMaster).Select(member => SendAsync(member.Server)));
+        var masters = await Task.WhenAll(
+            members.Where(member => member.IsMaster).Select(member => SendAsync(member.Server)));
         return [.. replicas.Concat(masters).OfType<Problem>()];
 
         async Task<Problem?> SendAsync(ServerReference server)

@@ -84,7 +84,10 @@ public sealed class TlsState
         && _files.IsValid(goal.Certificate, _view.Observation.At)
         && !_files.IsValid(goal.Certificate, _view.Observation.At + OverdueWithin);
 
-    /// <summary>A tenth of the certificate's lifetime, at most a day. cert-manager renews with a third left.</summary>
+    /// <summary>
+    /// How close to expiry a renewal counts as overdue: a tenth of the certificate's lifetime, at most a day.
+    /// cert-manager renews with a third left.
+    /// </summary>
     TimeSpan OverdueWithin =>
         TimeSpan.FromDays(Math.Min(1, (Certificate?.Until - Certificate?.From)?.TotalDays / 10 ?? 1));
 

@@ -7,7 +7,9 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>Reconciles the follower's Deployment and its orders with the <see cref="WriteRecord"/>.</summary>
+/// <summary>
+/// Reconciles the follower's Deployment and its <see cref="FollowOrders"/> with the <see cref="WriteRecord"/>.
+/// </summary>
 public static class EnsureFollower
 {
     public static RuleResult Plan(ClusterView view)

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Sets the <see cref="PartialRestoreMarker"/> on a standby's master during a <see cref="CatchUp"/>. The standby's own standbys,
-/// archiver and data files then show that a restore is incomplete, as those of the source do.
+/// Sets the <see cref="PartialRestoreMarker"/> on a standby's master during a <see cref="CatchUp"/>. The standby's own
+/// standbys, archiver and data files then show that a restore is incomplete, as those of the source do.
 /// </summary>
 public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemory) : IRepair
 {
@@ -67,7 +67,8 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
 
         Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(RedisCommand[] commands)
         {
-            RedisCommand[] allowed = [TemporaryPermissions.Grant("+function|load"), .. commands, TemporaryPermissions.Revoke];
+            RedisCommand[] allowed =
+                [TemporaryPermissions.Grant("+function|load"), .. commands, TemporaryPermissions.Revoke];
             return context.ExecuteAsync(Master, _ => null, allowed, cancellationToken);
         }
     }

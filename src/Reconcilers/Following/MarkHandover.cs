@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Keeps the <see cref="SwitchoverMarker"/> up to date. The operator may not delete ConfigMaps, so one that no longer has a
-/// mark gets the cluster as its owner, and is garbage-collected with it.
+/// Keeps the <see cref="SwitchoverMarker"/> up to date. The operator may not delete ConfigMaps, so one that no longer
+/// has a marker gets the cluster as its owner, and is garbage-collected with it.
 /// </summary>
 public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
 {

@@ -36,7 +36,8 @@ public static class ReportFollower
         {
             BlocksReady = isFollowing && state.Report?.SyncedAt is null && view.Observation.Follower.IsReportRead,
         };
-        var waits = wait.BlocksReady || (isFollowing && (view.Spec.Follow?.Promote is not null || state.Report is null));
+        var waits = wait.BlocksReady
+            || (isFollowing && (view.Spec.Follow?.Promote is not null || state.Report is null));
         return new([], waits ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
     }
 
@@ -108,7 +109,8 @@ public static class ReportFollower
             var isUsual = seen.Follower.Problem is null && NormalStartup.IsRecent(seen.At - since);
             var starting = isUsual ? "starting the follower" : $"the follower has not reported yet: {why}";
             var awaitsNode = seen.Follower.Pods?.Any(pod =>
-                SchedulingWait.IsWaitingForNode(pod, seen.At) || SchedulingWait.PendingFor(pod, seen.At) < StartTimeout);
+                SchedulingWait.IsWaitingForNode(pod, seen.At)
+                || SchedulingWait.PendingFor(pod, seen.At) < StartTimeout);
             var placed = seen.Follower.Pods?.Max(SchedulingWait.ScheduledAt) ?? since;
             return awaitsNode == true || (state.Report is null && seen.At - placed < StartTimeout)
                 ? new("FollowerStarting", starting)
@@ -138,8 +140,9 @@ public static class ReportFollower
         StandbyStatus verdict = report.Phase switch
         {
             FollowPhase.Checking => new("FollowerStarting", $"{source} is being checked"),
-            FollowPhase.Copying when report.TotalKeys > 0 =>
-                new("Copying", $"{report.CopiedKeys:N0} of {Plural.WithSeparators(report.TotalKeys, "key")} {done} {source}"),
+            FollowPhase.Copying when report.TotalKeys > 0 => new(
+                "Copying",
+                $"{report.CopiedKeys:N0} of {Plural.WithSeparators(report.TotalKeys, "key")} {done} {source}"),
             FollowPhase.Copying => new("Copying", $"catching up after a copy, {behind}"),
             FollowPhase.Streaming when state.Lag > LagThreshold => new("Lagging", behind),
             _ when report.Phase >= FollowPhase.Closing || view.Spec.Follow!.Promote is not null =>

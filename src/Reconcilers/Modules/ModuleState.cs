@@ -23,7 +23,9 @@ public sealed class ModuleState
         Files = [.. Stages.Files.Union(loaded).Order(StringComparer.Ordinal)];
         StillLoaded = [.. Files.Where(file => Stages[file] != ModuleStage.Leaving && !IsWanted(file))];
         ToSearch = [.. StillLoaded.Where(MayHaveKeys)];
-        Search = ToSearch.Count == 0 ? null : SearchProgress.Read(view.Observation.CredentialsSecret, HashSearchInputs());
+        Search = ToSearch.Count == 0
+            ? null
+            : SearchProgress.Read(view.Observation.CredentialsSecret, HashSearchInputs());
     }
 
     /// <summary>The stages that are recorded in the credentials Secret.</summary>
@@ -35,7 +37,7 @@ public sealed class ModuleState
     /// <summary>The modules that were removed from the spec, but that servers must still load.</summary>
     public IReadOnlyList<string> StillLoaded { get; }
 
-    /// <summary>The held modules that may have keys.</summary>
+    /// <summary>The modules in <see cref="StillLoaded"/> that may have keys.</summary>
     public IReadOnlyList<string> ToSearch { get; }
 
     /// <summary>The progress of the search for those keys; null if there is nothing to search for.</summary>
@@ -55,7 +57,9 @@ public sealed class ModuleState
         ? Stages
         : ModuleStages.Of(Files.Where(file => !IsGone(file)).Select(file => (file, NextStage(file))));
 
-    /// <summary>The pod template's module lines: the spec's, or the current ones while a module is held.</summary>
+    /// <summary>
+    /// The pod template's module lines: the spec's, or the current ones while a removed module must still be loaded.
+    /// </summary>
     public string Lines => StillLoaded.Count == 0 ? _wanted : FindLinesWithStillLoaded() ?? _wanted;
 
     /// <summary>
@@ -75,7 +79,7 @@ public sealed class ModuleState
         view.GetOrCompute(nameof(ModuleState), view => new ModuleState(view));
 
     /// <summary>
-    /// Whether the spec requests the module. Without a running server to ask, the image is assumed to include it.
+    /// Whether the spec requests the module. If no running server has it, the image is assumed to include it.
     /// </summary>
     public bool IsWanted(string file) => MembersWith(file) is [_, ..] members
         ? members.Exists(member => Loads(_wanted, PodModules.Of(member).Bundled, file))
@@ -109,7 +113,8 @@ public sealed class ModuleState
         bool IsOnMasterWithKeys() => _view.Masters.Any(master => master.Server.HoldsKeys && IsLeftOverOn(master));
 
         bool MayHaveLostStage() =>
-            _view is { Observation.WasFormed: true, Members.Count: > 0 } && MembersWith(file).Count == _view.Members.Count;
+            _view is { Observation.WasFormed: true, Members.Count: > 0 }
+            && MembersWith(file).Count == _view.Members.Count;
     }
 
     /// <summary>Whether every server has the module, and so will every pod that a StatefulSet creates.</summary>
@@ -124,7 +129,7 @@ public sealed class ModuleState
         && MembersWith(file).Count == 0;
 
     /// <summary>
-    /// Finds module lines that load all held modules. It prefers the masters', which are known to work.
+    /// Finds module lines that load all of <see cref="StillLoaded"/>. It prefers the masters', which are known to work.
     /// </summary>
     string? FindLinesWithStillLoaded() => _view.Masters.Concat(_view.Members).Select(member => member.Pod.Pod.Spec)
         .Concat(Templates)

@@ -68,7 +68,8 @@ public static class RemoveModules
             return pod.IsRunning ? $"{pod.Name} does not list its users" : null;
         }
 
-        return users.FirstOrDefault(user => !ClosedModules.Match(user, ClosedModules.OnServer(view, member))) is { } open
+        return users.FirstOrDefault(user => !ClosedModules.Match(user, ClosedModules.OnServer(view, member)))
+            is { } open
             ? $"user {open} of {member} may still call the commands; delete that user if the spec does not have it"
             : null;
     }
@@ -91,7 +92,10 @@ public static class RemoveModules
     }
 
     static Wait WaitFor(ClusterView view, string reason) =>
-        new("RemovingModule", $"servers still keep {string.Join(", ", ModuleState.Of(view).StillLoaded)}: {reason}", PollInterval)
+        new(
+            "RemovingModule",
+            $"servers still keep {string.Join(", ", ModuleState.Of(view).StillLoaded)}: {reason}",
+            PollInterval)
         {
             BlocksReady = true,
         };

@@ -49,7 +49,8 @@ public sealed record SearchModuleUsage(
         var (position, outcome) = await SearchAsync(context, From, cancellationToken);
         if (position != From)
         {
-            await Secret.AnnotateAsync<V1Secret>(context.Kubernetes, SearchProgress.Annotation.To(position), cancellationToken);
+            await Secret.AnnotateAsync<V1Secret>(
+                context.Kubernetes, SearchProgress.Annotation.To(position), cancellationToken);
         }
 
         return outcome;
@@ -93,7 +94,8 @@ public sealed record SearchModuleUsage(
             ? (position.Cursor, setting)
             : await FindKeyAsync(master, names, position.Cursor, context.Time);
         return use is null
-            ? (new SearchProgress(position.InputHash, cursor == "0" ? position.Master + 1 : position.Master, cursor), progress)
+            ? (new SearchProgress(position.InputHash, cursor == "0" ? position.Master + 1 : position.Master, cursor),
+                progress)
             : (position with { Cursor = cursor, Result = SearchProgress.Found }, Refuse(use));
     }
 

@@ -1,11 +1,12 @@
 namespace Slotwise.Reconcilers.Modules;
 
-/// <summary>The progress of <see cref="SearchModuleUsage"/>, stored as an annotation on the credentials Secret.</summary>
+/// <summary>The progress of <see cref="SearchModuleUsage"/>, in an annotation on the credentials Secret.</summary>
 /// <param name="InputHash">A hash of everything whose change invalidates the search.</param>
 /// <param name="Master">How many masters have been searched.</param>
 /// <param name="Cursor">The SCAN cursor on the next master.</param>
 /// <param name="Result">Whether the search is running, has found a use, or has finished without one.</param>
-public sealed record SearchProgress(string InputHash, int Master = 0, string Cursor = "0", string Result = SearchProgress.Running)
+public sealed record SearchProgress(
+    string InputHash, int Master = 0, string Cursor = "0", string Result = SearchProgress.Running)
 {
     public const string Running = "running";
     public const string Found = "found";
@@ -18,12 +19,15 @@ public sealed record SearchProgress(string InputHash, int Master = 0, string Cur
 
     public bool IsDone => Result == Done;
 
-    /// <summary>Reads the saved progress. If it is for another subject, a new search starts.</summary>
+    /// <summary>Reads the saved progress. If its input hash differs, a new search starts.</summary>
     public static SearchProgress Read(V1Secret? secret, string inputHash) =>
-        Annotation.Read(secret) is { } position && position.InputHash == inputHash ? position : new SearchProgress(inputHash);
+        Annotation.Read(secret) is { } position && position.InputHash == inputHash
+            ? position
+            : new SearchProgress(inputHash);
 
     static SearchProgress? Parse(string text) =>
-        text.Split(' ') is [var inputHash, var digits, var cursor, var result] && Codecs.Count.Parse(digits) is { } master
+        text.Split(' ') is [var inputHash, var digits, var cursor, var result]
+        && Codecs.Count.Parse(digits) is { } master
             ? new SearchProgress(inputHash, master, cursor, result)
             : null;
 

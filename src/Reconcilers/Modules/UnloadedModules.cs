@@ -19,7 +19,8 @@ public static class UnloadedModules
         var unwanted = unloaded.Except(ModuleVariable.Files(ModuleVariable.Of(spec.Modules), unloaded));
         return string.Join(", ", unwanted) is { Length: > 0 } files
             ? $"the image brings modules that servers do not load ({files})"
-            : spec.Modules is null && pods.Any(pod => IsKnownToBundleModules(spec.Image, pod) && !ReportsModules(seen, pod))
+            : spec.Modules is null
+                && pods.Any(pod => IsKnownToBundleModules(spec.Image, pod) && !ReportsModules(seen, pod))
             ? $"the official image {spec.Image} brings modules that servers do not load (JSON, search and others)"
             : null;
     }

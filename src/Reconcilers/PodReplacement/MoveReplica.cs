@@ -7,8 +7,8 @@ namespace Slotwise.Reconcilers.PodReplacement;
 /// <summary>Replaces a replica to move it. The attempt is recorded first, so backoff survives a crash.</summary>
 /// <param name="StorageClass">The StorageClass of the volume that is deleted; null if none is.</param>
 /// <param name="IsClassNamed">False if the new volume will use the default StorageClass.</param>
-public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Replacement, string? StorageClass, bool IsClassNamed)
-    : IStep
+public sealed record MoveReplica(
+    ChangeStatefulSet RecordAttempt, ReplacePod Replacement, string? StorageClass, bool IsClassNamed) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => Replacement.Servers;
 
@@ -18,7 +18,8 @@ public sealed record MoveReplica(ChangeStatefulSet RecordAttempt, ReplacePod Rep
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (await RecordAttempt.ExecuteAsync(context.Kubernetes, cancellationToken) is { Result: not StepResult.Done } failure)
+        if (await RecordAttempt.ExecuteAsync(context.Kubernetes, cancellationToken)
+            is { Result: not StepResult.Done } failure)
         {
             return failure;
         }

@@ -46,8 +46,11 @@ public static class MoveReplicas
 
         var next = annotation with { Attempts = annotation.Attempts + 1, Since = view.Observation.At };
         var named = view.Spec.Storage?.StorageClassName;
-        var storageClass = step.Claim is null ? null : named ?? view.Observation.ClaimOf(step.Name)!.Spec?.StorageClassName;
-        return RuleResult.Of([new MoveReplica(Annotate(set, next), step, storageClass, IsClassNamed: named is not null)]);
+        var storageClass = step.Claim is null
+            ? null
+            : named ?? view.Observation.ClaimOf(step.Name)!.Spec?.StorageClassName;
+        return RuleResult.Of(
+            [new MoveReplica(Annotate(set, next), step, storageClass, IsClassNamed: named is not null)]);
     }
 
     /// <summary>Whether the operator may move replicas without a request from the user.</summary>
@@ -140,7 +143,9 @@ public static class MoveReplicas
         }
 
         return place is not null && CanBeReprovisioned(shard, claim!)
-            && RolloutSteps.ReplaceWithVolume(view, shard, new(pod, claim, DeletionCause.Move), VolumeReplacement.MoveReason).Steps is [ReplacePod step]
+            && RolloutSteps.ReplaceWithVolume(
+                view, shard, new(pod, claim, DeletionCause.Move), VolumeReplacement.MoveReason).Steps
+                is [ReplacePod step]
                 ? step
                 : null;
     }
@@ -150,7 +155,10 @@ public static class MoveReplicas
         VolumeClaims.HasSelectedNode(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
 
     static ChangeStatefulSet Annotate(V1StatefulSet set, RescheduleAnnotation? annotation) =>
-        new(ObjectReference.Of(set), [RescheduleAnnotation.Annotation.To(annotation)], "record whether a replica is to move")
+        new(
+            ObjectReference.Of(set),
+            [RescheduleAnnotation.Annotation.To(annotation)],
+            "record whether a replica is to move")
         {
             IsClusterWide = true,
         };

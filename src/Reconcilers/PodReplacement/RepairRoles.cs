@@ -53,7 +53,8 @@ public static class RepairRoles
         }
 
         var claim = view.HasVolume(member.Pod) ? view.Observation.ClaimOf(member.Pod.Name) : null;
-        var plan = RolloutSteps.ReplaceWithVolume(view, shard, new(member.Pod, claim, DeletionCause.RoleMismatch), fault);
+        var plan = RolloutSteps.ReplaceWithVolume(
+            view, shard, new(member.Pod, claim, DeletionCause.RoleMismatch), fault);
         var detachedAt = member.Server.HasRoleMismatch ? null : member.Server.Info.MasterOffset as long?;
         return plan.Steps is [ReplacePod step] ? plan with { Steps = [new RepairRole(step, detachedAt)] } : plan;
     }

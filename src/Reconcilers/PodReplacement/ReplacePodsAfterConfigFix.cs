@@ -47,7 +47,8 @@ public static class ReplacePodsAfterConfigFix
         && view.Observation.At - pod.StartedAt > StartTimeout
         && !view.Observation.HadAllSlotsAssigned
         && (view.MasterOf(pod.Shard) is not null
-            || MemberAnnotation.ReadAll(shard.Set).All(annotation => annotation.PodUid != pod.Uid || pod.HasExitedSince(annotation.Restarts)));
+            || MemberAnnotation.ReadAll(shard.Set).All(annotation =>
+                annotation.PodUid != pod.Uid || pod.HasExitedSince(annotation.Restarts)));
 
     static IEnumerable<IStep> PlanPod(ClusterView view, ShardRollout shard, PodObservation pod)
     {

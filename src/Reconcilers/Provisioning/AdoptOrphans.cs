@@ -40,7 +40,8 @@ public static class AdoptOrphans
             .. TakeOver(view, objects.NetworkPolicies, policy => policy.Name == ClusterNames.NetworkPolicy(name)),
             .. TakeOver(view, objects.DisruptionBudgets, budget => budget.Name == gateway || IsOfShard(name, budget)),
         ];
-        var wait = new Wait("TakingOver", "objects of this cluster have no owner, and are taken over first", RequeueDelay);
+        var wait =
+            new Wait("TakingOver", "objects of this cluster have no owner, and are taken over first", RequeueDelay);
         return new RuleResult([.. first, .. others], first.Count > 0 ? [wait] : [], []);
     }
 

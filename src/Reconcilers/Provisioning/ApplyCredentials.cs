@@ -176,7 +176,8 @@ public sealed record ApplyCredentials(
 
     static SystemLogin NewLogin(string user, string password) => new(user, password, password);
 
-    bool IsDue(V1Secret? live, string user) => DueRotations.Contains(user) && live?.Metadata.ResourceVersion == ObservedVersion;
+    bool IsDue(V1Secret? live, string user) =>
+        DueRotations.Contains(user) && live?.Metadata.ResourceVersion == ObservedVersion;
 
     StepOutcome Report(V1Secret? before, string name)
     {

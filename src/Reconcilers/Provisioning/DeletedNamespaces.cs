@@ -37,7 +37,8 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
         // Skip pods on unready nodes: there, the pod object is the only sign that its server may still run.
         var pods = caches.Pods.OwnedBy(cluster).Concat(caches.GatewayPods(cluster) ?? []).Where(IsOnReadyNode).ToList();
         await Task.Delay(KubeletsBeginWithin, time, cancellationToken);
-        await Task.WhenAll(pods.Select(pod => TryAsync(() => ForceDeleteAsync(ns, pod.Metadata.Name!, cancellationToken))));
+        await Task.WhenAll(
+            pods.Select(pod => TryAsync(() => ForceDeleteAsync(ns, pod.Metadata.Name!, cancellationToken))));
     }
 
     bool IsOnReadyNode(V1Pod pod) =>

@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Provisioning;
 /// <summary>
 /// Notifies the servers of terminating pods that no replacement will come, as their cluster or namespace is being
 /// deleted. Otherwise their preStop hooks wait the whole grace period for a replica, which saves the keys when only the
-/// pods are deleted. A pod cannot tell the cases apart, as Kubernetes deletes a namespace's pods first.
+/// pods are deleted. A pod cannot distinguish the cases, as Kubernetes deletes a namespace's pods first.
 /// </summary>
 /// <remarks>
 /// The credentials Secret is deleted with the cluster, so this class remembers how it last reached each server. If that
@@ -77,11 +77,13 @@ sealed class DeletionNotifier(ClusterCaches caches, IKubernetesApi kubernetes, I
 
         if (clusters.Count > 0 && await _namespaces.IsDeletedAsync(ns, cancellationToken))
         {
-            await Task.WhenAll(clusters.Select(known => NotifyAndDeleteAsync(known.Key, known.Contacts, cancellationToken)));
+            await Task.WhenAll(
+                clusters.Select(known => NotifyAndDeleteAsync(known.Key, known.Contacts, cancellationToken)));
         }
     }
 
-    async Task<bool> NotifyAndDeleteAsync(NamespacedName key, IEnumerable<Contact> servers, CancellationToken cancellationToken)
+    async Task<bool> NotifyAndDeleteAsync(
+        NamespacedName key, IEnumerable<Contact> servers, CancellationToken cancellationToken)
     {
         var notifying = NotifyAsync(key, servers, cancellationToken);
         await Task.WhenAll(notifying, _namespaces.SpeedUpDeletionAsync(key, cancellationToken));
@@ -130,7 +132,8 @@ sealed class DeletionNotifier(ClusterCaches caches, IKubernetesApi kubernetes, I
             set.Metadata.DeletionTimestamp is null && pod.Metadata.IsControlledBy(set.Metadata.Uid));
 
     /// <returns>Whether some server could not be notified.</returns>
-    async Task<bool> NotifyAsync(NamespacedName key, IEnumerable<Contact> servers, CancellationToken cancellationToken) =>
+    async Task<bool> NotifyAsync(
+        NamespacedName key, IEnumerable<Contact> servers, CancellationToken cancellationToken) =>
         (await Task.WhenAll(servers.Select(server => TryNotifyAsync(key, server, cancellationToken)))).Contains(false);
 
     /// <returns>False if the server may still be running and has not been notified.</returns>

@@ -26,7 +26,9 @@ public static class EnsureObjects
 
     /// <summary>The annotation changes that cancel the removal of a shard.</summary>
     static readonly AnnotationChange[] CancelRemoval =
-        [ShardAnnotations.Draining.Removal, ShardAnnotations.EmptySince.Removal, ShardAnnotations.RetiredNodeIds.Removal];
+    [
+        ShardAnnotations.Draining.Removal, ShardAnnotations.EmptySince.Removal, ShardAnnotations.RetiredNodeIds.Removal,
+    ];
 
     public static RuleResult Plan(ClusterView view)
     {
@@ -48,7 +50,8 @@ public static class EnsureObjects
         if (!tls.MayCreateCluster && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
             // EncryptServers reports what is wrong with the certificate. No server starts unencrypted meanwhile.
-            return new(steps, [new Wait("CertificateMissing", "no server starts without a certificate", RequeueDelay)], []);
+            return new(
+                steps, [new Wait("CertificateMissing", "no server starts without a certificate", RequeueDelay)], []);
         }
 
         AddNetworkPolicy(steps, view);
@@ -202,7 +205,8 @@ public static class EnsureObjects
         // The StatefulSet controller cannot create a pod whose name is taken, and backs off after each try.
         if (pods.Find(observation.EarlierPods.Contains) is { } terminating)
         {
-            return new Wait("EarlierPods", $"pod {terminating} of an earlier cluster of this name is terminating", RequeueDelay);
+            return new Wait(
+                "EarlierPods", $"pod {terminating} of an earlier cluster of this name is terminating", RequeueDelay);
         }
 
         // That Secret is about to be deleted, and with it the only login for servers that start with its passwords.

@@ -16,7 +16,8 @@ public static class FinishRestoreWithInvalidSpec
     {
         if (view.Observation.CredentialsSecret is not { } secret
             || ClientUsers.Read(secret) is not { Writes: { } record } stored
-            || (record is { Restore: null, StartsUnreadable: false } && FindServers(view, ReadOnlyAcl.DeniesReads) is []))
+            || (record is { Restore: null, StartsUnreadable: false }
+                && FindServers(view, ReadOnlyAcl.DeniesReads) is []))
         {
             return RuleResult.Nothing;
         }

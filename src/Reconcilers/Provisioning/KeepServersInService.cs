@@ -60,11 +60,13 @@ public static class KeepServersInService
             ?.LastTransitionTime;
         return UnreadyPods.FaultsOf(member.Pod).Any()
             || (isServiceEmpty && member.Pod.Container is { Ready: true })
-            || (member.Server.Info.Uptime > StartGracePeriod && (isServiceEmpty || view.Observation.At - since > StartGracePeriod));
+            || (member.Server.Info.Uptime > StartGracePeriod
+                && (isServiceEmpty || view.Observation.At - since > StartGracePeriod));
     }
 
-    static bool HasRecentSidecarCrash(ClusterView view, PodObservation pod) => UnreadyPods.SidecarsOf(pod).Any(sidecar =>
-        sidecar.RestartCount > 0 && view.Observation.At - sidecar.State?.Running?.StartedAt < StableAfter);
+    static bool HasRecentSidecarCrash(ClusterView view, PodObservation pod) =>
+        UnreadyPods.SidecarsOf(pod).Any(sidecar =>
+            sidecar.RestartCount > 0 && view.Observation.At - sidecar.State?.Running?.StartedAt < StableAfter);
 
     /// <summary>
     /// Whether the pod belongs in the Service. A ready pod does even if the operator cannot reach it.

@@ -16,7 +16,9 @@ public static class ReportRefusedPods
         var set = ObjectReference.Of(shard.Set);
         if (!shard.LacksPods)
         {
-            return ShardAnnotations.PodRefusedSince.IsOn(shard.Set) ? DryRunMissingPod.RecordRefusal(set, since: null) : null;
+            return ShardAnnotations.PodRefusedSince.IsOn(shard.Set)
+                ? DryRunMissingPod.RecordRefusal(set, since: null)
+                : null;
         }
 
         var ordinal = Enumerable.Range(0, view.Spec.NodesPerShard)
@@ -24,7 +26,8 @@ public static class ReportRefusedPods
         var pod = ClusterNames.Pod(view.Observation.Key.Name, shard.Shard, ordinal);
         var hasClaim = view.Observation.ClaimOf(pod) is not null;
         return shard.IsTemplateObserved
-            ? new DryRunMissingPod(new PodAdmissionCheck(set, pod), hasClaim, ShardAnnotations.PodRefusedSince.Read(shard.Set))
+            ? new DryRunMissingPod(
+                new PodAdmissionCheck(set, pod), hasClaim, ShardAnnotations.PodRefusedSince.Read(shard.Set))
             : null;
     }
 }

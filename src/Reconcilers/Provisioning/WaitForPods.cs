@@ -44,12 +44,13 @@ public static class WaitForPods
                 WaitingForPods,
                 $"{name} is being deleted{HintOnLostNode(view, pod)}",
                 RequeueDelay),
-            { Server: null } pod => new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", RequeueDelayFor(view, pod)),
+            { Server: null } pod =>
+                new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", RequeueDelayFor(view, pod)),
 
             // The readiness probe is waiting for the cluster to form, and other rules report what is missing.
             { Server: { } server, IsReady: false } when IsJoining(server) => null,
 
-            // The server responds, and its replies are more informative than the probe, so the wait is only local.
+            // The server responds, and its replies are more informative than the probe, so the wait blocks nothing.
             { IsReady: false } pod =>
                 new Wait(WaitingForPods, $"{name} is not ready: {UnreadyPods.Explain(view, pod)}", RequeueDelay)
                 {

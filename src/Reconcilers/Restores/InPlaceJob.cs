@@ -24,7 +24,8 @@ static class InPlaceJob
         }
 
         // A running Job is kept, even after an operator upgrade. A successful one is kept until its result is recorded.
-        var isCorrected = wanted is not null && JobAnnotations.InputHash.Read(wanted) != JobAnnotations.InputHash.Read(live.Job);
+        var isCorrected = wanted is not null
+            && JobAnnotations.InputHash.Read(wanted) != JobAnnotations.InputHash.Read(live.Job);
         var isIdleWithoutSuccess = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } };
         var isOver = isIdleWithoutSuccess
             && (isCorrected || live.IsStuckTerminating(seen.At) || seen.At - live.FinishedAt > RetryDelay);

@@ -5,7 +5,9 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Restores;
 
-/// <summary>Removes the <see cref="PartialRestoreMarker"/> from a master whose keys are complete or accepted by the user.</summary>
+/// <summary>
+/// Removes the <see cref="PartialRestoreMarker"/> from a master whose keys are complete or accepted by the user.
+/// </summary>
 public sealed record RemoveRestoreMarker(ServerReference Master) : IRepair
 {
     public IReadOnlyList<ServerReference> Servers => [Master];
@@ -16,12 +18,13 @@ public sealed record RemoveRestoreMarker(ServerReference Master) : IRepair
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
         StepOutcome.Of(
-            await context.ExecuteAsync(Master, _ => null, TemporaryPermissions.Wrap(PartialRestoreMarker.Remove), cancellationToken),
+            await context.ExecuteAsync(
+                Master, _ => null, TemporaryPermissions.Wrap(PartialRestoreMarker.Remove), cancellationToken),
             $"{Master} keeps the mark of half a restore",
             new StepOutcome(StepResult.Done, Description));
 
     /// <summary>
-    /// Plans the removals. A new master inherits the mark along with another master's functions, and no Job clears it
+    /// Plans the removals. A new master inherits the marker along with another master's functions, and no Job clears it
     /// while that master has no slots.
     /// </summary>
     public static RuleResult Plan(ClusterView view)
@@ -33,7 +36,8 @@ public sealed record RemoveRestoreMarker(ServerReference Master) : IRepair
         return RuleResult.Of(
         [
             .. from master in (view.Observation.PartlyRestored ?? []).Select(view.Find).OfType<Member>()
-               let isInherited = record.PartialRestore is null && master.Server is { Slots.IsEmpty: true, HoldsKeys: false }
+               let isInherited = record.PartialRestore is null
+                   && master.Server is { Slots.IsEmpty: true, HoldsKeys: false }
                where isAccepted || isCaughtUp || isInherited
                select new RemoveRestoreMarker(master.Reference),
         ]);

@@ -135,7 +135,8 @@ public static class RestoreCluster
 
         RuleResult Start(JobTask started)
         {
-            var job = JobObjects.Build(seen.Cluster, seen.Cluster, started, settings, seen.Environment?.IsOpenShift == true);
+            var job = JobObjects.Build(
+                seen.Cluster, seen.Cluster, started, settings, seen.Environment?.IsOpenShift == true);
             job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.MountedStores);
             job = job with { Metadata = job.Metadata.With(JobAnnotations.InputHash.To(madeFrom)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };

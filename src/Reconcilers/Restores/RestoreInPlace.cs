@@ -84,7 +84,8 @@ public static class RestoreInPlace
         }
 
         var facts = new ObservedRun(view, run);
-        var hasFailed = facts.Job is { Report.IsTransient: false } or { FinishedAt: not null } || facts.Idle > StartTimeout;
+        var hasFailed = facts.Job is { Report.IsTransient: false } or { FinishedAt: not null }
+            || facts.Idle > StartTimeout;
 
         // Stay stalled while a later Job runs, so that each retry does not reset the alert.
         var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartTimeout;

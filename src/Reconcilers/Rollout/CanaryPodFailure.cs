@@ -40,7 +40,8 @@ static class CanaryPodFailure
         return pod switch
         {
             { IsTerminating: true } => false,
-            { StartProblem: null, NeverStarted: false } => TrackUnreadyCanaries.DurationOf(view, shard, pod) is { } stuck
+            { StartProblem: null, NeverStarted: false } =>
+                TrackUnreadyCanaries.DurationOf(view, shard, pod) is { } stuck
                 && (stuck > ReadinessTimeout || (isUrgent && !MayTakeOver(pod))),
             { StartProblem: null } => !isInitializing
                 && age > (isUrgent ? UrgentCreationTimeout : CreationTimeout),

@@ -5,7 +5,8 @@ namespace Slotwise.Reconcilers.Rollout;
 /// <summary>The in-place resize of a running pod whose template differs only in the server's resources.</summary>
 /// <param name="NewAnnotation">The annotation to write if the resize begins now.</param>
 /// <param name="OldTemplate">The template that the pod was created from, or else that of its StatefulSet.</param>
-sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1PodTemplateSpec OldTemplate, V1PodTemplateSpec Template)
+sealed record PodResize(
+    PodObservation Pod, ResizeAnnotation NewAnnotation, V1PodTemplateSpec OldTemplate, V1PodTemplateSpec Template)
 {
     /// <summary>
     /// The lowest CPU limit that is set in place. Probes may time out below it, so a lower one goes through a rolling
@@ -19,7 +20,10 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1Po
     static readonly string[] Resizable = ["cpu", "memory"];
 
     /// <summary>The pod's annotation for this particular resize; null before the resize has begun.</summary>
-    public ResizeAnnotation? Annotation => ResizeAnnotation.Of(Pod) is { } annotation && annotation.TargetStamp == NewAnnotation.TargetStamp ? annotation : null;
+    public ResizeAnnotation? Annotation =>
+        ResizeAnnotation.Of(Pod) is { } annotation && annotation.TargetStamp == NewAnnotation.TargetStamp
+            ? annotation
+            : null;
 
     public V1ResourceRequirements Wanted { get; } = WithDefaultRequests(PodTemplates.RedisOf(Template));
 
@@ -45,7 +49,8 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1Po
     /// Whether a canary is resized first: the CPU limit is lowered, or the memory limit is lowered to less than twice
     /// the server's resident memory, which a fork may need.
     /// </summary>
-    public bool NeedsCanary => LoweredLimit("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > LoweredLimit("memory");
+    public bool NeedsCanary =>
+        LoweredLimit("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > LoweredLimit("memory");
 
     /// <summary>Returns the new limit if it is lower than the current one or none is set yet; otherwise null.</summary>
     public decimal? LoweredLimit(string name) =>
@@ -63,7 +68,8 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1Po
             { Annotation: not null, IsApplied: true } => null,
             { Annotation.Failure: { } failure } => failure,
             { Pod.Container.Resources: null } => "the kubelet does not resize pods, as before Kubernetes 1.33",
-            _ when QosClassOf(OldTemplate) != QosClassOf(Template) => $"the QoS class changes to {QosClassOf(Template)}",
+            _ when QosClassOf(OldTemplate) != QosClassOf(Template) =>
+                $"the QoS class changes to {QosClassOf(Template)}",
             _ when Drops(former.Limits, Wanted.Limits) || Drops(Wanted.Limits, former.Limits) =>
                 "a limit is added or removed",
             _ when Drops(former.Requests, Wanted.Requests) => "a request is removed",
@@ -87,7 +93,8 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1Po
     public static bool HasResourcesOf(PodObservation pod, V1PodTemplateSpec template)
     {
         var wanted = WithDefaultRequests(PodTemplates.RedisOf(template));
-        return Matches(ContainerOf(pod)?.Resources, wanted, tolerance: 0) && Matches(pod.Container?.Resources, wanted, 0.001m);
+        return Matches(ContainerOf(pod)?.Resources, wanted, tolerance: 0)
+            && Matches(pod.Container?.Resources, wanted, 0.001m);
     }
 
     public static bool WouldRestart(PodObservation pod) =>
@@ -114,7 +121,8 @@ sealed record PodResize(PodObservation Pod, ResizeAnnotation NewAnnotation, V1Po
     static string QosClassOf(V1PodTemplateSpec template)
     {
         var amounts = (
-            from resources in template.Spec!.Containers.Concat(template.Spec.InitContainers ?? []).Select(WithDefaultRequests)
+            from resources in template.Spec!.Containers.Concat(template.Spec.InitContainers ?? [])
+                .Select(WithDefaultRequests)
             from name in Resizable
             select (Limit: Amount(resources.Limits, name), Request: Amount(resources.Requests, name))).ToList();
         return amounts.TrueForAll(one => one is (null, null)) ? "BestEffort"

@@ -84,9 +84,10 @@ public static class ReplaceOutdatedPods
         shard.HasBegun || VolumeChange.HasBegun(view, shard.Shard);
 
     /// <summary>Whether a pod of the template with this stamp is healthy and has run for the canary period.</summary>
-    static bool HasPassedCanary(ClusterView view, string? stamp) => RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
-        view.Observation.At - member.Pod.StartedAt >= CanaryPeriod
-        && ServerHealth.IsFullyReady(view, member));
+    static bool HasPassedCanary(ClusterView view, string? stamp) =>
+        RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
+            view.Observation.At - member.Pod.StartedAt >= CanaryPeriod
+            && ServerHealth.IsFullyReady(view, member));
 
     /// <summary>
     /// Returns why the shard is not ready; null if it is. With a bad template, a server may be in sync and still never
@@ -109,7 +110,9 @@ public static class ReplaceOutdatedPods
         // A start time far in the future means that the node's clock is ahead. That must not block the update.
         return shard.IsCurrent(pod)
             && age > -CanaryPeriod
-            && (pod.HasRestarted ? age < CanaryPeriodAfterCrash : age < CanaryPeriod && !HasPassedCanary(view, shard.Stamp));
+            && (pod.HasRestarted
+                ? age < CanaryPeriodAfterCrash
+                : age < CanaryPeriod && !HasPassedCanary(view, shard.Stamp));
     }
 
     static RuleResult PlanShard(ClusterView view, ShardRollout shard)
@@ -128,7 +131,8 @@ public static class ReplaceOutdatedPods
 
         if (!shard.IsTemplateObserved)
         {
-            return Wait($"the StatefulSet controller has not seen the pod template of shard {shard.Shard} yet", RequeueDelay);
+            return Wait(
+                $"the StatefulSet controller has not seen the pod template of shard {shard.Shard} yet", RequeueDelay);
         }
 
         // Replicas do not know which slots are migrating, so none may be promoted meanwhile.
@@ -272,7 +276,8 @@ public static class ReplaceOutdatedPods
     /// </summary>
     static bool GetsNewVolume(ShardRollout shard, Member full) => shard.VolumeReplacementOf(full.Pod) is not null
         && !(full.Server.IsMaster
-            && shard.VolumeReplacements.Any(other => other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Normal }));
+            && shard.VolumeReplacements.Any(other =>
+                other.Pod.Server is { IsMaster: false, Volume: VolumeLevel.Normal }));
 
     static RuleResult Replace(ClusterView view, ShardRollout shard, PodObservation pod) =>
         shard.VolumeReplacementOf(pod) is { } replacement
@@ -287,5 +292,6 @@ public static class ReplaceOutdatedPods
         return RuleResult.Of(new Wait("VolumeFull", why, view.GossipInterval) { IsLocal = true });
     }
 
-    static RuleResult Wait(string message, TimeSpan requeueAfter) => RuleResult.Of(new Wait(Updating, message, requeueAfter));
+    static RuleResult Wait(string message, TimeSpan requeueAfter) =>
+        RuleResult.Of(new Wait(Updating, message, requeueAfter));
 }

@@ -72,7 +72,8 @@ public sealed record ReplacePod(
         }
 
         if (Server is not null
-            && await context.CheckAsync(Server.Server, [], (nodes, _) => FindObjection(nodes), cancellationToken) is { } objection)
+            && await context.CheckAsync(Server.Server, [], (nodes, _) => FindObjection(nodes), cancellationToken)
+                is { } objection)
         {
             return StepOutcome.Skipped(objection);
         }

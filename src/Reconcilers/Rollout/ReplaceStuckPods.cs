@@ -47,7 +47,9 @@ public static class ReplaceStuckPods
             stuck.RemoveAll(shard => !NeverHadSlots(shard) || !shard.Pods.All(pod => pod.NeverStarted));
         }
 
-        var incompatible = lacksMemory ? [] : rollout.Shards.SelectMany(shard => ReplaceIncompatibleReplicas(view, shard));
+        var incompatible = lacksMemory
+            ? []
+            : rollout.Shards.SelectMany(shard => ReplaceIncompatibleReplicas(view, shard));
         var steps = SelectEligible(view, stuck, hasCanary).SelectMany(shard => PlanShard(view, shard));
         steps = stuck.Count == 0 ? steps : steps.Take(SpecSizeLimits.MaxStatefulSetWrites(view.Spec));
         return new RuleResult([.. steps, .. incompatible], [], refusals);
@@ -175,7 +177,8 @@ public static class ReplaceStuckPods
     /// </summary>
     static bool IsSchedulingOverdue(ClusterView view, ShardRollout shard, PodObservation pod) =>
         AgeOf(view, pod) > ProvisioningTimeout
-        && (!SchedulingWait.IsWaitingForNode(pod.Pod, view.Observation.At) || AdviseOnAffinity(view, shard, pod).Length > 0);
+        && (!SchedulingWait.IsWaitingForNode(pod.Pod, view.Observation.At)
+            || AdviseOnAffinity(view, shard, pod).Length > 0);
 
     internal static string AdviseOnClaim(ClusterView view, PodObservation pod) =>
         view.Observation.ClaimOf(pod.Name) is { Status.Phase: not "Bound" } claim

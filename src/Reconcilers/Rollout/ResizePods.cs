@@ -77,7 +77,9 @@ public static class ResizePods
     {
         var (pod, annotation) = (ObjectReference.Of(resize.Pod.Pod), resize.Annotation);
         var age = view.Observation.At - annotation?.Since;
-        var hasPassed = IsProven(view, resize) || (age >= CanaryPeriod && resize.Pod.Server is not null) || age > ResizeTimeout;
+        var hasPassed = IsProven(view, resize)
+            || (age >= CanaryPeriod && resize.Pod.Server is not null)
+            || age > ResizeTimeout;
         if (annotation is not null && resize.IsApplied && hasPassed)
         {
             return RuleResult.Of([new FinishResize(pod, annotation with { Failure = null })]);
@@ -85,7 +87,8 @@ public static class ResizePods
 
         if (age > (resize.KubeletProblem is null ? ResizeTimeout : DeferredResizeTimeout))
         {
-            var failure = resize.KubeletProblem ?? $"it has not got its resources within {ResizeTimeout.TotalSeconds} s";
+            var failure = resize.KubeletProblem
+                ?? $"it has not got its resources within {ResizeTimeout.TotalSeconds} s";
             return RuleResult.Of([new FinishResize(pod, annotation! with { Failure = failure })]);
         }
 
@@ -113,7 +116,8 @@ public static class ResizePods
         }
 
         var first = IsProven(view, resize) ? resize.Pod
-            : view.Observation.Pods.FirstOrDefault(pod => PodTemplates.StampOf(pod.Pod.Metadata) == resize.NewAnnotation.TargetStamp)
+            : view.Observation.Pods.FirstOrDefault(pod =>
+                    PodTemplates.StampOf(pod.Pod.Metadata) == resize.NewAnnotation.TargetStamp)
                 ?? FindPossible(view).MinBy(one => (one.Annotation is null, one.Pod.Server?.IsMaster))!.Pod;
         return first != resize.Pod ? $"the server of {first.Name}"
             : resize.LoweredLimit("memory") is null ? null
@@ -143,8 +147,10 @@ public static class ResizePods
     static PodResize? Find(ClusterView view, RolloutState rollout, ShardRollout shard, PodObservation pod)
     {
         var (stamp, annotation) = (rollout.Stamps.Of(pod.Pod.Metadata), ResizeAnnotation.Of(pod));
-        var former = DiskRequest.Without((rollout.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.SharedTemplate);
-        var next = new ResizeAnnotation(StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
+        var former = DiskRequest.Without(
+            (rollout.FindWithTemplate(stamp) ?? shard).Set.Spec!.Template, shard.SharedTemplate);
+        var next = new ResizeAnnotation(
+            StampWith(null), StampWith(view.Spec.Resources), view.Observation.At, pod.Restarts);
         return ((stamp != next.TargetStamp && !DiskRequest.IsLimitTooLow(pod.Pod, view.Spec)) || IsResizeRecorded(pod))
             && (annotation?.BaseStamp == next.BaseStamp || stamp == StampWith(PodTemplates.RedisOf(former)?.Resources))
                 ? new(pod, next, former, shard.SharedTemplate)

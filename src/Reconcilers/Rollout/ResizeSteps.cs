@@ -7,7 +7,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>Requests an in-place resize. The pod is annotated first, so that a reverted change finds it.</summary>
-public sealed record ResizePod(ObjectReference Pod, ResizeAnnotation Annotation, V1ResourceRequirements Resources) : IStep
+public sealed record ResizePod(
+    ObjectReference Pod, ResizeAnnotation Annotation, V1ResourceRequirements Resources) : IStep
 {
     const int MaxFailureLength = 300;
 
@@ -89,7 +90,10 @@ public sealed record FinishResize(ObjectReference Pod, ResizeAnnotation Annotati
     public string Description => $"record how the resize of {Pod} ended";
 
     AnnotationChange[] Changes => Annotation.Failure is null
-        ? [ResizeAnnotation.Annotation.To(new(Annotation.BaseStamp)), PodAnnotations.TemplateStamp.To(Annotation.TargetStamp)]
+        ? [
+            ResizeAnnotation.Annotation.To(new(Annotation.BaseStamp)),
+            PodAnnotations.TemplateStamp.To(Annotation.TargetStamp),
+        ]
         : [ResizeAnnotation.Annotation.To(Annotation)];
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 /// <param name="Desired">The StatefulSet to apply, apart from its template.</param>
 /// <param name="Observed">Its observed metadata. A StatefulSet that has changed since is left alone.</param>
-/// <param name="Working">The template to return to, as far as it is known. Its stamp finds the revision.</param>
+/// <param name="Working">The template to return to, possibly a stub. Its stamp identifies the revision.</param>
 public sealed record RestoreTemplate(
     V1StatefulSet Desired,
     V1ObjectMeta Observed,

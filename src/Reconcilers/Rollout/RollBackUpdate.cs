@@ -102,7 +102,8 @@ public static class RollBackUpdate
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRollout shard) => (
         from pod in shard.Pods
-        where shard.IsCurrent(pod) && shard.VolumeReplacementOf(pod) is null && !RollBackStorage.IsCanary(view, shard, pod)
+        where shard.IsCurrent(pod) && shard.VolumeReplacementOf(pod) is null
+            && !RollBackStorage.IsCanary(view, shard, pod)
         let mayHaveWritten = pod.IsRunning || shard.HasServed(pod)
         where !mayHaveWritten || (view.MasterOf(shard.Shard) is { } master && !shard.IsCurrent(master.Pod))
         where CanaryPodFailure.HasFailed(view, shard, pod)
@@ -125,7 +126,10 @@ public static class RollBackUpdate
     /// <summary>Returns a stub with the recorded working stamp, for when the canary replaced the only pod.</summary>
     static V1PodTemplateSpec? FindRecordedTemplate(ShardRollout shard) =>
         ShardAnnotations.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
-            ? shard.Set.Spec!.Template with { Metadata = shard.SharedTemplate.Metadata!.With(PodAnnotations.TemplateStamp.To(stamp)) }
+            ? shard.Set.Spec!.Template with
+            {
+                Metadata = shard.SharedTemplate.Metadata!.With(PodAnnotations.TemplateStamp.To(stamp)),
+            }
             : null;
 
     static IEnumerable<IStep> ReplaceCanaries(ClusterView view, ShardRollout shard) =>

@@ -89,7 +89,8 @@ public sealed class RolloutState
         var wanted = view.Spec.NodesPerShard;
         var pods = view.Observation.PodsOf(shard).Where(pod => pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
-        List<VolumeReplacement> replacements = [.. pods.Select(pod => VolumeReplacement.Of(view, pod)).OfType<VolumeReplacement>()];
+        List<VolumeReplacement> replacements =
+            [.. pods.Select(pod => VolumeReplacement.Of(view, pod)).OfType<VolumeReplacement>()];
         var needsNewSet = VolumeChange.NeedsNewSet(view, set)
             || (replacements.Count > 0 && VolumeClaims.SizeOf(set) < view.Spec.Storage?.Size);
         return new ShardRollout(shard, set, stamps, shared, template, isCurrent, pods, lacksPods)
@@ -102,7 +103,9 @@ public sealed class RolloutState
         };
     }
 
-    /// <summary>Returns the desired template's extras, and registers the stamp that release 1 gave it.</summary>
+    /// <summary>
+    /// Returns the desired <see cref="TemplateExtras"/>, and registers the stamp that release 1 gave that template.
+    /// </summary>
     static TemplateExtras ChooseExtras(ClusterView view, TemplateStamps stamps, string? restart)
     {
         var extras = Extras(view, restart);
@@ -195,7 +198,8 @@ public sealed class RolloutState
         }
 
         // Prefer a template built from the spec. A cached live one lacks the fields that the API models do not know.
-        return PodTemplates.ForShard(proven.IsTemplateCurrent ? proven.SharedTemplate : proven.Set.Spec!.Template, shard);
+        return PodTemplates.ForShard(
+            proven.IsTemplateCurrent ? proven.SharedTemplate : proven.Set.Spec!.Template, shard);
     }
 
     /// <summary>Builds the pod template for the given cluster's spec, with the currently desired extras.</summary>

@@ -14,7 +14,8 @@ public static class RolloutSteps
     /// replica count. Claim templates are immutable, so adding volumes recreates the StatefulSet.
     /// </summary>
     /// <param name="later">The shards that follow. An update does not begin if a quota would stop it midway.</param>
-    public static RuleResult ChangeTemplate(ClusterView view, ShardRollout shard, params IEnumerable<ShardRollout> later)
+    public static RuleResult ChangeTemplate(
+        ClusterView view, ShardRollout shard, params IEnumerable<ShardRollout> later)
     {
         if ((VolumeClaims.TemplateOf(shard.Set) is null) != (view.Spec.Storage is null))
         {
@@ -63,7 +64,8 @@ public static class RolloutSteps
     }
 
     /// <summary>Plans a handover from a master to one of the candidates, so that its pod can be replaced.</summary>
-    public static RuleResult HandOver(ClusterView view, ShardRollout shard, Member master, IEnumerable<Member> candidates)
+    public static RuleResult HandOver(
+        ClusterView view, ShardRollout shard, Member master, IEnumerable<Member> candidates)
     {
         var plan = Handovers.Plan(view, shard.Set, master, [.. candidates], $"{master} is to be replaced");
         var successor = new PodAdmissionCheck(ObjectReference.Of(shard.Set), master.Pod.Name);
@@ -71,7 +73,8 @@ public static class RolloutSteps
     }
 
     /// <summary>Replaces a pod with its volume, or reports why that volume must stay.</summary>
-    public static RuleResult ReplaceWithVolume(ClusterView view, ShardRollout shard, VolumeReplacement pending, string reason)
+    public static RuleResult ReplaceWithVolume(
+        ClusterView view, ShardRollout shard, VolumeReplacement pending, string reason)
     {
         var (pod, claim, verdict) = (pending.Pod, pending.Claim, pending.Decide(view));
         if (verdict != DeletionVerdict.Allowed)
@@ -101,7 +104,8 @@ public static class RolloutSteps
     {
         var member = view.Members.FirstOrDefault(member => member.Pod == pod);
         var version = member is null ? pod.Pod.Metadata.ResourceVersion : null;
-        return new ReplacePod(view.Observation.Key.Namespace, pod.Name, pod.Uid, version, member?.MemberRef, shard.Reason)
+        return new ReplacePod(
+            view.Observation.Key.Namespace, pod.Name, pod.Uid, version, member?.MemberRef, shard.Reason)
         {
             Successor = new PodAdmissionCheck(ObjectReference.Of(shard.Set), pod.Name),
 

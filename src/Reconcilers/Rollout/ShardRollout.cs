@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>The update state of a shard: the templates that its pods have, and the one they should have.</summary>
 /// <param name="SharedTemplate">The desired template with shard 0's labels. All shards share this instance.</param>
-/// <param name="LazyTemplate">This shard's desired template. It is costly to build, so it is built only for a step.</param>
+/// <param name="LazyTemplate">This shard's desired template. It is costly, so it is built only for a step.</param>
 /// <param name="IsTemplateCurrent">Whether the StatefulSet has the desired template.</param>
 /// <param name="Pods">The pods that exist, without those above <c>replicasPerShard</c>, by ordinal.</param>
 public sealed record ShardRollout(
@@ -73,7 +73,8 @@ public sealed record ShardRollout(
     public bool HasServed(PodObservation pod) =>
         pod.Server is not null || MemberAnnotation.ReadAll(Set).Any(annotation => annotation.PodUid == pod.Uid);
 
-    public VolumeReplacement? VolumeReplacementOf(PodObservation pod) => VolumeReplacements.FirstOrDefault(replacement => replacement.Pod.Uid == pod.Uid);
+    public VolumeReplacement? VolumeReplacementOf(PodObservation pod) =>
+        VolumeReplacements.FirstOrDefault(replacement => replacement.Pod.Uid == pod.Uid);
 }
 
 /// <summary>Describes in a few words why pods are replaced, for events and the status.</summary>

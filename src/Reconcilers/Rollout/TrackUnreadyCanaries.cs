@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Records since when a running canary has been unready without making progress, for <see cref="CanaryPodFailure"/>. The
-/// pod's age is no substitute for that time, as a healthy replica stays unready throughout a long sync.
+/// Records since when a running canary has been unready without making progress, for <see cref="CanaryPodFailure"/>.
+/// The pod's age is no substitute for that time, as a healthy replica stays unready throughout a long sync.
 /// </summary>
 public static class TrackUnreadyCanaries
 {
@@ -25,7 +25,9 @@ public static class TrackUnreadyCanaries
 
     /// <summary>Returns how long its new template has kept a pod unready; null if it does not.</summary>
     public static TimeSpan? DurationOf(ClusterView view, ShardRollout shard, PodObservation pod) =>
-        IsStuckWithNewTemplate(view, shard, pod) ? view.Observation.At - PodAnnotations.UnreadySince.Read(pod.Pod) : null;
+        IsStuckWithNewTemplate(view, shard, pod)
+            ? view.Observation.At - PodAnnotations.UnreadySince.Read(pod.Pod)
+            : null;
 
     /// <summary>Whether a pod is unready, and neither its start, a sync nor a lost node explains that.</summary>
     public static bool IsStuck(ClusterView view, PodObservation pod) =>
@@ -34,7 +36,7 @@ public static class TrackUnreadyCanaries
         && view.Observation.FindNode(pod.NodeName) is not { IsReady: false }
         && (pod.ReadinessBlocker is not null || !MayBeSyncing(view, pod));
 
-    /// <summary>Whether a replica loads keys or catches up, or its master prepares or sends a copy.</summary>
+    /// <summary>Whether a replica loads keys or catches up, or its master prepares or sends a full sync.</summary>
     static bool MayBeSyncing(ClusterView view, PodObservation pod)
     {
         var (master, own) = (view.MasterOf(pod.Shard)?.Server.Info, pod.Server);

@@ -34,7 +34,8 @@ public static class FreeCapacityForPods
             where pod?.Server is null
             select pod).ToList();
         return missing is [{ Shard: var first }, ..]
-            && missing.TrueForAll(pod => pod is not null && HasSurplus(view, pod.Shard) && IsBlockedByOtherPods(view, pod))
+            && missing.TrueForAll(pod =>
+                pod is not null && HasSurplus(view, pod.Shard) && IsBlockedByOtherPods(view, pod))
             && view.Members.All(member => IsLeaderOrInSync(view, member))
             && view.StatefulSet(first) is { Metadata.DeletionTimestamp: null } set
             && view.MasterOf(first) is { } master

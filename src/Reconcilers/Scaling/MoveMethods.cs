@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Scaling;
 public static class MoveMethods
 {
     /// <summary>
-    /// The consecutive job failures after which MIGRATE is faster than more retries. One may be bad luck.
+    /// The consecutive job failures after which MIGRATE is faster than more retries. One may be transient.
     /// </summary>
     const int MaxFailures = 2;
 

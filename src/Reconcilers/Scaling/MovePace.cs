@@ -43,12 +43,15 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
 
         // If the shard count has changed, the slots that moved are not those that were recorded.
         List<AnnotationChange> annotations = [CurrentMoves.Removal];
-        if (plan.Operation is { } operation && CurrentMoves.Read(first) is var (size, shards) && shards == view.Spec.Shards)
+        if (plan.Operation is { } operation
+            && CurrentMoves.Read(first) is var (size, shards)
+            && shards == view.Spec.Shards)
         {
             // No slot moves before the pods of new shards run.
             var start = view.Observation.Pods.Select(pod => pod.ReadySince).Append(operation.Start).Max()!.Value;
             var took = view.Observation.At - (start < view.Observation.At ? start : operation.Start);
-            annotations.Add(Annotation.To(new(size, TimeSpan.FromMilliseconds(Math.Max(1, (long)took.TotalMilliseconds)))));
+            annotations.Add(
+                Annotation.To(new(size, TimeSpan.FromMilliseconds(Math.Max(1, (long)took.TotalMilliseconds)))));
         }
 
         return annotations;

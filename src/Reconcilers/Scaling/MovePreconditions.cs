@@ -11,7 +11,10 @@ namespace Slotwise.Reconcilers.Scaling;
 public static class MovePreconditions
 {
     static readonly Func<ClusterView, string?>[] Checks =
-        [FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard, FindStrayKeys, FindMissingSlotSizes];
+    [
+        FindMissingPod, FindUnavailableMaster, FindLaggingReplica, FindUnmarkedShard, FindStrayKeys,
+        FindMissingSlotSizes,
+    ];
 
     /// <summary>Returns a wait for the first unmet precondition; null if slots may move.</summary>
     public static Wait? FindUnmet(ClusterView view, SlotPlan plan) =>
@@ -79,7 +82,7 @@ public static class MovePreconditions
             : null;
 
     /// <summary>
-    /// Reports a surplus shard not yet annotated as draining, which an operator must know after a crash.
+    /// Reports a surplus shard not yet annotated as draining. The operator needs that annotation after a crash.
     /// </summary>
     static string? FindUnmarkedShard(ClusterView view) => (
         from shard in view.SurplusShards

@@ -129,7 +129,8 @@ public static class RebalanceSlots
         // A terminating master's replica takes over in a moment, and would not know of half-moved slots.
         if (new[] { source, target }.FirstOrDefault(member => member.Pod.IsTerminating) is { } terminating)
         {
-            var message = $"{terminating} is being deleted: no slot moves from or to it until its shard has another master";
+            var message =
+                $"{terminating} is being deleted: no slot moves from or to it until its shard has another master";
             return new Wait("Moving", message, view.GossipInterval) { IsLocal = true };
         }
 
@@ -167,7 +168,8 @@ public static class RebalanceSlots
 
     static MoveSlots NewMove(ClusterView view, Member source, Member target, SlotSet slots, SlotMoveMethod method)
     {
-        var servers = view.GetOrCompute(nameof(NewMove), view => view.Members.Select(member => member.MemberRef).ToList());
+        var servers = view.GetOrCompute(
+            nameof(NewMove), view => view.Members.Select(member => member.MemberRef).ToList());
         var correctsSkew = view.Spec.Rebalance.Measure != RebalanceMeasure.Slots
             && SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing;
         return new MoveSlots(

@@ -24,7 +24,8 @@ public static class RecordOperation
             if (view.StatefulSet(shard) is { } surplus && !ShardAnnotations.Draining.Read(surplus))
             {
                 var purpose = $"mark shard {shard} as one to be emptied and removed";
-                steps.Add(new ChangeStatefulSet(ObjectReference.Of(surplus), [ShardAnnotations.Draining.To(true)], purpose));
+                steps.Add(new ChangeStatefulSet(
+                    ObjectReference.Of(surplus), [ShardAnnotations.Draining.To(true)], purpose));
             }
         }
 
@@ -69,7 +70,8 @@ public static class RecordOperation
         return kind switch
         {
             SlotOperationKind.ScalingOut => $"scaling out to {WantedShards(view)}: {moves}",
-            SlotOperationKind.ScalingIn => $"scaling in to {WantedShards(view)}: {moves}, then {surplus} will be removed",
+            SlotOperationKind.ScalingIn =>
+                $"scaling in to {WantedShards(view)}: {moves}, then {surplus} will be removed",
             _ => UsageBalancing.MeasureOf(view) switch
             {
                 RebalanceMeasure.Memory when Skew.OfMemory(view.Masters) is { } skew =>

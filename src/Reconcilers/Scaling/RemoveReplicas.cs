@@ -89,14 +89,16 @@ public static class RemoveReplicas
             annotations.Add(ShardAnnotations.RetiredClaims.To(podCount));
         }
 
-        var purpose = $"StatefulSet {set.Metadata.Name} runs {Plural.Of(podCount, "pod")} instead of {set.Spec!.Replicas}";
+        var purpose =
+            $"StatefulSet {set.Metadata.Name} runs {Plural.Of(podCount, "pod")} instead of {set.Spec!.Replicas}";
         var change = new ChangeStatefulSet(ObjectReference.Of(set), annotations, purpose)
         {
             Replicas = podCount,
             ResourceVersion = set.Metadata.ResourceVersion,
             Event = "FewerPods",
         };
-        return RuleResult.Of([new RetirePods(change, [.. leaving.Select(member => member.MemberRef)], MustBeEmpty: false)]);
+        return RuleResult.Of(
+            [new RetirePods(change, [.. leaving.Select(member => member.MemberRef)], MustBeEmpty: false)]);
     }
 
     static bool IsSurplus(ClusterView view, PodObservation pod) => pod.Ordinal >= view.Spec.NodesPerShard;

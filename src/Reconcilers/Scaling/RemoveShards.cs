@@ -64,7 +64,8 @@ public static class RemoveShards
             ResourceVersion = set.Metadata.ResourceVersion,
             Event = "ShardEmptied",
         };
-        return RuleResult.Of([new RetirePods(change, [.. members.Select(member => member.MemberRef)], MustBeEmpty: true)]);
+        return RuleResult.Of(
+            [new RetirePods(change, [.. members.Select(member => member.MemberRef)], MustBeEmpty: true)]);
     }
 
     static bool IsReceiving(ClusterView view, Member member) =>
@@ -97,7 +98,8 @@ public static class RemoveShards
                 new Wait("ScalingIn", $"{holders[0]} has not deleted all keys yet", view.GossipInterval));
         }
 
-        if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard && MayRunUnreachable(pod)) is { } unreachable)
+        if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard && MayRunUnreachable(pod))
+            is { } unreachable)
         {
             var message = $"shard {shard} is not removed until {unreachable.Name} confirms that it is empty";
             return RuleResult.Of(new Wait("ScalingIn", $"{message}: {unreachable.WhyNoAnswer}", RequeueDelay));
@@ -121,7 +123,8 @@ public static class RemoveShards
     {
         if (view.Observation.Pods.FirstOrDefault(pod => pod.Shard == shard) is { } pod)
         {
-            return RuleResult.Of(new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", RequeueDelay));
+            return RuleResult.Of(
+                new Wait("ScalingIn", $"{pod.Name} of the empty shard {shard} is terminating", RequeueDelay));
         }
 
         var ids = ShardAnnotations.RetiredNodeIds.Read(set) ?? [];

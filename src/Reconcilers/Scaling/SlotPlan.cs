@@ -31,7 +31,8 @@ public sealed class SlotPlan
         var even = SlotBalancer.Plan(shares, rebalances);
         var goal = Operation is null ? null : SlotGoal.Annotation.Read(view.StatefulSet(0));
         var recorded = goal?.FindMoves(view, shares);
-        var weighted = balancesByCount ? PlanScalingByWeight(view, shares, recorded, rebalances, isEven: even.Count == 0)
+        var weighted = balancesByCount
+            ? PlanScalingByWeight(view, shares, recorded, rebalances, isEven: even.Count == 0)
             : Operation is null ? PlanSkewCorrection(view, shares)
             : recorded is not null && IsStillHarmless(view, recorded) ? recorded
             : null;
@@ -164,7 +165,9 @@ public sealed class SlotPlan
             return isEven || (rebalances && isApproved) ? null : UsageBalancing.PlanScaling(view, shares, rebalances);
         }
 
-        return !Fit(recorded) && UsageBalancing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh) ? fresh : recorded;
+        return !Fit(recorded) && UsageBalancing.PlanScaling(view, shares, rebalances) is { } fresh && Fit(fresh)
+            ? fresh
+            : recorded;
 
         bool Fit(IReadOnlyList<SlotTransfer> moves) => view.AllowsEviction || MemoryCheck.Fits(view, Holders, moves);
     }

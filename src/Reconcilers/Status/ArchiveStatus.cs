@@ -23,7 +23,8 @@ public static class ArchiveStatus
         : null;
 
     public static IEnumerable<Condition> Build(ClusterView view) => !view.Spec.IsArchived ? []
-        : FindPreviousCondition(view) is { } last ? [new(Archiving, last.Status == bool.TrueString, last.Reason!, last.Message!)]
+        : FindPreviousCondition(view) is { } last
+            ? [new(Archiving, last.Status == bool.TrueString, last.Reason!, last.Message!)]
         : Advise(view) is { } advice ? [new(Archiving, false, advice.Reason, $"{advice.Problem}; {advice.Remedy}")]
         : FindReplayWarning(view) is { } flaw ? [new(Archiving, true, flaw.Reason, $"{flaw.Problem}; {flaw.Remedy}")]
         : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!) + DescribeRequestedBases(view))];

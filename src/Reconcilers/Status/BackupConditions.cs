@@ -131,7 +131,7 @@ public static class BackupConditions
         : "no backup has completed yet";
 
     /// <summary>
-    /// Returns the status's backup time, or null if that backup was deleted. It compares whole seconds.
+    /// Returns the status's backup time, or null if that backup was deleted. Times are compared to the second.
     /// </summary>
     static DateTimeOffset? RememberedTime(ClusterView view)
     {

@@ -62,7 +62,9 @@ static class CapacityConditions
             return null;
         }
 
-        var remedy = UsageBalancing.MeasureOf(view) == RebalanceMeasure.Memory ? "" : "set spec.rebalance.by to Memory; ";
+        var remedy = UsageBalancing.MeasureOf(view) == RebalanceMeasure.Memory
+            ? ""
+            : "set spec.rebalance.by to Memory; ";
         return FormatSlots(view.Observation.Usage.LargeSlots) is { } slots
             ? new(Skewed, true, "LargeSlot", $"too large for any shard's share: slot {slots}; {SeeDoctor}")
             : new(Skewed, true, "MemorySkew", $"the shards hold unequal amounts of keys: {remedy}{SeeDoctor}");

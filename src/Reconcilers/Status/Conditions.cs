@@ -82,9 +82,10 @@ public static class Conditions
     }
 
     /// <summary>
-    /// A cluster stays Ready while its servers get new settings or credentials, and after a refusal. Until that change
-    /// is complete, the condition names an earlier generation, so <c>kubectl wait</c> does not accept it (law 24).
-    /// Scaling and rolling updates need no check here, as they make the condition False.
+    /// Sets Ready's observedGeneration. A cluster stays Ready while its servers get new settings or credentials, and
+    /// after a refusal. Until that change is complete, the condition names an earlier generation, so
+    /// <c>kubectl wait</c> does not accept it (law 24). Scaling and rolling updates need no check here, as they make
+    /// the condition False.
     /// </summary>
     static V1Condition WithCompletedGeneration(ClusterView view, Plan plan, V1Condition ready)
     {

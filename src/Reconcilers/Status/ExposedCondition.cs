@@ -6,7 +6,7 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Builds the Exposed condition: whether external clients reach every pod. Ready ignores that.</summary>
+/// <summary>Builds the Exposed condition: whether external clients reach every pod. It does not affect Ready.</summary>
 static class ExposedCondition
 {
     /// <param name="before">The condition as it was last reported.</param>
@@ -78,15 +78,17 @@ static class ExposedCondition
         var warning = ExposureProtection.IsMissing(view.Spec)
             ? "; spec.auth is not enabled, so whoever reaches an address may do everything"
             : "";
-        var unresponsive = routes.Where(route => gateway.CheckOf(published.ProbeFor(route.Entry))?.Result == RouteResult.NoReply);
+        var unresponsive = routes.Where(route =>
+            gateway.CheckOf(published.ProbeFor(route.Entry))?.Result == RouteResult.NoReply);
         return unresponsive.ToList() is [var first, ..] all
             ? new(
                 Exposed,
                 true,
                 "Unconfirmed",
                 $"every pod has an address, but the operator gets no answer at {all.Count} of {routes.Count}, such as "
-                + $"{published.ProbeFor(first.Entry).Address} for {first.Target}: unless source ranges or a firewall keep "
-                + $"pods out, check Service {first.ServiceName}{warning}")
+                + $"{published.ProbeFor(first.Entry).Address} for {first.Target}: "
+                + "unless source ranges or a firewall keep pods out, "
+                + $"check Service {first.ServiceName}{warning}")
             : new(Exposed, true, "Exposed", $"every pod has an address that leads to it{warning}");
     }
 }

@@ -67,11 +67,13 @@ static class FencedCondition
         }
 
         var replicas = view.MembersOf(shard).Where(member => member.Server.IsInSync).ToList();
-        var isRecorded = FenceAnnotation.Of(view.StatefulSet(shard)) is { Proof: not null } recorded && recorded.Master == master.Id;
+        var isRecorded = FenceAnnotation.Of(view.StatefulSet(shard)) is { Proof: not null } recorded
+            && recorded.Master == master.Id;
         return replicas.Count < view.Spec.ReplicasPerShard ? "waits for a replica"
             : replicas.Exists(replica => replica.Pod.NodeName == master.Pod.NodeName)
                 ? $"has its master and a replica on node {master.Pod.NodeName}: see spec.scheduling.hosts"
-            : Fence.HasForeignReplicas(master.Server.Info, replicas.Count) ? $"has an extra replication client on {master}"
+            : Fence.HasForeignReplicas(master.Server.Info, replicas.Count)
+                ? $"has an extra replication client on {master}"
             : isRecorded && IsFenced(master) ? null
             : "waits for its fence";
     }

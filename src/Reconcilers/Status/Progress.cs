@@ -41,7 +41,8 @@ public sealed record Progress(string Reason, string Message)
     /// </summary>
     static bool IsRecreatingSet(ClusterView view) =>
         SavedStatefulSet.All(view.Observation).Any()
-        || view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && RolloutState.Of(view).Find(pod.Shard) is null);
+        || view.Observation.Pods.Any(pod =>
+            pod.Shard < view.Spec.Shards && RolloutState.Of(view).Find(pod.Shard) is null);
 
     /// <summary>Whether this generation was Ready. Recreating StatefulSets for grown volumes keeps it Ready.</summary>
     static bool WasReady(RedisCluster cluster) => cluster.Status is { } status

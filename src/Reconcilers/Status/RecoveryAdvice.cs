@@ -21,15 +21,19 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
         null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
         not { Reason: JobReport.Restored } => AdviseOnSkip(),
         { SuccessorWrites: { } writes } when !WantsLatest => new(
-            "NewerHistory", writes, $"{KeepKeysHint}, or give it a store and time: latest. {DescribeRetry()}, {DescribeNaming()}"),
-        { LargerBackup: { } fuller } when source.Backup is not null || (WantsLatest && result.WasExplicit != true) => new(
+            "NewerHistory",
+            writes,
+            $"{KeepKeysHint}, or give it a store and time: latest. {DescribeRetry()}, {DescribeNaming()}"),
+        { LargerBackup: { } fuller }
+            when source.Backup is not null || (WantsLatest && result.WasExplicit != true) => new(
             "FullerBackup",
             result.NewerHistory is { } newer ? $"{fuller}; {newer}" : fuller,
             $"{KeepKeysHint}. {DescribeRetry()}, {DescribeNaming()}"),
         { NewerHistory: { } newer } when source.Id == Latest => new(
             "NewerHistory",
             newer,
-            $"{KeepKeysHint}. {DescribeRetry()}, with time: latest in place of the id. If clients have written since, do so "
+            $"{KeepKeysHint}. {DescribeRetry()}, with time: latest in place of the id. "
+            + "If clients have written since, do so "
             + DescribeNaming()),
         { NewerHistory: { } newer } when source.Time == Latest =>
             new("NewerHistory", newer, $"{KeepKeysHint}. {DescribeRetry()}, {DescribeNaming()}"),

@@ -10,7 +10,8 @@ public static class RestoreStatus
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
     /// <param name="run">The state of the restore; null before it has begun.</param>
-    public static RedisRestoreStatus Of(RequestedRestore order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
+    public static RedisRestoreStatus Of(
+        RequestedRestore order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
     {
         var restore = order.Resource;
         var needsApproval = run is { Stage: RestoreStage.AwaitingApproval } && !run.IsApprovedBy(restore);
@@ -23,7 +24,8 @@ public static class RestoreStatus
             { Stage: RestoreStage.Ended } => SummarizeFinished(restore, run),
             _ when needsApproval => new Summary(
                 "AwaitingApproval",
-                run.Preview!.Describe() + (run.ApprovalReason is null ? "" : $". It may be a repetition, as {run.ApprovalReason}")
+                run.Preview!.Describe()
+                + (run.ApprovalReason is null ? "" : $". It may be a repetition, as {run.ApprovalReason}")
                 + $". To go on, run {RestoreCommands.Approve(NamespacedName.Of(restore), run.ApprovalToken)}"),
             _ => SummarizeRunning(run, cluster!),
         };
@@ -76,7 +78,10 @@ public static class RestoreStatus
             : shown?.Reason == "Paused" || (isHalf && run.Stage == RestoreStage.Writing) ? shown
             : null;
         var message = (stall ?? (isHalf ? null : shown))?.Message ?? "waiting for the cluster";
-        return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message) { StallReason = stall?.Reason };
+        return new(run.Stage == RestoreStage.Checking ? "Checking" : "Running", message)
+        {
+            StallReason = stall?.Reason,
+        };
     }
 
     static Summary SummarizeFinished(RedisRestore restore, RestoreRun run)

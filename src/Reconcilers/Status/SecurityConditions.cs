@@ -23,7 +23,8 @@ static class SecurityConditions
         var old = access.OldLoginOf(AclUser.Default);
         var end = old is null ? "" : $"{access.GraceEndOf(old):yyyy-MM-dd HH:mm} UTC (spec.auth.gracePeriod)";
         yield return !auth.Enabled
-                ? new(PasswordRequired, false, "Disabled", DisabledAuth.Explain(view.Spec) ?? DisabledAuth.DefaultMessage)
+                ? new(
+                    PasswordRequired, false, "Disabled", DisabledAuth.Explain(view.Spec) ?? DisabledAuth.DefaultMessage)
             : wanted is null || access.ServersLacking(wanted).Count > 0
                 ? new(PasswordRequired, false, "Pending", "not every server has the password yet")
             : wanted.Login == AclUser.NoPassword && old is not null
@@ -44,7 +45,8 @@ static class SecurityConditions
         }
 
         var tls = TlsState.Of(view);
-        var plain = view.Members.Count(member => !TlsState.IsEncrypted(member) || TlsState.ReplicatesFromWrongPort(member));
+        var plain = view.Members.Count(member =>
+            !TlsState.IsEncrypted(member) || TlsState.ReplicatesFromWrongPort(member));
         var clear = view.Members.Count(member => !TlsState.HasOnlyTls(member));
         yield return view.Members.Count == 0
                 ? new(Encrypted, false, "Pending", "no server answers")

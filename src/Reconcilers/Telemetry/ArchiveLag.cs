@@ -7,7 +7,9 @@ namespace Slotwise.Reconcilers.Telemetry;
 /// <param name="At">When the lag was measured.</param>
 public sealed record ArchiveLag(TimeSpan Length, DateTimeOffset At)
 {
-    /// <summary>Computes the new lag. Without a report it keeps growing, also across a change of leader.</summary>
+    /// <summary>
+    /// Computes the new lag. Without a report it keeps growing, even if another operator replica becomes the leader.
+    /// </summary>
     /// <returns>Null while there is nothing to archive.</returns>
     public static ArchiveLag? Next(ArchiveLag? before, ClusterView view, RedisClusterStatus status)
     {

@@ -35,7 +35,7 @@ public sealed record ClusterMetricValues
     /// <summary>Slots that still have to move.</summary>
     public required int MovingSlots { get; init; }
 
-    /// <summary>Since when slots have been unserved or servers unready; null while the cluster is complete.</summary>
+    /// <summary>Since when slots have been unserved or servers unready; null while the cluster is healthy.</summary>
     public required DateTimeOffset? DegradedSince { get; init; }
 
     public ArchiveLag? ArchiveLag { get; init; }
@@ -122,7 +122,9 @@ public sealed record ClusterMetricValues
         };
     }
 
-    /// <summary>Returns when Ready became False, so that a new leader does not reset the outage's duration.</summary>
+    /// <summary>
+    /// Returns when Ready became False, so that a change of the operator's leader does not reset the outage's duration.
+    /// </summary>
     static DateTimeOffset? NotReadySince(RedisClusterStatus status) => status.Conditions
         .FirstOrDefault(condition => condition.Type == Status.Conditions.Ready && !IsTrue(condition))
         ?.LastTransitionTime;

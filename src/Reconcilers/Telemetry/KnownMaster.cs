@@ -35,7 +35,8 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
         {
             // A preStop hook hands over, and its pod may be gone before the next reconcile.
             null or { IsTerminating: true } => isFailed ? MasterChange.PodDeleted : MasterChange.Handover,
-            var pod when pod.RefusesConnections || pod.Restarts > Restarts || pod.HasExited => MasterChange.ProcessExited,
+            var pod when pod.RefusesConnections || pod.Restarts > Restarts || pod.HasExited =>
+                MasterChange.ProcessExited,
             _ => isFailed ? MasterChange.Unreachable : MasterChange.Handover,
         };
     }

@@ -14,7 +14,8 @@ public sealed record MoveCounts(long Slots, long Keys, long Bytes)
     /// <summary>Slots whose keys a step has counted, and whose new owner no reconcile has seen yet.</summary>
     SlotSet Counted { get; init; } = SlotSet.Empty;
 
-    internal MoveCounts Next(IReadOnlyList<ShardMetricValues> before, ClusterView view, IEnumerable<StepOutcome> outcomes)
+    internal MoveCounts Next(
+        IReadOnlyList<ShardMetricValues> before, ClusterView view, IEnumerable<StepOutcome> outcomes)
     {
         var observed = before.Aggregate(this, (counts, shard) => counts.Add(shard, shard.SlotsMovedAway(view)));
         return outcomes.Select(outcome => outcome.Moved).OfType<MovedData>().Aggregate(observed, Add);

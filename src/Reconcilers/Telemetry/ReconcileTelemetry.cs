@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Telemetry;
 
-/// <summary>Times and traces one reconcile. Its outcome is "failed" unless <see cref="SetOutcome"/> is called.</summary>
+/// <summary>Times and traces a reconcile. Its outcome is "failed" unless <see cref="SetOutcome"/> is called.</summary>
 sealed class ReconcileTelemetry(NamespacedName cluster, TimeProvider time) : IDisposable
 {
     const string Failed = "failed";

@@ -45,7 +45,8 @@ public static class ClosedModules
             return user;
         }
 
-        var denied = string.Join(' ', commands.Concat(RestoreCommandNames).Order(StringComparer.Ordinal).Select(c => $"-{c}"));
+        var denied = string.Join(
+            ' ', commands.Concat(RestoreCommandNames).Order(StringComparer.Ordinal).Select(c => $"-{c}"));
         return user.Deny(denied, files.Select(file => $"{MarkerPrefix}{file})"));
     }
 

@@ -10,7 +10,9 @@ public static class CredentialFiles
     public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<PodObservation> pods) =>
         from pod in pods
         let stamp = CredentialsSync.StampOf(view)
-        where stamp is not null && CredentialsSync.ReportedStampOf(pod) != stamp && CredentialsSync.RequestedAt(view, pod) is null
+        where stamp is not null
+            && CredentialsSync.ReportedStampOf(pod) != stamp
+            && CredentialsSync.RequestedAt(view, pod) is null
         let what = $"refresh the files of {pod.Name}"
         select new AnnotatePod(
             ObjectReference.Of(pod.Pod),

@@ -29,7 +29,8 @@ public static class FirstPassword
     public static bool IsDelayed(ClusterView view, AclUser user, ServerReference server) =>
         user.Name == AclUser.Default && DelayedPods(view).Any(pod => pod.Uid == server.PodUid);
 
-    static IReadOnlyList<PodObservation> DelayedPods(ClusterView view) => view.GetOrCompute(nameof(FirstPassword), FindDelayedPods);
+    static IReadOnlyList<PodObservation> DelayedPods(ClusterView view) =>
+        view.GetOrCompute(nameof(FirstPassword), FindDelayedPods);
 
     static IReadOnlyList<PodObservation> FindDelayedPods(ClusterView view)
     {
@@ -41,8 +42,9 @@ public static class FirstPassword
         var open = view.Observation.Pods.Where(pod => NeedsNoPassword(pod.Server?.Users) == true).ToList();
         if (view.Members.Any(member => NeedsNoPassword(member.Server.Users) == false))
         {
-            // Other servers require the password, so this one was opened manually. Its files would never be confirmed.
-            open.RemoveAll(pod => CredentialsSync.ReportedStampOf(pod) is null && CredentialsSync.RequestedAt(view, pod) is null);
+            // Other servers require the password, so it was removed by hand here. The files would never be confirmed.
+            open.RemoveAll(pod =>
+                CredentialsSync.ReportedStampOf(pod) is null && CredentialsSync.RequestedAt(view, pod) is null);
         }
         else if (open.Count > 0)
         {

@@ -36,7 +36,8 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     static OptionalUser Of(ClusterView view, string name, bool isWanted, Func<string> moreRules)
     {
         var password = Credentials.CurrentPassword(view.Observation.CredentialsSecret, name);
-        var users = Credentials.OptionalUser(name, password).Select(user => user with { Rules = user.Rules + moreRules() });
+        var users = Credentials.OptionalUser(name, password)
+            .Select(user => user with { Rules = user.Rules + moreRules() });
         return isWanted ? new([.. users], [], name) : BeingRemoved(view, name, password);
     }
 

@@ -142,7 +142,13 @@ public sealed record ApplyBinding(V1Secret Desired, string ClusterUid, string Us
         }
 
         return outcome.Result == StepResult.Refused
-            ? outcome with { Event = "BindingRefused", IsEventOnly = true, RetriesEveryReconcile = false, RetryAfter = RetryDelay }
+            ? outcome with
+            {
+                Event = "BindingRefused",
+                IsEventOnly = true,
+                RetriesEveryReconcile = false,
+                RetryAfter = RetryDelay,
+            }
             : outcome;
     }
 

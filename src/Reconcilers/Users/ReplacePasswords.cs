@@ -43,7 +43,8 @@ public static class ReplacePasswords
                     where login.IsRotating
                     let stage = login.Desired == login.Current ? "the old one is accepted" : "the old one is in use"
                     let why = FindBlocker(view, login) ?? "the Secret is updated"
-                    select new Wait("ReplacingPasswords", $"{login.PasswordKey} is replaced; {stage} until {why}", PollInterval)
+                    select new Wait(
+                        "ReplacingPasswords", $"{login.PasswordKey} is replaced; {stage} until {why}", PollInterval)
                     {
                         IsLocal = true,
                     };
@@ -123,7 +124,8 @@ public static class ReplacePasswords
 
     static string? FindOldArchiver(ClusterObservation seen, SystemLogin login) =>
         seen is { Jobs: not null, Archiver.Pods: var pods, ArchiverSecret: { } secret }
-        && (Credentials.Read(secret, login.User) != login.Current || pods.Any(pod => WorkerSecretSync.MayBeStale(pod, secret)))
+        && (Credentials.Read(secret, login.User) != login.Current
+            || pods.Any(pod => WorkerSecretSync.MayBeStale(pod, secret)))
             ? "the archiver has the new one"
             : null;
 

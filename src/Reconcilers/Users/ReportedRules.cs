@@ -52,7 +52,8 @@ public sealed record ReportedRules(IReadOnlyDictionary<string, string> ByUser)
         }
 
         string[] known = AreAccepted(user) ? HashesOf(user.Name) : [user.RulesHash];
-        return With([KeyValuePair.Create(user.Name, (JsonNode?)string.Join(' ', [.. known, reported.ReportedRulesHash]))]);
+        return With(
+            [KeyValuePair.Create(user.Name, (JsonNode?)string.Join(' ', [.. known, reported.ReportedRulesHash]))]);
     }
 
     ReportedRules With(IEnumerable<KeyValuePair<string, JsonNode?>> entries)

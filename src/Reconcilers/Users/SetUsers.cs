@@ -62,7 +62,9 @@ public sealed record SetUsers(
             List<string> denied = [.. Denied.Where(on => on.Server.Pod == server.Name).Select(on => on.File)];
             var given = users.ConvertAll(user => ClosedModules.Deny(
                 ReadOnlyAcl.Apply(user, cluster.Seen.CredentialsSecret, moduleCommands: []), denied, commands: []));
-            server.Users = server.Users is null ? null : [.. server.Users.Where(user => !gone.Contains(user.Name)), .. given];
+            server.Users = server.Users is null
+                ? null
+                : [.. server.Users.Where(user => !gone.Contains(user.Name)), .. given];
             readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
         }
 
@@ -106,7 +108,8 @@ public sealed record SetUsers(
             var targets = servers.Except(_unresponsive).ToList();
             var replies = await Task.WhenAll(targets.Select(async server =>
                 await AddDenialsAsync(server, user, [.. denied[server]]) is { } given
-                    ? await SendAsync(server, ServerCommands.AclSetUser(user.Name, given.SetUserArguments), ServerCommands.AclList)
+                    ? await SendAsync(
+                        server, ServerCommands.AclSetUser(user.Name, given.SetUserArguments), ServerCommands.AclList)
                     : null));
             foreach (var (server, reply) in targets.Zip(replies))
             {
@@ -129,7 +132,10 @@ public sealed record SetUsers(
             }
         }
 
-        /// <summary>Returns the user with blocked modules and writes denied; null if the server is not ready.</summary>
+        /// <summary>
+        /// Returns the user with the commands of closed modules denied, and writes too while the cluster is read-only;
+        /// null if the server is not ready.
+        /// </summary>
         async Task<AclUser?> AddDenialsAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {
             var secret = context.CredentialsSecret;
@@ -184,7 +190,8 @@ public sealed record SetUsers(
         void RecordReported(ServerReference server, AclUser user, RespValue list)
         {
             var users = ServerCommands.AclList.Read(list).Select(AclUser.Parse);
-            if (users.FirstOrDefault(other => other?.Name == user.Name) is { } reported && user.MatchesPasswordsOf(reported))
+            if (users.FirstOrDefault(other => other?.Name == user.Name) is { } reported
+                && user.MatchesPasswordsOf(reported))
             {
                 Reported = Reported.With(user, reported);
             }

@@ -97,7 +97,7 @@ public sealed class UserState
     ];
 
     /// <summary>
-    /// Returns the servers that lack the user from <see cref="ApplicableNow"/>, except a canary that tests the wanted rules.
+    /// Returns the servers that lack the <see cref="ApplicableNow"/> user, except a canary testing the wanted rules.
     /// </summary>
     public IReadOnlyList<ServerReference> ServersLacking(AclUser admitted, AclUser wanted) =>
     [
@@ -132,7 +132,8 @@ public sealed class UserState
         users.FirstOrDefault(user => user.Name == wanted.Name) is { } reported
         && wanted.MatchesPasswordsOf(reported)
         && ClosedModules.Match(reported, deniedModules)
-        && ReadOnlyAcl.Matches(reported, WriteState.Of(_view).Current, ModuleStages.Read(_view.Observation.CredentialsSecret))
+        && ReadOnlyAcl.Matches(
+            reported, WriteState.Of(_view).Current, ModuleStages.Read(_view.Observation.CredentialsSecret))
         && Reported.AreSame(wanted, reported);
 
     /// <summary>
@@ -223,7 +224,9 @@ public sealed class UserState
                 NeedsPassword = Credentials.Read(secret, Credentials.ClientPasswordKey) is null;
                 return NeedsPassword
                     ? KnownLogin(AclUser.Default)
-                    : new(ClientUsers.PasswordHashes(secret!.Data![Credentials.ClientPasswordKey]), StringComparer.Ordinal);
+                    : new(
+                        ClientUsers.PasswordHashes(secret!.Data![Credentials.ClientPasswordKey]),
+                        StringComparer.Ordinal);
         }
     }
 

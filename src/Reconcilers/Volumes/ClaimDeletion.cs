@@ -29,7 +29,8 @@ public static class ClaimDeletion
             DeletionCause.ClusterDeletion => ByPolicy(view.Spec.Storage?.WhenDeleted),
             not DeletionCause.Request when needsConsent && IsUserSupplied(view, claim!) => DeletionVerdict.UserSupplied,
             _ when pod is null => DeletionVerdict.Allowed,
-            _ when SurvivingCopy.Find(view, pod) is null && !IsEmpty(view, claim, pod) => DeletionVerdict.AwaitsOtherCopy,
+            _ when SurvivingCopy.Find(view, pod) is null && !IsEmpty(view, claim, pod) =>
+                DeletionVerdict.AwaitsOtherCopy,
             _ when needsConsent && MayHoldLostKeys(view, claim!, pod) => DeletionVerdict.MayHoldLostKeys,
             _ => DeletionVerdict.Allowed,
         };
@@ -49,9 +50,10 @@ public static class ClaimDeletion
         };
         return why is null ? null : new(
             "VolumeKept",
-            $"{replacement.Reason}. The volume of {replacement.Pod.Name} is kept, as {why}. To allow its deletion, run: "
-            + $"kubectl annotate pvc {replacement.Claim!.Metadata.Name} -n {replacement.Claim.Metadata.NamespaceProperty} "
-            + $"{Consent}=true");
+            $"{replacement.Reason}. The volume of {replacement.Pod.Name} is kept, as {why}. "
+            + "To allow its deletion, run: "
+            + $"kubectl annotate pvc {replacement.Claim!.Metadata.Name} "
+            + $"-n {replacement.Claim.Metadata.NamespaceProperty} {Consent}=true");
     }
 
     /// <summary>Whether the PVC is the operator's own, and no server has written to it.</summary>
@@ -93,7 +95,8 @@ public static class ClaimDeletion
     /// </summary>
     static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod)
     {
-        var predatesLoss = KeyLossAnnotation.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp;
+        var predatesLoss =
+            KeyLossAnnotation.Of(view.Observation.CredentialsSecret)?.At > claim.Metadata.CreationTimestamp;
         var hasCurrentKeys = pod.Server is { IsInSync: true } or { IsMaster: true, Slots.IsEmpty: false };
         return predatesLoss && !hasCurrentKeys && !IsEmptyMaster(pod) && !IsBlank(view, claim, pod);
     }

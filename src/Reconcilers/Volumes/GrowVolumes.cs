@@ -50,7 +50,9 @@ public static class GrowVolumes
                 steps.Add(unlabel);
             }
 
-            if (!isUsed || claim.Status?.Phase != "Bound" || WillBeReplaced(view, podsByClaim[claim.Metadata.Name!].First()))
+            if (!isUsed
+                || claim.Status?.Phase != "Bound"
+                || WillBeReplaced(view, podsByClaim[claim.Metadata.Name!].First()))
             {
                 continue;
             }

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Volumes;
 
-/// <summary>Keeps <c>spec.commonLabels</c> and <c>spec.commonAnnotations</c> on claims that exist already.</summary>
+/// <summary>Keeps <c>spec.commonLabels</c> and <c>spec.commonAnnotations</c> on existing PVCs.</summary>
 public static class LabelClaims
 {
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
@@ -17,7 +17,7 @@ public static class LabelClaims
     ]);
 }
 
-/// <summary>Merges labels and annotations into a claim.</summary>
+/// <summary>Merges labels and annotations into a PVC.</summary>
 public sealed record LabelClaim(ObjectReference Claim, JsonObject Patch) : IObjectStep
 {
     const string What = "the labels and annotations";

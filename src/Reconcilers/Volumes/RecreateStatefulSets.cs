@@ -31,12 +31,14 @@ public static class RecreateStatefulSets
     public static RuleResult Finish(ClusterView view) => RuleResult.Join(
         from holder in SavedStatefulSet.HoldersIn(view.Observation)
         let saved = SavedStatefulSet.All(view.Observation).FirstOrDefault(saved => saved.Holder == holder)
-        select (saved is null ? null : Finish(view, saved)) ?? RuleResult.Of([new RemoveSavedStatefulSet(holder, Set: null)]));
+        select (saved is null ? null : Finish(view, saved))
+            ?? RuleResult.Of([new RemoveSavedStatefulSet(holder, Set: null)]));
 
     /// <summary>Returns the next step or wait for one saved StatefulSet; null once the copy is not needed.</summary>
     static RuleResult? Finish(ClusterView view, SavedStatefulSet saved)
     {
-        var wait = RuleResult.Of(new Wait(ReplaceStatefulSet.Reason, ReplaceStatefulSet.Describe(saved.Set), RequeueDelay));
+        var wait = RuleResult.Of(
+            new Wait(ReplaceStatefulSet.Reason, ReplaceStatefulSet.Describe(saved.Set), RequeueDelay));
         switch (ClusterMetadata.ShardOf(saved.Set.Metadata) is { } shard ? view.StatefulSet(shard) : null)
         {
             case null:
@@ -63,7 +65,11 @@ public static class RecreateStatefulSets
     }
 
     static List<AnnotationChange> FindMissingAnnotations(SavedStatefulSet saved, V1StatefulSet live) =>
-        [.. saved.KeptAnnotations.ExceptBy(AnnotationChanges.CopyOf(live.Metadata).Select(annotation => annotation.Name), annotation => annotation.Name)];
+    [
+        .. saved.KeptAnnotations.ExceptBy(
+            AnnotationChanges.CopyOf(live.Metadata).Select(annotation => annotation.Name),
+            annotation => annotation.Name),
+    ];
 }
 
 /// <summary>Removes the saved copy of a StatefulSet, unless another one has been saved meanwhile.</summary>

@@ -33,7 +33,8 @@ public static class RefuseVolumeChange
         from shard in due
         where view.Spec.ReplicasPerShard == 0
         let master = view.MasterOf(shard.Shard)
-        where master is not null && (shard.VolumeReplacementOf(master.Pod) is not null || AwaitsVolume(view, master.Pod))
+        where master is not null
+            && (shard.VolumeReplacementOf(master.Pod) is not null || AwaitsVolume(view, master.Pod))
         select new Refusal(
             "WouldLoseKeys",
             $"replacing {master} ({shard.Reason}) would lose its keys, as it has no replica that could keep them. "

@@ -80,7 +80,8 @@ public sealed record ReplaceStatefulSet(
         var annotated = shard.Set.Metadata.With(
             ShardAnnotations.OutdatedClaims.To(outdated is [] ? null : outdated),
             VolumeSettings.Former.To(FindFormerStorage(view, shard)),
-            ShardAnnotations.UpdateReason.To(shard.NeedsUpdate ? shard.Reason : ShardAnnotations.UpdateReason.Read(shard.Set)));
+            ShardAnnotations.UpdateReason.To(
+                shard.NeedsUpdate ? shard.Reason : ShardAnnotations.UpdateReason.Read(shard.Set)));
         var step = new ReplaceStatefulSet(
             shard.Set with { Metadata = annotated },
             map.Metadata,
@@ -135,7 +136,8 @@ public sealed record ReplaceStatefulSet(
                 await step.ExecuteAsync(api, cancellationToken);
             }
 
-            var saved = AnnotationChanges.Patch([SavedStatefulSet.AnnotationFor(Successor, Live)], ConfigMap.ResourceVersion);
+            var saved = AnnotationChanges.Patch(
+                [SavedStatefulSet.AnnotationFor(Successor, Live)], ConfigMap.ResourceVersion);
             await ObjectReference.Of(ConfigMap).PatchAsync<V1ConfigMap>(api, saved, spec: null, cancellationToken);
             await api.DeleteAsync<V1StatefulSet>(Set.Namespace, Set.Name, options, cancellationToken);
             return StepOutcome.Done(
@@ -197,9 +199,9 @@ public sealed record ReplaceStatefulSet(
             || (wanted is not null && !DesiredState.IsSatisfiedBy(ToJson(wanted), ToJson(admitted!))))
         {
             return StepOutcome.Refused(
-                $"a webhook would change the PVC template of StatefulSet {Set} to {VolumeClaims.SizeOf(admittedSet)} of "
-                + $"class {admitted?.Spec?.StorageClassName ?? "default"}: ask for that in spec.storage, "
-                + "or exempt the cluster from the webhook",
+                $"a webhook would change the PVC template of StatefulSet {Set} to "
+                + $"{VolumeClaims.SizeOf(admittedSet)} of class {admitted?.Spec?.StorageClassName ?? "default"}: "
+                + "ask for that in spec.storage, or exempt the cluster from the webhook",
                 "TemplateRefused");
         }
 
@@ -211,7 +213,9 @@ public sealed record ReplaceStatefulSet(
             JsonSerializer.SerializeToNode(claim, V1PersistentVolumeClaim.JsonTypeInfo);
     }
 
-    /// <summary>Whether <see cref="NewClass"/> is missing. Without RBAC to read it, the canary finds out.</summary>
+    /// <summary>
+    /// Whether <see cref="NewClass"/> is missing. False without RBAC to read it; the canary pod then reveals it.
+    /// </summary>
     async Task<bool> IsClassMissingAsync(IKubernetesApi api, CancellationToken token)
     {
         try

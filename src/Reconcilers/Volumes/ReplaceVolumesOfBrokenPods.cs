@@ -25,7 +25,8 @@ public static class ReplaceVolumesOfBrokenPods
         }
 
         var failed = broken.Find(replacement => MayBeFailedCanary(view, shard, replacement));
-        var isClaimRefused = shard is { LacksPods: true, RecreateReason: not null } && ShardAnnotations.PodRefusedSince.IsOn(shard.Set);
+        var isClaimRefused = shard is { LacksPods: true, RecreateReason: not null }
+            && ShardAnnotations.PodRefusedSince.IsOn(shard.Set);
         if ((failed is null && !isClaimRefused)
             || (view.Spec.Update.Paused && view.Observation.WasFormed)
             || RefuseTemplate.Refuse(view) is not null

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Volumes;
 
 /// <summary>
-/// Records a <see cref="FailedStorageChange"/> if the first pod with a new storage class or size does not start. The other
-/// rules then give that pod a volume of the previous kind, so its shard has a replica again.
+/// Records a <see cref="FailedStorageChange"/> if the first pod with a new storage class or size does not start. The
+/// other rules then give that pod a volume of the previous kind, so its shard has a replica again.
 /// </summary>
 public static class RollBackStorage
 {
@@ -61,13 +61,15 @@ public static class RollBackStorage
     /// </summary>
     static bool HasNewVolume(ClusterView view) => RolloutState.Of(view).Shards.Any(shard => shard.RecreateReason is null
         && (!VolumeChange.HasBegun(view, shard.Shard)
-            || shard.Pods.Any(pod => !pod.LacksVolume && shard.VolumeReplacementOf(pod) is null && shard.HasServed(pod))));
+            || shard.Pods.Any(pod =>
+                !pod.LacksVolume && shard.VolumeReplacementOf(pod) is null && shard.HasServed(pod))));
 
     /// <summary>
     /// Raises the rollback size to that of volumes grown since, so that they do not count as too large.
     /// </summary>
     static VolumeSettings AtPresentSize(VolumeSettings former, ShardRollout shard) =>
-        shard.VolumeReplacements.Max(replacement => VolumeClaims.RequestOf(replacement.Claim)) is var largest && largest > former.Size
+        shard.VolumeReplacements.Max(replacement => VolumeClaims.RequestOf(replacement.Claim)) is var largest
+        && largest > former.Size
             ? former with { Size = largest }
             : former;
 
@@ -87,7 +89,7 @@ public static class RollBackStorage
         .FirstOrDefault();
 }
 
-/// <summary>Writes or removes the <see cref="FailedStorageChange"/>, unless the ConfigMap has changed meanwhile.</summary>
+/// <summary>Writes or removes the <see cref="FailedStorageChange"/>, unless the ConfigMap has changed.</summary>
 public sealed record RecordFailedStorage(V1ObjectMeta ConfigMap, FailedStorageChange? Failure) : IObjectStep
 {
     public StepLabel Label => new("record-failed-storage");

@@ -26,7 +26,8 @@ public static class VolumeChange
         view.StatefulSet(shard) is var set
         && VolumeClaims.TemplateOf(set) is not null
         && view.Observation.PodsOf(shard).Any(pod => pod.LacksVolume
-            || ShardAnnotations.OutdatedClaims.Read(set)?.Contains(view.Observation.ClaimOf(pod.Name)?.Metadata.Uid) == true);
+            || ShardAnnotations.OutdatedClaims.Read(set)
+                ?.Contains(view.Observation.ClaimOf(pod.Name)?.Metadata.Uid) == true);
 
     /// <summary>Returns the shard's PVCs that are to be replaced, including those that no pod uses now.</summary>
     public static IEnumerable<V1PersistentVolumeClaim> FindOutdated(ClusterView view, int shard) =>

@@ -40,7 +40,8 @@ public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeCla
         {
             _ when PodAnnotations.Replace.Read(pod.Pod) => DeletionCause.Request,
             null => null,
-            { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayReplaceUnprompted(view) => DeletionCause.Deletion,
+            { Metadata.DeletionTimestamp: not null } when !pod.IsReady || MayReplaceUnprompted(view) =>
+                DeletionCause.Deletion,
             _ when IsVolumeLost(view.Observation, pod) => DeletionCause.Loss,
             _ when VolumeChange.IsOutdated(view, pod.Shard, claim) => DeletionCause.Storage,
             _ => null,
