@@ -86,7 +86,8 @@ public static class RecordState
     }
 
     /// <summary>Builds a server's record. If no master responds, the last known role and sync state are kept.</summary>
-    static MemberAnnotation BuildEntry(ClusterView view, Member member, Member? master, IReadOnlyList<MemberAnnotation> before)
+    static MemberAnnotation BuildEntry(
+        ClusterView view, Member member, Member? master, IReadOnlyList<MemberAnnotation> before)
     {
         var known = before.Where(entry => entry.Id == member.Id);
         return new MemberAnnotation(member.Pod.Name, member.Pod.Uid, member.Pod.NodeName, member.Id)

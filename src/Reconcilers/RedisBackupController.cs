@@ -37,7 +37,8 @@ public sealed class RedisBackupController(
         {
             MayBeRestoredFrom = cluster?.Spec.Backup?.Keep is not null
                 && (caches.Clusters.List().Any(other => BackupPlan.MayRestoreFrom(other, cluster, now))
-                    || jobs.UnfinishedRestores.Any(one => BackupPlan.MayRestoreFrom(one, cluster, now) && !IsSuspended(one))),
+                    || jobs.UnfinishedRestores.Any(one =>
+                        BackupPlan.MayRestoreFrom(one, cluster, now) && !IsSuspended(one))),
             IsRestoring =
                 secrets.Any(secret => WriteRecord.Read(secret) is { IsRestoring: true } or { CatchUp: not null }),
             KeysLostAt = secrets.Max(secret => KeyLossAnnotation.Of(secret)?.At),

@@ -84,7 +84,8 @@ public sealed partial class RedisClusterController(
             observer.Forget(key);
             Metrics?.Forget(key);
             Watchers.Forget(key);
-            return new ReconcileResult(await _dismissal.NotifyClusterAsync(key, cancellationToken) ? AfterFailure : null);
+            return new ReconcileResult(
+                await _dismissal.NotifyClusterAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
         using var measure = new ReconcileTelemetry(key, time);
@@ -223,7 +224,8 @@ public sealed partial class RedisClusterController(
             return TimeSpan.Zero;
         }
 
-        var rest = plan.IsSettled ? TimeSpan.Zero : _statusThrottle.GetDelay(view.Observation.Key, cluster.Status, status);
+        var rest =
+            plan.IsSettled ? TimeSpan.Zero : _statusThrottle.GetDelay(view.Observation.Key, cluster.Status, status);
         if (rest > TimeSpan.Zero)
         {
             return rest;

@@ -44,7 +44,8 @@ public sealed class RedisRestoreController(
                 if (order.IsUnfinished && run is { Stage: RestoreStage.Ended })
                 {
                     var annotation = RestoreRun.Annotation.To(run);
-                    await ObjectReference.Of(order.Resource).AnnotateAsync<RedisRestore>(api, annotation, cancellationToken);
+                    await ObjectReference.Of(order.Resource)
+                        .AnnotateAsync<RedisRestore>(api, annotation, cancellationToken);
                     RecordEvent(cluster!, run, status);
                 }
 
@@ -82,7 +83,9 @@ public sealed class RedisRestoreController(
             var (ns, name, uid) = ObjectReference.Of(restore);
             var metadata = new V1ObjectMeta { Name = name, NamespaceProperty = ns, Uid = uid };
             await api.ApplyAsync(
-                new RedisRestore { Metadata = metadata, Spec = null!, Status = status }, StatusOptions, cancellationToken);
+                new RedisRestore { Metadata = metadata, Spec = null!, Status = status },
+                StatusOptions,
+                cancellationToken);
         }
     }
 }

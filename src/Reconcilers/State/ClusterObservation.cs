@@ -163,7 +163,9 @@ public sealed record ClusterObservation
     /// <summary>The masters' progress markers of <c>restoreFrom</c>; null unless it runs and all reply.</summary>
     public IReadOnlyList<RestoreProgressMarker>? RestoreMarkers { get; init; }
 
-    /// <summary>The masters with a <see cref="PartialRestoreMarker"/>; null if not queried, or if one did not reply.</summary>
+    /// <summary>
+    /// The masters with a <see cref="PartialRestoreMarker"/>; null if not queried, or if one did not reply.
+    /// </summary>
     public IReadOnlyList<NodeId>? PartlyRestored { get; init; }
 
     /// <summary>The counts and progress that the Job of a RedisRestore reports; null if it reports none.</summary>
@@ -189,7 +191,8 @@ public sealed record ClusterObservation
         {
             // While a StatefulSet is being recreated, its annotations are in its saved copy.
             var sets = Objects.StatefulSets.Concat(SavedStatefulSet.All(this).Select(saved => saved.Set));
-            return sets.Any(set => set.Metadata.IsControlledBy(Cluster.Metadata.Uid) && ShardAnnotations.Formed.Read(set));
+            return sets.Any(set =>
+                set.Metadata.IsControlledBy(Cluster.Metadata.Uid) && ShardAnnotations.Formed.Read(set));
         }
     }
 

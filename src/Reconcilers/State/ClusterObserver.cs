@@ -69,7 +69,9 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             VolumeReport.Directive, RedisConfig.Zone, RedisConfig.BusPort, MissingPrograms.Directive,
             SlotStats.Directive,
             .. objects.ConfigMaps.SelectMany(map => CanaryAnnotation.Of(map).Directives),
-            .. endpoints.HaveCertificates || cluster.Spec.Tls is not null ? TlsSettings.DirectiveNames : Array.Empty<string>(),
+            .. endpoints.HaveCertificates || cluster.Spec.Tls is not null
+                ? TlsSettings.DirectiveNames
+                : Array.Empty<string>(),
             .. arePasswordsEdited ? [Credentials.MasterAuthDirective] : Array.Empty<string>(),
         ];
         var config = ServerCommands.ConfigGet(directives);
@@ -83,9 +85,10 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         var servers = new ServerObserver(redis, uid, endpoints, credentials, config, listsUsers, cancellationToken)
         {
             WantsCounters = cluster.Spec.Autoscaling is not null,
-            NextCredentials = SystemLogin.Read(secret, Credentials.OperatorUser) is { } own && own.Desired != own.Current
-                ? new RedisCredentials(own.User, own.Desired)
-                : null,
+            NextCredentials = SystemLogin.Read(secret, Credentials.OperatorUser) is { } own
+                && own.Desired != own.Current
+                    ? new RedisCredentials(own.User, own.Desired)
+                    : null,
         };
         var pods = await Task.WhenAll(FindPods(cluster, objects, labelled).Select(servers.QueryAsync));
         var annotations = objects.StatefulSets.SelectMany(MemberAnnotation.ReadAll).ToList();

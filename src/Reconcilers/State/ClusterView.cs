@@ -236,7 +236,8 @@ public sealed class ClusterView
         _setsByName[ClusterNames.Shard(Observation.Key.Name, shard)].FirstOrDefault();
 
     /// <summary>Returns the <see cref="MemberAnnotations"/> that are stored on one StatefulSet.</summary>
-    public IReadOnlyList<MemberAnnotation> AnnotationsOn(V1StatefulSet set) => [.. _annotationsBySet[set.Metadata.Name]];
+    public IReadOnlyList<MemberAnnotation> AnnotationsOn(V1StatefulSet set) =>
+        [.. _annotationsBySet[set.Metadata.Name]];
 
     /// <summary>Whether this cluster controls the object, and not an earlier cluster of the same name.</summary>
     public bool IsOurs(IKubernetesObject obj) => obj.Metadata.IsControlledBy(Observation.Cluster.Metadata.Uid);
@@ -264,10 +265,13 @@ public sealed class ClusterView
         var owners = shard.Where(member => member.Server is { IsMaster: true, Slots.IsEmpty: false }).ToList();
         return owners.Count < 2
             ? owners.FirstOrDefault()
-            : owners.OrderByDescending(IsRecordedMaster).ThenByDescending(master => master.Server.Myself.ConfigEpoch).First();
+            : owners.OrderByDescending(IsRecordedMaster)
+                .ThenByDescending(master => master.Server.Myself.ConfigEpoch)
+                .First();
 
         bool IsRecordedMaster(Member master) =>
-            MemberAnnotations.Any(entry => entry.IsMaster && entry.Id == master.Id) && !master.Server.Slots.Overlaps(Owners.Contested);
+            MemberAnnotations.Any(entry => entry.IsMaster && entry.Id == master.Id)
+            && !master.Server.Slots.Overlaps(Owners.Contested);
     }
 
     bool AgreeWithFirstMaster(IEnumerable<Member> members) =>

@@ -27,7 +27,8 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
         AnnouncedAddress == service && Server.Myself.BusPort == ClusterPorts.ServiceBus(Server.BusPort);
 
     /// <summary>Whether an entry of CLUSTER NODES has the IP and bus port that this server announces.</summary>
-    public bool MatchesAddress(ClusterNode line) => line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
+    public bool MatchesAddress(ClusterNode line) =>
+        line.Ip == AnnouncedAddress && line.BusPort == Server.Myself.BusPort;
 
     /// <summary>The reference by which steps identify this member.</summary>
     public MemberReference MemberRef => new(Reference, Id, Server.IsMaster);

@@ -25,7 +25,7 @@ public sealed class ResultCache
     }
 }
 
-/// <summary>Holds the <see cref="ResultCache"/> cache of every cluster.</summary>
+/// <summary>Holds the <see cref="ResultCache"/> of every cluster.</summary>
 public sealed class ResultCaches
 {
     readonly Lock _lock = new();

@@ -177,7 +177,8 @@ public sealed class StepContext(
             try
             {
                 var connection = redis.Get(server.Endpoint, server.PodUid, _credentials);
-                return FindIdentityMismatch(server, await connection.ExecuteAsync(ServerInfo, ReplyTimeout, cancellationToken));
+                return FindIdentityMismatch(
+                    server, await connection.ExecuteAsync(ServerInfo, ReplyTimeout, cancellationToken));
             }
             catch (Exception e) when (e is RedisConnectionException or RedisServerException)
             {
@@ -190,7 +191,8 @@ public sealed class StepContext(
     /// Checks whether the server with this node ID is at an address. Returns a description of what answered; null if
     /// nothing or another server did. An error reply, such as LOADING, may be from that server and counts as found.
     /// </summary>
-    public async Task<string?> FindServerAtAsync(RedisEndpoint endpoint, NodeId nodeId, CancellationToken cancellationToken)
+    public async Task<string?> FindServerAtAsync(
+        RedisEndpoint endpoint, NodeId nodeId, CancellationToken cancellationToken)
     {
         try
         {

@@ -24,7 +24,7 @@ public static class DirectiveValues
     /// <summary>
     /// Whether a server's reported value equals this one. False for synonyms that only the server knows, such as yes
     /// and relative for <c>oom-score-adj</c>. For those, the reported form is recorded when set
-    /// (DirectiveAnnotation.Readings).
+    /// (<c>DirectiveAnnotation.Reported</c>).
     /// </summary>
     public static bool AreEqual(string name, string value, string reportedValue)
     {

@@ -17,7 +17,8 @@ public static class Fence
     public const string DefaultPeriod = "10";
 
     /// <summary>The directives for the oldest allowed replica ACK and the master's ping interval, in seconds.</summary>
-    public static readonly IReadOnlyList<string> PeriodDirectives = ["min-replicas-max-lag", "repl-ping-replica-period"];
+    public static readonly IReadOnlyList<string> PeriodDirectives =
+        ["min-replicas-max-lag", "repl-ping-replica-period"];
 
     /// <summary>The allowance for the usual delays of a master's timer.</summary>
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(0.1);

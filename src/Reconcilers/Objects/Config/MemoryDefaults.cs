@@ -68,7 +68,9 @@ public static class MemoryDefaults
     /// headroom. They also count towards maxmemory, and must not evict more than half of the keys.
     /// </summary>
     public static long ClientLimit(MemoryLevels levels) =>
-        Math.Max(MinClientLimit, Math.Min(new ContainerMemory(levels.FullUsage, levels.Limit).Headroom, levels.MaxMemory / 2));
+        Math.Max(
+            MinClientLimit,
+            Math.Min(new ContainerMemory(levels.FullUsage, levels.Limit).Headroom, levels.MaxMemory / 2));
 
     /// <summary>Returns the part of a container's free bytes that client buffers may use.</summary>
     public static long SubtractClientMargin(long free) => free - Math.Min(ClientMargin, free * 2 / 5);

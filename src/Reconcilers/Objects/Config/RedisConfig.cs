@@ -93,7 +93,8 @@ public static class RedisConfig
         memory is { } limit ? (long)(limit * spec.EffectiveMaxMemoryPercent / 100) : null;
 
     /// <summary>The maxmemory in spec.config, in bytes; null if there is none.</summary>
-    public static long? SpecMaxMemory(RedisClusterSpec spec) => DirectiveValues.ParseBytes(FromSpec(spec, "maxmemory") ?? "");
+    public static long? SpecMaxMemory(RedisClusterSpec spec) =>
+        DirectiveValues.ParseBytes(FromSpec(spec, "maxmemory") ?? "");
 
     /// <summary>The operator's repl-backlog-size in bytes.</summary>
     public static long Backlog(RedisClusterSpec spec, decimal? memory) =>

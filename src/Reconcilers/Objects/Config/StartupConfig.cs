@@ -41,7 +41,8 @@ public static class StartupConfig
         value is null ? DefaultPrefix + name : $"{name} {ConfigSyntax.Write(name, value)}";
 
     static StartupDirective ParseLine(string line) =>
-        line.StartsWith(DefaultPrefix, StringComparison.Ordinal) ? new StartupDirective(line[DefaultPrefix.Length..], null, line)
+        line.StartsWith(DefaultPrefix, StringComparison.Ordinal)
+            ? new StartupDirective(line[DefaultPrefix.Length..], null, line)
         : line.Split(' ', 2) is [var name, var text] ? new StartupDirective(name, ConfigSyntax.Read(name, text), line)
         : new StartupDirective(line, "", line);
 }

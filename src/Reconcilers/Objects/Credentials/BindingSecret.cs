@@ -4,8 +4,9 @@ namespace Slotwise.Reconcilers.Objects;
 public static class BindingSecret
 {
     /// <summary>Whether a Secret is a binding Secret of the cluster. A copy under another name is not.</summary>
-    public static bool IsBindingSecret(V1ObjectMeta secret, string cluster) => secret.Name == ClusterNames.BindingSecret(
-        cluster, secret.Labels?.GetValueOrDefault(RedisClusterLabels.User) ?? AclUser.Default);
+    public static bool IsBindingSecret(V1ObjectMeta secret, string cluster) =>
+        secret.Name == ClusterNames.BindingSecret(
+            cluster, secret.Labels?.GetValueOrDefault(RedisClusterLabels.User) ?? AclUser.Default);
 
     /// <summary>Builds the Secret. It always has every key, so that a pod that references one can start.</summary>
     /// <param name="password">The user's password; empty for none.</param>

@@ -11,7 +11,8 @@ namespace Slotwise.Reconcilers.Objects;
 public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<OldLogin> OldLogins)
 {
     /// <summary>The users of a cluster that never configured any: no password, and all commands allowed.</summary>
-    public static readonly ClientUsers Unrestricted = new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
+    public static readonly ClientUsers Unrestricted =
+        new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
     /// <summary>Which modules these users may call.</summary>
     public ModuleStages Modules { get; init; } = ModuleStages.None;

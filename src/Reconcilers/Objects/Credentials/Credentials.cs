@@ -124,7 +124,8 @@ public static class Credentials
     {
         (string User, string Password)[] always =
             [(OperatorUser, operatorPassword), (ReplicationUser, replicationPassword)];
-        var logins = always.Concat(optional).Select(login => new SystemLogin(login.User, login.Password, login.Password));
+        var logins =
+            always.Concat(optional).Select(login => new SystemLogin(login.User, login.Password, login.Password));
         return BuildSecret(cluster, [.. logins], clients ?? ClientUsers.Unrestricted, certificates);
     }
 
@@ -189,7 +190,9 @@ public static class Credentials
 
     /// <summary>The user and password for replication; null while there is no Secret yet.</summary>
     public static RedisCredentials? ForReplication(V1Secret? secret) =>
-        CurrentPassword(secret, ReplicationUser) is { } password ? new RedisCredentials(ReplicationUser, password) : null;
+        CurrentPassword(secret, ReplicationUser) is { } password
+            ? new RedisCredentials(ReplicationUser, password)
+            : null;
 
     /// <summary>The password with which one of the operator's own users logs in; null where there is none.</summary>
     public static string? CurrentPassword(V1Secret? secret, string user) => SystemLogin.Read(secret, user)?.Current;

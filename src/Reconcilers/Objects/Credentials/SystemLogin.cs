@@ -48,17 +48,24 @@ public sealed record SystemLogin(string User, string Desired, string Current)
             return null;
         }
 
-        var hashes = CredentialKeys.AclFile.ReadLine(secret, $"user {user} ") is [var found] ? found.PasswordHashes : [];
+        var hashes =
+            CredentialKeys.AclFile.ReadLine(secret, $"user {user} ") is [var found] ? found.PasswordHashes : [];
 
         // Someone edited ROLE-login instead of ROLE-password, so use the password that the ACL file accepts.
-        if (given is not null && !hashes.Contains(ClientUsers.Hash(current)) && hashes.Contains(ClientUsers.Hash(given)))
+        if (given is not null
+            && !hashes.Contains(ClientUsers.Hash(current))
+            && hashes.Contains(ClientUsers.Hash(given)))
         {
             current = given;
         }
 
         var isUsable = given == current || IsUsable(given);
         var count = CredentialKeys.Rotations.Read(secret)?.FirstOrDefault(count => count.User == user)?.Count;
-        var login = new SystemLogin(user, isUsable ? given! : current, current) { HashesInFile = hashes, IsRejected = !isUsable };
+        var login = new SystemLogin(user, isUsable ? given! : current, current)
+        {
+            HashesInFile = hashes,
+            IsRejected = !isUsable,
+        };
         return login with { Rotations = count ?? (login.IsRotating ? 0 : null) };
     }
 

@@ -15,7 +15,8 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
     public BackupsToKeep? Keep { get; init; }
 
     /// <summary>
-    /// Used instead of <see cref="Keep"/>, so that an image unaware of pinned backups deletes nothing.
+    /// The retention limits if some backups are pinned. <see cref="Keep"/> is then null, so that an image unaware of
+    /// pinned backups deletes nothing.
     /// </summary>
     [JsonPropertyName("keepBesidePins")]
     public BackupsToKeep? KeepUnpinned { get; init; }
@@ -221,7 +222,8 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
 
     bool IsInSeries(StoredBackup backup) => Series == SeriesIdOf(backup.Identity, backup.Store);
 
-    bool IsListedByHash(StoredBackup backup) => OlderHashes?.Contains(ShortHashOf(backup.Id), StringComparison.Ordinal) == true;
+    bool IsListedByHash(StoredBackup backup) =>
+        OlderHashes?.Contains(ShortHashOf(backup.Id), StringComparison.Ordinal) == true;
 
     static string ShortHashOf(string id) => ContentHash.Of(id)[..6];
 }

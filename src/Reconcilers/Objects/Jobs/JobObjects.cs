@@ -24,7 +24,7 @@ public static class JobObjects
     /// <summary>The user ID of the operator's image.</summary>
     internal const int UserId = 1654;
 
-    /// <summary>One name for all backups of a cluster, so that the API server allows only one at a time.</summary>
+    /// <summary>The name that all backup Jobs of a cluster share, so that only one can exist at a time.</summary>
     public static string BackupName(string cluster) => $"{cluster}-slotwise-backup";
 
     public static string RestoreName(string cluster, bool hasLoader) =>
@@ -195,7 +195,11 @@ public static class JobObjects
             : task.InPlace is not null ? ["job", InPlaceOption]
             : FindFieldNeedingNewImage(task) is { } field ? ["job", $"{NewerImageOption}={field}"]
             : ["job"],
-        Env = [EnvVar(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)), .. CredentialVariables(task)],
+        Env =
+        [
+            EnvVar(JobTask.Variable, JsonSerializer.Serialize(task, JobJson.Default.JobTask)),
+            .. CredentialVariables(task),
+        ],
         Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
     };
 

@@ -43,7 +43,8 @@ public static class LoaderObjects
     /// <summary>
     /// Builds a Job's loader container. One archived shard may be as large as the entire new cluster.
     /// </summary>
-    internal static V1Container BuildSidecar(V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)
+    internal static V1Container BuildSidecar(
+        V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)
     {
         var memory = task is { Source.Time: not null, InPlace: null }
             ? RedisConfig.MemoryLimit(settings.Resources) ?? RedisConfig.MemoryLimit(spec.Resources) * spec.Shards

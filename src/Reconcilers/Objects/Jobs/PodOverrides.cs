@@ -18,7 +18,8 @@ static class PodOverrides
             {
                 Containers = [main with { Env = [.. own, .. variables] }, .. pod.Containers.Skip(1)],
                 NodeSelector = scheduling?.NodeSelector ?? pod.NodeSelector,
-                Tolerations = scheduling?.Tolerations is { } more ? [.. more, .. pod.Tolerations ?? []] : pod.Tolerations,
+                Tolerations =
+                    scheduling?.Tolerations is { } more ? [.. more, .. pod.Tolerations ?? []] : pod.Tolerations,
                 Affinity = scheduling?.NodeRequirements is [_, ..] requirements ? AffinityOf(requirements) : null,
                 PriorityClassName = scheduling?.PriorityClassName ?? pod.PriorityClassName,
             },

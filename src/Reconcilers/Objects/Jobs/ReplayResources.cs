@@ -61,7 +61,8 @@ static class ReplayResources
         { ClaimName: not null } => null,
         { Size: var size } => (long)size.Amount,
         _ when (AmountOf(settings.Resources?.Requests) ?? AmountOf(settings.Resources?.Limits)) is { } own => own,
-        _ => Math.Clamp((long?)RedisConfig.MemoryLimit(spec.Resources) ?? 1 << 30, MinDefaultRequest, MaxDefaultRequest),
+        _ => Math.Clamp(
+            (long?)RedisConfig.MemoryLimit(spec.Resources) ?? 1 << 30, MinDefaultRequest, MaxDefaultRequest),
     };
 
     static long? AmountOf(IReadOnlyDictionary<string, Quantity>? amounts) =>

@@ -17,5 +17,7 @@ public sealed record StoreMount(string Directory, string KeyFile, string RootsFi
     /// <summary>Reads a variable for the undo store, never falling back to the first store's credentials.</summary>
     public static string? ReadForUndo(JobTask task, string variable, Func<string, string?> environment) =>
         environment(ForUndo(task).Prefix + variable)
-        ?? (JobObjects.CredentialVariables(task.Store).Any(login => login.Name == variable) ? null : environment(variable));
+        ?? (JobObjects.CredentialVariables(task.Store).Any(login => login.Name == variable)
+            ? null
+            : environment(variable));
 }

@@ -34,7 +34,8 @@ public static class ExternalServices
         var (name, access) = (cluster.Metadata.Name!, cluster.Spec.Access!);
         var isLoadBalancer = access.Type == AccessType.LoadBalancer;
         var firstPort = isLoadBalancer ? access.FirstLoadBalancerPort : null;
-        var firstNodePort = isLoadBalancer && access.AllocateLoadBalancerNodePorts == false ? null : access.FirstNodePort;
+        var firstNodePort =
+            isLoadBalancer && access.AllocateLoadBalancerNodePorts == false ? null : access.FirstNodePort;
         var annotations = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in access.ServiceAnnotations?.AsEnumerable() ?? [])
         {

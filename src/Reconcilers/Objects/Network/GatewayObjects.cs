@@ -126,7 +126,11 @@ public static class GatewayObjects
     {
         Name = Container,
         Image = image,
-        Args = ["gateway", string.Create(CultureInfo.InvariantCulture, $"--shutdown-delay={TrafficSwitchSeconds(access)}")],
+        Args =
+        [
+            "gateway",
+            string.Create(CultureInfo.InvariantCulture, $"--shutdown-delay={TrafficSwitchSeconds(access)}"),
+        ],
         TerminationMessagePolicy = "FallbackToLogsOnError",
         Resources = gateway.Resources ?? new V1ResourceRequirements
         {

@@ -17,7 +17,8 @@ public sealed class NodeNames(NamespacedName cluster)
     const int PositionDigits = 4;
 
     /// <summary>The cluster's 8 digits in node IDs. Derived from namespace and name, so no proof of identity.</summary>
-    public string ClusterTag { get; } = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}")), 0, 4);
+    public string ClusterTag { get; } =
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}")), 0, 4);
 
     /// <summary>Returns the pod of a CLUSTER NODES entry; null unless it names a pod of this cluster.</summary>
     public string? PodOf(ClusterNode node) => PodOf(node.Id, node.Hostname);
@@ -33,7 +34,8 @@ public sealed class NodeNames(NamespacedName cluster)
 
         var digits = id.ToString().AsSpan();
         return digits[..^PositionDigits].EndsWith(ClusterTag)
-            && int.TryParse(digits[^PositionDigits..], NumberStyles.None, CultureInfo.InvariantCulture, out var position)
+            && int.TryParse(
+                digits[^PositionDigits..], NumberStyles.None, CultureInfo.InvariantCulture, out var position)
                 ? ClusterNames.Pod(cluster.Name, position / 10, position % 10)
                 : null;
     }

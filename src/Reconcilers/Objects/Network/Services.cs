@@ -35,27 +35,31 @@ public static class Services
 
     /// <summary>Builds the Service through which clients find a first server and discover the others.</summary>
     /// <param name="onlyTls">Whether the ordinary port routes to TLS too, as servers have no plaintext port.</param>
-    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, ServiceTargets pods = default) => new()
-    {
-        Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ClientService(cluster.Metadata.Name!)),
-        Spec = new V1ServiceSpec
+    public static V1Service BuildClient(RedisCluster cluster, bool onlyTls = false, ServiceTargets pods = default) =>
+        new()
         {
-            Type = "ClusterIP",
-            IpFamilyPolicy = AllFamilies,
-            PublishNotReadyAddresses = pods == ServiceTargets.Ready ? null : true,
-            Selector = pods == ServiceTargets.Labelled
-                ? new(ClusterMetadata.Selector(cluster), StringComparer.Ordinal)
-                {
-                    [ClusterMetadata.ServingLabel] = "true",
-                }
-                : ClusterMetadata.Selector(cluster),
-            Ports =
-            [
-                Port("redis", ClusterPorts.Data) with { TargetPort = onlyTls ? ClusterPorts.Tls : ClusterPorts.Data },
-                .. TlsPorts(cluster),
-            ],
-        },
-    };
+            Metadata = ClusterMetadata.Owned(cluster, ClusterNames.ClientService(cluster.Metadata.Name!)),
+            Spec = new V1ServiceSpec
+            {
+                Type = "ClusterIP",
+                IpFamilyPolicy = AllFamilies,
+                PublishNotReadyAddresses = pods == ServiceTargets.Ready ? null : true,
+                Selector = pods == ServiceTargets.Labelled
+                    ? new(ClusterMetadata.Selector(cluster), StringComparer.Ordinal)
+                    {
+                        [ClusterMetadata.ServingLabel] = "true",
+                    }
+                    : ClusterMetadata.Selector(cluster),
+                Ports =
+                [
+                    Port("redis", ClusterPorts.Data) with
+                    {
+                        TargetPort = onlyTls ? ClusterPorts.Tls : ClusterPorts.Data,
+                    },
+                    .. TlsPorts(cluster),
+                ],
+            },
+        };
 
     /// <summary>
     /// Builds a Service port with appProtocol set: a service mesh that has to detect the protocol breaks connections on

@@ -32,7 +32,8 @@ public sealed record CompletedRestores(string Hashes)
     {
         string[] released =
             run.LegacySpecHash is { } order ? [HashOf(run.Name, order), $"-{HashOf(run.Name, order)}"] : [];
-        return new(string.Join(' ', Entries.Concat(released).Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
+        return new(
+            string.Join(' ', Entries.Concat(released).Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
     }
 
     static string HashOf(string name, string order) => ContentHash.Of($"{name} {order}");

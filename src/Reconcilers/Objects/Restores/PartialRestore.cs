@@ -5,7 +5,9 @@ namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>Records that an exact restore may be only partly applied, so that clients may not even read.</summary>
 /// <param name="AcceptToken">The value of the accept-half-restore annotation that accepts the keys as they are.</param>
-/// <param name="KeyOptions">The CLI options that select the restored keys (<see cref="RestoreCommands.KeyOptionsOf"/>).</param>
+/// <param name="KeyOptions">
+/// The CLI options that select the restored keys (<see cref="RestoreCommands.KeyOptionsOf"/>).
+/// </param>
 /// <param name="UndoBackup">
 /// The backup that has all client writes from before the restore; null if none is known.
 /// </param>
@@ -15,8 +17,8 @@ public sealed record PartialRestore(
     string? UndoBackup)
 {
     /// <summary>
-    /// Whether a <see cref="PartialRestoreMarker"/> was seen on a server. From then on, a missing marker proves nothing: servers
-    /// may have lost it with their keys.
+    /// Whether a <see cref="PartialRestoreMarker"/> was seen on a server. From then on, a missing marker proves
+    /// nothing: servers may have lost it with their keys.
     /// </summary>
     public bool HasBegun { get; init; }
 

@@ -33,7 +33,8 @@ public static class ScriptMigrations
     static PodScripts AddCopyGuard(PodScripts stored)
     {
         var start = stored.Files.GetValueOrDefault(ConfigMaps.StartScript, "");
-        if (start.Contains(CopyGuardMessage, StringComparison.Ordinal) || start.Split('\n', 2) is not [var first, var rest])
+        if (start.Contains(CopyGuardMessage, StringComparison.Ordinal)
+            || start.Split('\n', 2) is not [var first, var rest])
         {
             return stored;
         }

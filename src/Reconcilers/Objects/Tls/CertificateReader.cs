@@ -36,8 +36,10 @@ sealed class CertificateReader(V1Secret secret, string? extraRoots)
             CheckKey(presented, key);
             ThrowIfProblem(ChainRules.ValidateLeaf(presented[0]));
             var chains = CertificateChain.FindAll(presented, trusted, out var errors);
-            var chain = chains.FirstOrDefault() ?? throw new FormatException(ExplainNoChain(presented, trusted, errors));
-            ThrowIfProblem(chain.Links.Skip(1).Select(ChainRules.ValidateIssuer).FirstOrDefault(one => one is not null));
+            var chain = chains.FirstOrDefault()
+                ?? throw new FormatException(ExplainNoChain(presented, trusted, errors));
+            ThrowIfProblem(
+                chain.Links.Skip(1).Select(ChainRules.ValidateIssuer).FirstOrDefault(one => one is not null));
             using var leaf = presented[0].Load();
             ThrowIfNamesMissing([.. names.Where(name => !leaf.MatchesHostname(name, allowCommonName: false))]);
             return new ServerCertificate(
@@ -69,8 +71,10 @@ sealed class CertificateReader(V1Secret secret, string? extraRoots)
 
         var certificates = PemCertificate.Read(ReadFile(name, text), out var damaged);
         damaged ??= certificates.FindIndex(IsDamaged) is >= 0 and var index ? index + 1 : null;
-        ThrowIfProblem(damaged is null ? null : $"certificate number {damaged} in {name} is damaged: store it as issued");
-        ThrowIfProblem(certificates.Count > 0 ? null : _skipReason ?? $"{name} has no block CERTIFICATE: put one there");
+        ThrowIfProblem(
+            damaged is null ? null : $"certificate number {damaged} in {name} is damaged: store it as issued");
+        ThrowIfProblem(
+            certificates.Count > 0 ? null : _skipReason ?? $"{name} has no block CERTIFICATE: put one there");
         return certificates;
     }
 
@@ -114,7 +118,8 @@ sealed class CertificateReader(V1Secret secret, string? extraRoots)
     static void CheckKey(List<PemCertificate> presented, string key)
     {
         const int MaxTried = 10;
-        var owner = presented[..Math.Min(presented.Count, MaxTried)].FindIndex(one => CertificateKeys.Match(one.Text, key));
+        var owner =
+            presented[..Math.Min(presented.Count, MaxTried)].FindIndex(one => CertificateKeys.Match(one.Text, key));
         ThrowIfProblem(owner switch
         {
             0 => null,
@@ -167,8 +172,8 @@ sealed class CertificateReader(V1Secret secret, string? extraRoots)
         trusted.Insert(trusted.FindIndex(root.IsIssuedBy), root);
         var text = PemCertificate.Join(trusted);
         ThrowIfProblem(text.Length > TlsFiles.MaxRootsLength && verifiesClients
-            ? $"its CA certificates have {text.Length >> 10} KiB, over the limit of {TlsFiles.MaxRootsLength >> 10} with "
-                + "spec.tls.clientCertificates: keep only the CA certificates of the servers and of their clients"
+            ? $"its CA certificates have {text.Length >> 10} KiB, over the limit of {TlsFiles.MaxRootsLength >> 10} "
+                + "with spec.tls.clientCertificates: keep only the CA certificates of the servers and of their clients"
             : null);
         return text.Length > TlsFiles.MaxRootsLength ? root.Text : text;
     }

@@ -98,7 +98,8 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
             for (var uses = trust.PeekTag() == TagZero ? trust.Clone().ReadSequence(TagZero) : null;
                 uses is { HasData: true };)
             {
-                if (uses.ReadObjectIdentifier() is ChainRules.ServerAuthOid or ChainRules.ClientAuthOid or ChainRules.AnyUsageOid)
+                if (uses.ReadObjectIdentifier()
+                    is ChainRules.ServerAuthOid or ChainRules.ClientAuthOid or ChainRules.AnyUsageOid)
                 {
                     return true;
                 }

@@ -34,7 +34,7 @@ public sealed record ServerCertificate(
     /// <param name="names">The hostnames that the certificate must cover.</param>
     /// <param name="problem">What is wrong with the Secret and how to fix it; null if nothing is.</param>
     /// <param name="extraRoots">The CA certificates of <c>spec.tls.caSecret</c>; null for none.</param>
-    /// <param name="verifiesClients">Whether servers verify client certificates, which any of the CAs may issue.</param>
+    /// <param name="verifiesClients">Whether servers verify client certificates, issued by any of the CAs.</param>
     public static ServerCertificate? Read(
         V1Secret secret,
         IReadOnlyList<string> names,

@@ -24,7 +24,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     const string TrimmedHeader = "# Only the roots of the servers: the others did not fit into the Secret.\n";
 
-    /// <summary>A cache, as a reconcile reads the files several times and they may total a megabyte.</summary>
+    /// <summary>Caches the decoded files, which may total a megabyte and are read often in a reconcile.</summary>
     static readonly ConditionalWeakTable<V1Secret, TlsFiles> Decoded = [];
 
     readonly SortedDictionary<string, string> _byName = new(files.ToDictionary(), StringComparer.Ordinal);
@@ -106,7 +106,8 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <param name="interim">
     /// The CAs that servers trust during the transition to the desired ones; null for none.
     /// </param>
-    public TlsFiles Prune(IEnumerable<string> ids, TlsSettings? wanted, string? presented = null, string? interim = null)
+    public TlsFiles Prune(
+        IEnumerable<string> ids, TlsSettings? wanted, string? presented = null, string? interim = null)
     {
         var needed = ids.Concat(wanted?.Ids ?? []).ToList();
         var files = new TlsFiles(_byName.Where(file => IdsIn(file.Key).All(needed.Contains)));
@@ -115,7 +116,8 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             foreach (var name in new[] { wanted.Authorities, interim }.OfType<string>())
             {
                 string[] parts = [.. name.Split('-').Distinct()];
-                var isFinal = IsTrimmed(name) || (RootsOf(name) is not null && (parts.Length == 1 || parts.Any(IsTrimmed)));
+                var isFinal =
+                    IsTrimmed(name) || (RootsOf(name) is not null && (parts.Length == 1 || parts.Any(IsTrimmed)));
                 files.Write(CredentialKeys.Roots.For(name), isFinal ? RootsOf(name)! : MergeRoots(parts));
             }
 
@@ -161,7 +163,9 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     {
         var presented = PemCertificate.ParseAll(Find(id)?.Certificate ?? "");
         var trusted = PemCertificate.ParseAll(RootsOf(id) ?? "");
-        return presented.Count == 0 ? [] : presented[0].FindIssuers([.. trusted, .. presented.Skip(1)]).FindAll(trusted.Contains);
+        return presented.Count == 0
+            ? []
+            : presented[0].FindIssuers([.. trusted, .. presented.Skip(1)]).FindAll(trusted.Contains);
     }
 
     /// <summary>Returns all CAs of a certificate. If its file was trimmed, they come from combined CA files.</summary>

@@ -19,7 +19,7 @@ public enum CatchUpStage
     /// <summary>Clients can still read, while the pods receive an ACL file that locks them out at a restart.</summary>
     Preparing,
 
-    /// <summary>The servers lock clients out, and the masters get the libraries that mark a restore.</summary>
+    /// <summary>The servers lock clients out, and the masters get function libraries that mark a restore.</summary>
     Closing,
 
     /// <summary>The follower may write.</summary>

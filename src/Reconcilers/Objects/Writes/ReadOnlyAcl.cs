@@ -3,7 +3,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Revokes write permissions from client users. The operator's own users can still migrate keys.</summary>
 public static class ReadOnlyAcl
 {
-    /// <summary>An ACL selector that marks a user as read-only. All markers lack their closing bracket.</summary>
+    /// <summary>An ACL selector that marks a user as read-only. These constants omit the closing bracket.</summary>
     const string ReadOnlySelector = ReadOnlyMarker.ReadOnlySelector;
 
     /// <summary>An ACL selector that marks a user for whom modules' write commands are denied by name.</summary>
@@ -33,8 +33,8 @@ public static class ReadOnlyAcl
 
     /// <summary>
     /// Returns the user with the restrictions for a running server. Many read commands of modules require full key
-    /// access, so key patterns stay and modules' write commands are denied by name. Indexes can be built before a
-    /// promotion.
+    /// access, so key patterns stay and modules' write commands are denied by name. Commands that define indexes stay
+    /// allowed, so that indexes can be built before a promotion.
     /// </summary>
     /// <param name="moduleCommands">The commands of all modules on that server.</param>
     public static AclUser Apply(AclUser user, V1Secret? secret, IReadOnlyList<CommandInfo> moduleCommands)
@@ -47,9 +47,11 @@ public static class ReadOnlyAcl
         var record = WriteRecord.Read(secret)!;
         var deniesReads = record.DeniesReads;
         var markers = MarkersOf(record, deniesReads);
-        var indexing =
-            moduleCommands.Where(one => !deniesReads && ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant())).ToList();
-        var denied = moduleCommands.Except(indexing).Where(one => deniesReads || one.MayWrite).Select(one => $"-{one.Name}");
+        var indexing = moduleCommands
+            .Where(one => !deniesReads && ModuleCommands.DefinesIndex(one.Name.ToUpperInvariant()))
+            .ToList();
+        var denied =
+            moduleCommands.Except(indexing).Where(one => deniesReads || one.MayWrite).Select(one => $"-{one.Name}");
         var allowed = indexing.Where(user.MayCall).Select(one => $"+{one.Name}");
         return user.Deny(
             string.Join(' ', denied.Prepend(DenyRuleOf(deniesReads))),
@@ -85,8 +87,11 @@ public static class ReadOnlyAcl
     static AclUser MakeReadOnly(AclUser user, WriteRecord record, ModuleStages modules)
     {
         var deniesReads = record.StartsUnreadable;
-        var words = HasModules(record, modules) && !deniesReads ? user.RuleTokens.Select(ToReadOnlyRule) : user.RuleTokens;
-        return (user with { Rules = string.Join(' ', words) }).Deny(DenyRuleOf(deniesReads), MarkersOf(record, deniesReads));
+        var words = HasModules(record, modules) && !deniesReads
+            ? user.RuleTokens.Select(ToReadOnlyRule)
+            : user.RuleTokens;
+        return (user with { Rules = string.Join(' ', words) })
+            .Deny(DenyRuleOf(deniesReads), MarkersOf(record, deniesReads));
     }
 
     static bool HasModules(WriteRecord record, ModuleStages modules) =>
@@ -96,7 +101,12 @@ public static class ReadOnlyAcl
 
     static string[] MarkersOf(WriteRecord record, bool deniesReads)
     {
-        string?[] markers = [ReadOnlySelector, record.IsHandedOver ? ReadOnlyMarker.HandedOverSelector : null, deniesReads ? NoReadSelector : null];
+        string?[] markers =
+        [
+            ReadOnlySelector,
+            record.IsHandedOver ? ReadOnlyMarker.HandedOverSelector : null,
+            deniesReads ? NoReadSelector : null,
+        ];
         return [.. markers.OfType<string>().Select(marker => $"{marker})")];
     }
 

@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The annotation on a pod whose volume was full: <c>PROCESS [TIME [REFUSALS REWRITES BASE]]</c>. A partial write
+/// The annotation on a pod whose volume was full: <c>RUN-ID [TIME [REFUSALS REWRITES BASE]]</c>. A partial write
 /// leaves zeros in the append-only file. The server keeps running, but could not load the file past those zeros.
 /// </summary>
 /// <param name="RunId">The server's run_id. A later process has loaded the file, so it needs no repair.</param>

@@ -29,7 +29,8 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
 
     public static string FieldOf(string directive) => DirectivePrefix + directive;
 
-    public static CanaryAnnotation Of(ClusterView view) => view.GetOrCompute(nameof(CanaryAnnotation), view => Of(view.ConfigMap));
+    public static CanaryAnnotation Of(ClusterView view) =>
+        view.GetOrCompute(nameof(CanaryAnnotation), view => Of(view.ConfigMap));
 
     /// <summary>Reads the annotation of a ConfigMap; empty if it is missing or invalid.</summary>
     public static CanaryAnnotation Of(V1ConfigMap? map) => Annotation.Read(map) ?? new([]);

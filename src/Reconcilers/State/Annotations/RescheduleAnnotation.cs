@@ -1,7 +1,7 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The annotation kept while rescheduling a replica would make the cluster safer: <c>RISK TRIES SINCE</c>.
+/// The annotation kept while rescheduling a replica would make the cluster safer: <c>RISK ATTEMPTS SINCE</c>.
 /// </summary>
 /// <param name="Risk">The lowest placement risk seen so far.</param>
 /// <param name="Attempts">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>

@@ -5,7 +5,11 @@ namespace Slotwise.Reconcilers.State;
 /// <param name="TargetStamp">The template stamp that the pod gets when the resize completes; null afterwards.</param>
 /// <param name="Failure">Why the resize failed, so that the pod has to be replaced instead.</param>
 public sealed record ResizeAnnotation(
-    string BaseStamp, string? TargetStamp = null, DateTimeOffset Since = default, int Restarts = 0, string? Failure = null)
+    string BaseStamp,
+    string? TargetStamp = null,
+    DateTimeOffset Since = default,
+    int Restarts = 0,
+    string? Failure = null)
 {
     public static readonly Annotation<ResizeAnnotation> Annotation =
         new("slotwise.dev/resize", StoredOn.Pod, Lasts.WithObject, Codecs.Of(Parse));

@@ -168,7 +168,8 @@ public sealed class ClusterInformers
 
         var nodeName = (current ?? old)!.Metadata.Name;
         var pods = Caches.Pods.List().Where(pod => pod.Spec?.NodeName == nodeName);
-        var annotated = Caches.StatefulSets.List().Where(set => MemberAnnotation.ReadAll(set).Any(entry => entry.NodeName == nodeName));
+        var annotated = Caches.StatefulSets.List()
+            .Where(set => MemberAnnotation.ReadAll(set).Any(entry => entry.NodeName == nodeName));
         var gateways = Caches.Clusters.List().Select(cluster => NamespacedName.Of(cluster))
             .Where(cluster => Caches.GatewayPods(cluster)?.Any(pod => pod.Spec?.NodeName == nodeName) == true);
         return pods.Select(pod => ClusterCaches.OwnerOf(pod))
@@ -190,7 +191,8 @@ public sealed class ClusterInformers
     /// events report readiness sooner.
     /// </summary>
     static bool IsStatusOnly(V1StatefulSet old, V1StatefulSet current) =>
-        old.Status?.ObservedGeneration == current.Status?.ObservedGeneration && IsStatusOnly<V1StatefulSet>(old, current);
+        old.Status?.ObservedGeneration == current.Status?.ObservedGeneration
+        && IsStatusOnly<V1StatefulSet>(old, current);
 
     /// <summary>
     /// Whether an update changed only the status, such as our own or a PodDisruptionBudget's, and so needs no

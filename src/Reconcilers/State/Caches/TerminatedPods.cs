@@ -17,7 +17,9 @@ public sealed class TerminatedPods
     {
         // Termination is final only in a pod that was being deleted. In any other pod, the kubelet may have restarted
         // the container.
-        if (current is not null || old?.Metadata is not { Uid: { } uid, DeletionTimestamp: not null } || !HasExited(old))
+        if (current is not null
+            || old?.Metadata is not { Uid: { } uid, DeletionTimestamp: not null }
+            || !HasExited(old))
         {
             return;
         }

@@ -31,7 +31,7 @@ public enum ThrottleCause
     CopyAborted,
     Stopped,
 
-    /// <summary>The guard has raised <see cref="CopyHold.DelayDirective"/> on the master to postpone full syncs.</summary>
+    /// <summary>The guard postpones full syncs by raising the master's <see cref="CopyHold.DelayDirective"/>.</summary>
     CopiesDelayed,
 }
 

@@ -10,7 +10,9 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public static class SocketReport
 {
-    /// <summary>Carries the stalled peers, which do not fit the title. A server uses it only at startup.</summary>
+    /// <summary>
+    /// The directive that lists stalled peers, which do not fit into the title. A server uses it only at startup.
+    /// </summary>
     public const string PeersDirective = "ignore-warnings";
 
     const string Prefix = "sockets-";
@@ -37,7 +39,9 @@ public static class SocketReport
     public static List<IPEndPoint> StalledPeersOf(IReadOnlyDictionary<string, string> settings) =>
         [.. settings.GetValueOrDefault(PeersDirective, "").Split(' ').Select(ParsePeer).OfType<IPEndPoint>()];
 
-    /// <summary>/proc/net/tcp prints an address as words of 32 bits, which amd64 and arm64 store reversed.</summary>
+    /// <summary>
+    /// Parses an address from /proc/net/tcp: 32-bit words, which are little-endian on amd64 and arm64.
+    /// </summary>
     static IPEndPoint? ParsePeer(string text)
     {
         if (text.Split(':') is not [{ Length: 8 or 32 } address, { Length: 4 } port]

@@ -94,7 +94,9 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
 
     /// <summary>Returns a progress message during a normal pod start, else the <see cref="Problem"/>.</summary>
     public string DescribeWait(string kind, DateTimeOffset now) =>
-        NormalStartup.IsRecent(now - Job.Metadata.CreationTimestamp) && FinalCondition is null && Pods.All(NormalStartup.HasNoProblems)
+        NormalStartup.IsRecent(now - Job.Metadata.CreationTimestamp)
+        && FinalCondition is null
+        && Pods.All(NormalStartup.HasNoProblems)
             ? $"waiting for the {kind} Job's pod"
             : Problem;
 

@@ -68,7 +68,9 @@ public sealed record PodObservation(V1Pod Pod, int Shard, int Ordinal, ServerObs
 
     /// <summary>Whether the pod is ready, or would be if its exporter ran.</summary>
     public bool IsServerReady => IsReady
-        || (Exporter is { Ready: false } && Container is not null && EssentialContainers.All(container => container.Ready));
+        || (Exporter is { Ready: false }
+            && Container is not null
+            && EssentialContainers.All(container => container.Ready));
 
     /// <summary>When the pod became Ready, by its node's clock; null while it is not Ready.</summary>
     public DateTimeOffset? ReadySince => IsReady ? Condition("Ready")!.LastTransitionTime : null;

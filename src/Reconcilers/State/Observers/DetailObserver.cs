@@ -15,7 +15,8 @@ sealed class DetailObserver(
     static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Short, as most unknown servers are gone and the reconcile waits for them. A timeout proves nothing.
+    /// The timeout for identifying an unknown server. It is short, as most such servers are gone and the reconcile
+    /// waits for them. A timeout proves nothing.
     /// </summary>
     static readonly TimeSpan UnknownServerTimeout = TimeSpan.FromMilliseconds(300);
 
@@ -104,7 +105,8 @@ sealed class DetailObserver(
     /// Servers whose hostname or node ID names one of our pods are skipped. They ran in a pod that was replaced, or in
     /// a pod of an earlier cluster of the same name, whose successor has taken the node ID from the volume.
     /// </summary>
-    public async Task<IReadOnlyList<UnknownServer>> QueryUnknownServersAsync(NamespacedName cluster, ServerEndpoints serverEndpoints)
+    public async Task<IReadOnlyList<UnknownServer>> QueryUnknownServersAsync(
+        NamespacedName cluster, ServerEndpoints serverEndpoints)
     {
         var addresses = new SortedSet<string>(pods.Select(pod => pod.Address).OfType<string>(), StringComparer.Ordinal);
         var unknown =
@@ -160,7 +162,8 @@ sealed class DetailObserver(
     {
         try
         {
-            var offsets = await ConnectionTo(replica).ExecuteAsync(ClusterCommands.Offsets, OffsetsTimeout, cancellationToken);
+            var offsets =
+                await ConnectionTo(replica).ExecuteAsync(ClusterCommands.Offsets, OffsetsTimeout, cancellationToken);
             var announced = offsets.GetValueOrDefault(master);
             return announced > 0 ? (replica.Id, announced - offsets.GetValueOrDefault(replica.Id)) : null;
         }
@@ -194,7 +197,8 @@ sealed class DetailObserver(
         try
         {
             var marks = await Task.WhenAll(_members.Where(member => member.Server.IsMaster)
-                .Select(master => ConnectionTo(master).ExecuteAsync(RestoreProgressMarker.Read, CountTimeout, cancellationToken)));
+                .Select(master =>
+                    ConnectionTo(master).ExecuteAsync(RestoreProgressMarker.Read, CountTimeout, cancellationToken)));
             return [.. marks.OfType<RestoreProgressMarker>()];
         }
         catch (RedisException)
@@ -212,7 +216,8 @@ sealed class DetailObserver(
             var masters =
                 _members.FindAll(one => one.Server.IsMaster && (queriesAll || one.Server.Info.FunctionLibraries > 0));
             var marks = await Task.WhenAll(
-                masters.Select(master => ConnectionTo(master).ExecuteAsync(PartialRestoreMarker.Read, CountTimeout, cancellationToken)));
+                masters.Select(master =>
+                    ConnectionTo(master).ExecuteAsync(PartialRestoreMarker.Read, CountTimeout, cancellationToken)));
             return [.. masters.Where((_, index) => marks[index]).Select(master => master.Id)];
         }
         catch (RedisException)

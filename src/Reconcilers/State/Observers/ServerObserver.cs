@@ -64,9 +64,12 @@ sealed class ServerObserver(
                 Endpoint = endpoints[0],
                 WhyNoAnswer = e.Message,
                 IsLoading = e is RedisServerException { Code: "LOADING" },
-                ScriptKillCommand = e is RedisServerException { Code: "BUSY" } busy ? ServerCommands.SuggestedKillCommand(busy) : null,
+                ScriptKillCommand = e is RedisServerException { Code: "BUSY" } busy
+                    ? ServerCommands.SuggestedKillCommand(busy)
+                    : null,
                 RefusesConnections = e is RedisConnectionException { IsRefused: true },
-                IsUnresponsive = e is RedisTimeoutException and ({ DuringHandshake: true } or { MayHaveExecuted: true }),
+                IsUnresponsive =
+                    e is RedisTimeoutException and ({ DuringHandshake: true } or { MayHaveExecuted: true }),
             };
         }
     }
@@ -152,14 +155,15 @@ sealed class ServerObserver(
         StringComparer.Ordinal);
 
     /// <summary>Reads the slot migration jobs in a second round trip, only from servers that support them.</summary>
-    async Task<IReadOnlyList<SlotMoveJob>> QueryJobsAsync(IRedisServer connection, SlotMoveMethod method) => method switch
-    {
-        SlotMoveMethod.ValkeyJob =>
-            await connection.ExecuteAsync(SlotJobCommands.ValkeyJobs, ReplyTimeout, cancellationToken),
-        SlotMoveMethod.RedisTask =>
-            await connection.ExecuteAsync(SlotJobCommands.RedisTasks, ReplyTimeout, cancellationToken),
-        _ => [],
-    };
+    async Task<IReadOnlyList<SlotMoveJob>> QueryJobsAsync(IRedisServer connection, SlotMoveMethod method) =>
+        method switch
+        {
+            SlotMoveMethod.ValkeyJob =>
+                await connection.ExecuteAsync(SlotJobCommands.ValkeyJobs, ReplyTimeout, cancellationToken),
+            SlotMoveMethod.RedisTask =>
+                await connection.ExecuteAsync(SlotJobCommands.RedisTasks, ReplyTimeout, cancellationToken),
+            _ => [],
+        };
 
     /// <summary>
     /// Queries gate.sh for why it delays the server's start; null if it does not answer. It can only be active in a

@@ -59,10 +59,12 @@ public sealed class ServiceChecks
             }
 
             // The Service is not at fault if the pod IP fails too, as when the server is at maxclients.
-            var error = await details.ProbeAddressAsync(member, address, isAnnounced ? UsedServiceTimeout : NewServiceTimeout);
+            var error =
+                await details.ProbeAddressAsync(member, address, isAnnounced ? UsedServiceTimeout : NewServiceTimeout);
             var isFault = error is not null
                 && (!isAnnounced || await details.ProbeAddressAsync(member, member.Address, NewServiceTimeout) is null);
-            return new ProbeResult(seen.At, error, !isFault ? 0 : isAnnounced ? (last?.Failures ?? 0) + 1 : MaxFailures);
+            return new ProbeResult(
+                seen.At, error, !isFault ? 0 : isAnnounced ? (last?.Failures ?? 0) + 1 : MaxFailures);
         }
     }
 

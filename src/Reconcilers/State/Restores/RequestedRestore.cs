@@ -40,7 +40,9 @@ public sealed record RequestedRestore(RedisRestore Resource, RedisBackup? Source
                 + "slots are served empty"),
             _ when jobs.WithDefaultImage(Spec.From.Job ?? cluster.Spec.Backup?.Job) is null => new JobReport(
                 "JobImageUnknown", "the operator runs in no pod: name an image of Slotwise in spec.from.job.image"),
-            _ => record?.Restore is { Stage: not RestoreStage.Ended } ? null : RefuseIfPartlyRestored(record?.PartialRestore, cluster),
+            _ => record?.Restore is { Stage: not RestoreStage.Ended }
+                ? null
+                : RefuseIfPartlyRestored(record?.PartialRestore, cluster),
         };
     }
 

@@ -15,7 +15,8 @@ public sealed class RestoreState
         var seen = view.Observation;
         var users = ClientUsers.Read(seen.CredentialsSecret);
         WasLocked = users?.AreAwaitingRestore
-            ?? (!seen.WasFormed && (view.Spec.RestoreFrom is not null || seen.Objects.Claims.Any(MayBePartlyRestored.Read)));
+            ?? (!seen.WasFormed
+                && (view.Spec.RestoreFrom is not null || seen.Objects.Claims.Any(MayBePartlyRestored.Read)));
         JobRun?[] runs = [Find(hasLoader: true), Find(hasLoader: false)];
         Runs = [.. runs.OfType<JobRun>().Where(run => view.IsOurs(run.Job))];
         Orphans = [.. runs.OfType<JobRun>().Where(run => run.Job.Metadata.OwnerReferences is null or [])];

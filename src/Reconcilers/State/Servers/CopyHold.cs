@@ -10,9 +10,10 @@ public static class CopyHold
     public const string DelayDirective = "repl-diskless-sync-delay";
     public const string InfiniteDelay = "2147483647";
 
-    public static bool IsActive(ServerObservation server) => server.Config.GetValueOrDefault(DelayDirective) == InfiniteDelay;
+    public static bool IsActive(ServerObservation server) =>
+        server.Config.GetValueOrDefault(DelayDirective) == InfiniteDelay;
 
-    /// <summary>Whether changing the directive would end this server's block on full syncs.</summary>
+    /// <summary>Whether changing the directive would lift this server's block on full syncs.</summary>
     public static bool DependsOn(ServerObservation server, string directive) =>
         directive is DelayDirective or "repl-diskless-sync" or "repl-diskless-sync-max-replicas" && IsActive(server);
 }

@@ -12,7 +12,8 @@ public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<stri
     const string BundledPrefix = "/brings,";
 
     /// <summary>The modules encoded as a directory path, the way start.sh writes it.</summary>
-    public string Report => string.Concat(Loaded.Select(file => LoadedPrefix + file).Concat(Bundled.Select(f => BundledPrefix + f)));
+    public string Report =>
+        string.Concat(Loaded.Select(file => LoadedPrefix + file).Concat(Bundled.Select(f => BundledPrefix + f)));
 
     public static PodModules Of(Member member) => Read(member.Server.Config);
 

@@ -46,7 +46,8 @@ public sealed record ServerIdentity(string ClusterUid, string PodUid)
         return file == DefaultFile
             || (file.StartsWith(DecisionFilePrefix, StringComparison.Ordinal)
                 && file.EndsWith(FileExtension, StringComparison.Ordinal)
-                && Enum.TryParse(file[DecisionFilePrefix.Length..^FileExtension.Length], ignoreCase: true, out decision));
+                && Enum.TryParse(
+                    file[DecisionFilePrefix.Length..^FileExtension.Length], ignoreCase: true, out decision));
     }
 }
 

@@ -25,6 +25,7 @@ public sealed record KeyHolders(IReadOnlyList<Member> Members, Member? Unrespons
         var keys = view.Observation.Keys;
         return view.Masters.FirstOrDefault(master => keys.Holds(master.Id, slot) is null) is { } unresponsive
             ? new KeyHolders([], unresponsive)
-            : new KeyHolders([.. view.Masters.Where(master => keys.Holds(master.Id, slot) == true)], Unresponsive: null);
+            : new KeyHolders(
+                [.. view.Masters.Where(master => keys.Holds(master.Id, slot) == true)], Unresponsive: null);
     }
 }

@@ -4,8 +4,8 @@ namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// Keeps a former primary or a standby read-only when it is deleted and recreated. Its <see cref="WriteRecord"/> is
-/// deleted with its Secret, so its PVCs carry a copy, and its namespace keeps a <see cref="SwitchoverMarker"/>. A forced
-/// switchover is also detected from the record of a successor in that namespace.
+/// deleted with its Secret, so its PVCs carry a copy, and its namespace keeps a <see cref="SwitchoverMarker"/>. A
+/// forced switchover is also detected from the record of a successor in that namespace.
 /// </summary>
 public static class InheritedReadOnly
 {
@@ -31,18 +31,21 @@ public static class InheritedReadOnly
     }
 
     /// <summary>
-    /// Returns the PVC annotation for a record. It omits the proof that the keys are unchanged. It also omits the order
-    /// to keep a former source read-only, as the user may have gone back to that source.
+    /// Returns the PVC annotation for a record. It omits the proof that the keys are unchanged. It also omits the
+    /// instruction to keep a former source read-only, as the user may have gone back to that source.
     /// </summary>
     public static AnnotationChange AnnotationFor(WriteRecord record) => Annotation.To(
-        record.Stage == FollowStage.Following ? record with { IsUnchanged = false, Restore = null, CompletedRestores = null }
+        record.Stage == FollowStage.Following
+            ? record with { IsUnchanged = false, Restore = null, CompletedRestores = null }
         : record is { OwnToken: null, PartialRestore: null } ? null
         : new WriteRecord
         {
             OwnToken = record.OwnToken,
             IsHandedOver = record.IsHandedOver,
             HasVectorSets = record.HasVectorSets,
-            PartialRestore = record.PartialRestore is { } partialRestore ? partialRestore with { HasBegun = true } : null,
+            PartialRestore = record.PartialRestore is { } partialRestore
+                ? partialRestore with { HasBegun = true }
+                : null,
         });
 
     /// <summary>Returns a successor's switchover token, unless it and its keys are known to be gone.</summary>
@@ -76,7 +79,7 @@ public static class InheritedReadOnly
 
     /// <summary>
     /// Returns the token of a cluster in this namespace that was promoted from this one. A source given by address may
-    /// have been a plain server, so it counts only after a forced promotion, which leaves no handover mark.
+    /// have been a plain server, so it counts only after a forced promotion, which leaves no switchover marker.
     /// </summary>
     static int? FindPromotedToken(ClusterCaches caches, NamespacedName key) => (
         from other in caches.Clusters.List()

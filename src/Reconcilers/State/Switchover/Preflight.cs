@@ -81,7 +81,8 @@ public static class Preflight
     }
 
     /// <summary>Returns the ways in which the new cluster is less secure than its source, with remedies.</summary>
-    public static IEnumerable<(string Problem, string Remedy)> FindSecurityGaps(SourceTraits? source, RedisClusterSpec spec)
+    public static IEnumerable<(string Problem, string Remedy)> FindSecurityGaps(
+        SourceTraits? source, RedisClusterSpec spec)
     {
         if (spec.Follow is not { } follow)
         {

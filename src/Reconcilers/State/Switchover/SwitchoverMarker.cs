@@ -16,7 +16,7 @@ public sealed record SwitchoverMarker(int Token, string? Successor)
 
     public override string ToString() => FormattableString.Invariant($"{Token} {Successor}").TrimEnd();
 
-    /// <summary>Parses the annotation. Invalid text still yields a mark, so writes stay blocked.</summary>
+    /// <summary>Parses the annotation. Invalid text still yields a marker, so writes stay blocked.</summary>
     static SwitchoverMarker Parse(string text)
     {
         var words = text.Split(' ');

@@ -28,7 +28,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
 
     public DateTimeOffset PausedUntil { get; private set; }
 
-    /// <summary>Runs one survey. If a master does not answer, the previous figures are kept.</summary>
+    /// <summary>Runs one survey. If a master does not answer, the previous metrics are kept.</summary>
     /// <param name="readings">The readings needed for <see cref="LoadRates.Sustained"/>; null to skip the load.</param>
     public async Task RunAsync(
         IReadOnlyList<Member> masters, Func<Member, IRedisServer> connect, int? readings, CancellationToken token)

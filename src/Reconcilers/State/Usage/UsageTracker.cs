@@ -86,7 +86,8 @@ public sealed class UsageTracker(TimeProvider time)
 
     static bool WantsLoad(ClusterObservation seen) => seen.Cluster.Spec.Rebalance.Measure == RebalanceMeasure.Load;
 
-    static bool HaveEnoughData(List<Member> masters) => masters.Exists(one => one.Server.Info.KeyMemory > Skew.MinBytes);
+    static bool HaveEnoughData(List<Member> masters) =>
+        masters.Exists(one => one.Server.Info.KeyMemory > Skew.MinBytes);
 
     /// <summary>Returns the masters; null unless each slot has one owner, so no survey delays a failover.</summary>
     static List<Member>? FindMasters(ClusterObservation seen) =>
@@ -96,7 +97,7 @@ public sealed class UsageTracker(TimeProvider time)
             : null;
 
     /// <summary>
-    /// Whether key memory has changed by over 10 % since the survey. Scaling is planned only once, so figures from
+    /// Whether key memory has changed by over 10 % since the survey. Scaling is planned only once, so metrics from
     /// before a bulk import would leave the new shards nearly empty.
     /// </summary>
     bool AreMetricsOutdated(List<Member> masters) =>

@@ -21,7 +21,8 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
     /// <summary>
     /// The annotations to restore. They are written separately, so that they do not become part of what is applied.
     /// </summary>
-    public IEnumerable<AnnotationChange> KeptAnnotations => AnnotationChanges.CopyOf(Set.Metadata).Where(change => IsKept(change.Name));
+    public IEnumerable<AnnotationChange> KeptAnnotations =>
+        AnnotationChanges.CopyOf(Set.Metadata).Where(change => IsKept(change.Name));
 
     /// <summary>The StatefulSet to apply, without the old uid and the separately restored annotations.</summary>
     public V1StatefulSet Desired => Set with

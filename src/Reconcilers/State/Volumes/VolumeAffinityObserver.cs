@@ -14,7 +14,8 @@ public static class VolumeAffinityObserver
     public static async Task<ClusterObservation> AddToAsync(
         ClusterObservation seen, ResultCache cache, IKubernetesApi api, TimeProvider time)
     {
-        var mayMove = seen.Objects.StatefulSets.Any(set => RescheduleAnnotation.Annotation.Read(set)?.IsDue(seen.At) == true);
+        var mayMove =
+            seen.Objects.StatefulSets.Any(set => RescheduleAnnotation.Annotation.Read(set)?.IsDue(seen.At) == true);
         var readings = (
             from pod in seen.Pods
             where pod.StartProblem is { Reason: "Unschedulable" } || (mayMove && pod.Server is { IsMaster: false })
@@ -30,7 +31,8 @@ public static class VolumeAffinityObserver
             if (await reading is { } affinity)
             {
                 var hasNode = seen.AllNodes.Value.Any(node => NodeFit.Matches(node, affinity.Required));
-                var since = cache.GetOrCompute($"{nameof(VolumeAffinity)} {pod.Name}", (pod.Uid, hasNode), () => seen.At);
+                var since =
+                    cache.GetOrCompute($"{nameof(VolumeAffinity)} {pod.Name}", (pod.Uid, hasNode), () => seen.At);
                 affinities[pod.Name] = new(affinity.Required, hasNode ? null : since);
             }
         }

@@ -49,7 +49,8 @@ public sealed record DiskRequest(string Container, long Bytes)
             return live;
         }
 
-        var plain = current with { Limits = WithoutStorage(current.Limits), Requests = WithoutStorage(current.Requests) };
+        var plain =
+            current with { Limits = WithoutStorage(current.Limits), Requests = WithoutStorage(current.Requests) };
         var containers = live.Spec!.Containers.Select(one => one == redis ? one with { Resources = plain } : one);
         return live with { Spec = live.Spec with { Containers = [.. containers] }, Whole = null };
     }

@@ -56,7 +56,8 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
             "Correct the spec or that rule",
             context.Time);
 
-    static async Task<StepOutcome?> EvaluateAsync(Func<Task<string?>> check, string what, string remedy, TimeProvider time)
+    static async Task<StepOutcome?> EvaluateAsync(
+        Func<Task<string?>> check, string what, string remedy, TimeProvider time)
     {
         var start = time.GetTimestamp();
         string? message;
@@ -116,7 +117,8 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         var options = new ListOptions { LabelSelector = $"{RedisClusterLabels.Cluster}={cluster}", Limit = null };
         var pods = (await api.ListAsync<V1Pod>(Set.Namespace, options, token)).Items;
         var outgoing = PodsForQuota.Select(name => pods.FirstOrDefault(pod => pod.Metadata.Name == name)).ToList();
-        var incoming = admitted?.Spec ?? PodQuotaUsage.Estimate(set.Spec!.Template.Spec!, outgoing.FirstOrDefault()?.Spec);
+        var incoming = admitted?.Spec
+            ?? PodQuotaUsage.Estimate(set.Spec!.Template.Spec!, outgoing.FirstOrDefault()?.Spec);
         return QuotaCheck.FindRefusal(quotas, exceeded, incoming, outgoing);
     }
 
@@ -156,5 +158,6 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         }
     }
 
-    static bool Mentions(KubernetesApiException e, string message) => e.Message.Contains(message, StringComparison.Ordinal);
+    static bool Mentions(KubernetesApiException e, string message) =>
+        e.Message.Contains(message, StringComparison.Ordinal);
 }

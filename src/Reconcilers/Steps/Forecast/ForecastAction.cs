@@ -34,7 +34,7 @@ public enum ActionKind
 }
 
 /// <summary>A forecast migration of slots from one shard to another.</summary>
-/// <param name="Headroom">The receiving shard's headroom in bytes before this move; null without a memory limit.</param>
+/// <param name="Headroom">The target shard's headroom in bytes before this move; null without a memory limit.</param>
 public sealed record ForecastMove(int From, int To, SlotSet Slots, MoveSize Size, long? Headroom)
 {
     public bool Fits => Headroom is null || Size.Bytes <= Headroom;

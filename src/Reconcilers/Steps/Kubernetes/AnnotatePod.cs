@@ -23,7 +23,8 @@ public sealed record AnnotatePod(ObjectReference Pod, AnnotationChange Change, s
     {
         if (Change.Text is null)
         {
-            cluster.Change(Pod.Name, server => server.Pod = server.Pod with { Metadata = server.Pod.Metadata.With(Change) });
+            cluster.Change(Pod.Name, server =>
+                server.Pod = server.Pod with { Metadata = server.Pod.Metadata.With(Change) });
         }
 
         if (Change.Name == FileSyncRequest.Credentials.Name)

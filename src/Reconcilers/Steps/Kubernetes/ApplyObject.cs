@@ -63,7 +63,8 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
             V1Certificate => seen with
             {
                 Certificates = new SortedDictionary<string, V1Certificate?>(StringComparer.Ordinal),
-                ReferencedSecrets = new SortedDictionary<string, V1Secret?>(secrets.ToDictionary(), StringComparer.Ordinal),
+                ReferencedSecrets =
+                    new SortedDictionary<string, V1Secret?>(secrets.ToDictionary(), StringComparer.Ordinal),
             },
             _ => seen,
         });

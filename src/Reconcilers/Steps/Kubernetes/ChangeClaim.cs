@@ -8,7 +8,6 @@ public sealed record ChangeClaim(
     IReadOnlyList<AnnotationChange> Annotations,
     string Description) : IObjectStep, IQuietRepair
 {
-    /// <summary>Labels to remove.</summary>
     public IReadOnlyList<string> LabelsToRemove { get; init; } = [];
 
     public StepLabel Label => new("annotate-pvc", Claim.Name);

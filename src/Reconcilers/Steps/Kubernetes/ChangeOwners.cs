@@ -30,7 +30,8 @@ public sealed record ChangeOwners<T>(
     public void Project(ProjectedCluster cluster)
     {
         cluster.Objects.Change<T>(Observed.Name!, live => live with { Metadata = WithOwners(live.Metadata) });
-        cluster.Change(Observed.Name!, server => server.Pod = server.Pod with { Metadata = WithOwners(server.Pod.Metadata) });
+        cluster.Change(Observed.Name!, server =>
+            server.Pod = server.Pod with { Metadata = WithOwners(server.Pod.Metadata) });
 
         V1ObjectMeta WithOwners(V1ObjectMeta metadata) => metadata with { OwnerReferences = Owners };
     }

@@ -13,8 +13,8 @@ public static class WorkerSecretSync
     {
         IEnumerable<V1Pod> pods = [.. view.Observation.Follower.Pods ?? [], .. view.Observation.Archiver?.Pods ?? []];
         var requests = from pod in pods
-                    where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
-                    select FileSyncRequest.Files.Read(pod);
+                       where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+                       select FileSyncRequest.Files.Read(pod);
         return requests.Any(request => request?.At is not null) ? SecondRefreshDelay : null;
     }
 
@@ -34,6 +34,7 @@ public static class WorkerSecretSync
             : null;
         return request is null || pod is not { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
             ? []
-            : [new AnnotatePod(ObjectReference.Of(pod), FileSyncRequest.Files.To(request), what, new(StepResult.Done, what))];
+            : [new AnnotatePod(
+                ObjectReference.Of(pod), FileSyncRequest.Files.To(request), what, new(StepResult.Done, what))];
     }
 }

@@ -21,7 +21,8 @@ public sealed class ServerLocks
                 return null;
             }
 
-            others = Task.WhenAll(_holders.Where(holder => isExclusive && holder.Server == server).Select(holder => holder.Completion));
+            others = Task.WhenAll(
+                _holders.Where(holder => isExclusive && holder.Server == server).Select(holder => holder.Completion));
             _holders.Add((server, isExclusive, own.Task));
         }
 
