@@ -15,7 +15,10 @@ static class LibrarySetup
     static readonly Library.CommandMap Commands =
         Library.CommandMap.Create(["CLIENT", "CONFIG", "INFO", "PING", "SENTINEL", "TIME"], available: false);
 
-    /// <summary>The map without ECHO. The library sends TIME, which <see cref="RestrictedUserStream"/> can answer.</summary>
+    /// <summary>
+    /// The command map for a user who may not send ECHO. The library then probes with TIME, which
+    /// <see cref="RestrictedUserStream"/> can answer.
+    /// </summary>
     static readonly Library.CommandMap CommandsWithoutEcho =
         Library.CommandMap.Create(["CLIENT", "CONFIG", "INFO", "PING", "SENTINEL", "ECHO"], available: false);
 

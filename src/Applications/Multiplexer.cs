@@ -37,7 +37,10 @@ sealed class Multiplexer
 
     public void AddReference() => Interlocked.Increment(ref _references);
 
-    /// <summary>Drops a reference; the creator has the first. The last one closes it, so no reply is lost.</summary>
+    /// <summary>
+    /// Releases a reference; the creator holds the first. The connections close only with the last release, so that no
+    /// pending reply is lost.
+    /// </summary>
     public async ValueTask ReleaseAsync()
     {
         if (Interlocked.Decrement(ref _references) == 0)
@@ -103,7 +106,8 @@ sealed class Multiplexer
         Profile.Value = profile;
         try
         {
-            return _redis.GetDatabase().ExecuteAsync(command.ArgumentText(0), LibraryConversions.ArgumentsOf(command), flags);
+            return _redis.GetDatabase()
+                .ExecuteAsync(command.ArgumentText(0), LibraryConversions.ArgumentsOf(command), flags);
         }
         finally
         {
@@ -117,7 +121,7 @@ sealed class Multiplexer
         {
             // Send a raw command: the library's CLUSTER NODES method would reapply a stale CLUSTER SLOTS reply.
             var server = _redis.GetServer(member.Address);
-            await server.ClusterSlotsAsync(Library.CommandFlags.FireAndForget); // for RestrictedUserStream
+            await server.ClusterSlotsAsync(Library.CommandFlags.FireAndForget); // see RestrictedUserStream
             var reply = await server.ExecuteAsync("CLUSTER", "NODES").WaitAsync(QueryTimeout, cancellationToken);
             return new Membership(ClusterNodesTable.Parse(LibraryConversions.TextOf(reply)), member.Endpoint);
         }

@@ -22,7 +22,8 @@ sealed class ClientConnection(GatewayRoute route)
     public void MarkAsPlaintext() => _isPlain = true;
 
     /// <summary>Whether these settings would admit the client, and route it to the same pod.</summary>
-    public bool IsAllowedBy(LoadedSettings settings) => settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
+    public bool IsAllowedBy(LoadedSettings settings) =>
+        settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
 
     /// <summary>Closes the connection between two commands, or at the timeout.</summary>
     public void Drain(TimeSpan timeout)

@@ -6,7 +6,8 @@ namespace Slotwise.Gateway;
 /// <summary>The gateway's log messages. Recurring or client-triggered ones are throttled to one a minute.</summary>
 sealed partial class GatewayLog(ILogger logger)
 {
-    const string ScaleUpAdvice = "raise spec.access.gateway.replicas, or the memory limit in spec.access.gateway.resources";
+    const string ScaleUpAdvice =
+        "raise spec.access.gateway.replicas, or the memory limit in spec.access.gateway.resources";
 
     static readonly TimeSpan ThrottleInterval = TimeSpan.FromMinutes(1);
 
@@ -42,11 +43,16 @@ sealed partial class GatewayLog(ILogger logger)
     public void NoServer(string reason) => Warn(nameof(NoServer), $"No server of the cluster was found: {reason}");
 
     public void Unreachable(string? pod, string reason) =>
-        Warn($"{nameof(Unreachable)} {pod}", $"Clients of {(pod is null ? "the first connection" : $"pod {pod}")} are rejected: {reason}");
+        Warn(
+            $"{nameof(Unreachable)} {pod}",
+            $"Clients of {(pod is null ? "the first connection" : $"pod {pod}")} are rejected: {reason}");
 
-    public void Full(int limit) => Warn(nameof(Full), $"Clients are rejected: the gateway is at its limit of {limit} connections: {ScaleUpAdvice}");
+    public void Full(int limit) => Warn(
+        nameof(Full), $"Clients are rejected: the gateway is at its limit of {limit} connections: {ScaleUpAdvice}");
 
-    public void TooSlow(int limit) => Warn(nameof(TooSlow), $"Clients are disconnected: more than {limit} are slow to read their replies: {ScaleUpAdvice}");
+    public void TooSlow(int limit) => Warn(
+        nameof(TooSlow),
+        $"Clients are disconnected: more than {limit} are slow to read their replies: {ScaleUpAdvice}");
 
     public void HandshakeFailed(EndPoint? client, string reason) => Warn(nameof(HandshakeFailed), $"The TLS handshake with {client} failed: {reason}");
 
@@ -59,7 +65,8 @@ sealed partial class GatewayLog(ILogger logger)
     {
         lock (_loggedAt)
         {
-            if (_loggedAt.TryGetValue(kind, out var then) && TimeProvider.System.GetElapsedTime(then) < ThrottleInterval)
+            if (_loggedAt.TryGetValue(kind, out var then)
+                && TimeProvider.System.GetElapsedTime(then) < ThrottleInterval)
             {
                 return;
             }

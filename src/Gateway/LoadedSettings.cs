@@ -17,7 +17,8 @@ sealed class LoadedSettings
     /// <exception cref="FormatException">The content is invalid. The message contains no secret.</exception>
     public LoadedSettings(ReadOnlySpan<byte> json, LoadedSettings? former)
     {
-        _file = GatewaySettings.Parse(json) ?? throw new FormatException("it is not JSON, or a field is missing or has the wrong type");
+        _file = GatewaySettings.Parse(json)
+            ?? throw new FormatException("it is not JSON, or a field is missing or has the wrong type");
         Stamp = GatewaySettings.StampOf(json);
         _hostSuffix = HostOf("");
         _names = new NodeNames(new(_file.Namespace, _file.Cluster));
@@ -65,7 +66,10 @@ sealed class LoadedSettings
     /// The client Service, whose address is never stale, and the headless one, which lists every pod.
     /// </summary>
     public IReadOnlyList<string> Services =>
-        [$"{ClusterNames.ClientService(_file.Cluster)}.{_file.Namespace}.svc", $"{ClusterNames.HeadlessService(_file.Cluster)}.{_file.Namespace}.svc"];
+        [
+            $"{ClusterNames.ClientService(_file.Cluster)}.{_file.Namespace}.svc",
+            $"{ClusterNames.HeadlessService(_file.Cluster)}.{_file.Namespace}.svc",
+        ];
 
     /// <summary>A pod that every cluster has. Servers share a certificate, so its name validates any of them.</summary>
     public string FirstPod => ClusterNames.Pod(_file.Cluster, 0, 0);

@@ -23,7 +23,8 @@ sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog
                 await finder.RefreshAsync(cancellationToken);
             }
 
-            foreach (var location in Choose(pod).Where(location => tried.Add((location.Pod, location.Ip))).Take(MaxMembers))
+            foreach (var location in Choose(pod).Where(location => tried.Add((location.Pod, location.Ip)))
+                .Take(MaxMembers))
             {
                 var link = LinkTo(location);
                 try

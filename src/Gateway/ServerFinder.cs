@@ -92,7 +92,8 @@ sealed class ServerFinder
     }
 
     /// <summary>
-    /// Polls one known server, and switches once it reports a failure, because it may be the partitioned one itself.
+    /// Polls one known server. Switches to another once it reports a failing peer, because the polled server may be the
+    /// partitioned one itself.
     /// </summary>
     async Task<bool> QueryKnownAsync()
     {
@@ -103,12 +104,14 @@ sealed class ServerFinder
             return true;
         }
 
-        foreach (var location in _map.Locations.Shuffle().OrderBy(location => location.Member is null).Take(MaxServersPerRound))
+        foreach (var location in _map.Locations.Shuffle().OrderBy(location => location.Member is null)
+            .Take(MaxServersPerRound))
         {
             await DropSourceAsync();
             try
             {
-                _source = (await ServerLogin.OpenAsync(_settings.Current, location.Pod, location.Ip, _stopping)).Connection;
+                _source =
+                    (await ServerLogin.OpenAsync(_settings.Current, location.Pod, location.Ip, _stopping)).Connection;
             }
             catch (RedisException)
             {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Slotwise.Gateway;
 
-/// <summary>The clients of one pod at one IP. While there are any, it checks that the server is alive.</summary>
+/// <summary>Tracks the clients of one pod at one IP. While there are any, it checks that the server is alive.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "a semaphore without a wait handle holds nothing")]
 sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFinder finder, GatewayLog log)
 {
@@ -88,11 +88,14 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         while (!IsIdle)
         {
             await Task.Delay(WatchInterval, cancellationToken);
-            var (isUnresponsive, isNodeUp) = Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
+            var (isUnresponsive, isNodeUp) =
+                Clients().Length == 0 ? (false, true) : await ProbeAsync(cancellationToken);
             respondedAt = isUnresponsive ? respondedAt : TimeProvider.System.GetTimestamp();
             var loss = !isNodeUp ? "its node does not answer"
-                : isUnresponsive && finder.Map.Find(pod) is { HasFailed: true } ? "it does not answer, and the cluster has declared it failed"
-                : TimeProvider.System.GetElapsedTime(respondedAt) > MaxUnresponsive ? $"it has not answered for {MaxUnresponsive.TotalSeconds} s"
+                : isUnresponsive && finder.Map.Find(pod) is { HasFailed: true }
+                    ? "it does not answer, and the cluster has declared it failed"
+                : TimeProvider.System.GetElapsedTime(respondedAt) > MaxUnresponsive
+                    ? $"it has not answered for {MaxUnresponsive.TotalSeconds} s"
                 : null;
             if (loss is not null && Clients() is { Length: > 0 } clients)
             {
@@ -123,7 +126,8 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     {
         try
         {
-            using var socket = await TcpSockets.ConnectAsync(ip, settings.Current.ServerPort, NodeProbeTimeout, cancellationToken);
+            using var socket = await TcpSockets.ConnectAsync(
+                ip, settings.Current.ServerPort, NodeProbeTimeout, cancellationToken);
             return true;
         }
         catch (SocketException error)

@@ -19,7 +19,11 @@ sealed class ServerMap
     {
         _byPod = byPod;
         _podByIp = podByIp;
-        Members = [.. byPod.Values.Where(location => location.Member is not null).OrderBy(location => location.Pod, StringComparer.Ordinal)];
+        Members =
+        [
+            .. byPod.Values.Where(location => location.Member is not null)
+                .OrderBy(location => location.Pod, StringComparer.Ordinal),
+        ];
     }
 
     public IReadOnlyCollection<ServerLocation> Locations => _byPod.Values;
@@ -59,7 +63,9 @@ sealed class ServerMap
         var failed = nodes.Where(entry => entry.Node.HasFailed).Select(entry => entry.Node.Ip).ToHashSet();
         foreach (var location in Locations.Where(location => settings.RouteTo(location.Pod) is not null))
         {
-            Add(hasJoined ? new ServerLocation(location.Pod, location.Ip, HasFailed: failed.Contains(location.Ip)) : location);
+            Add(hasJoined
+                ? new ServerLocation(location.Pod, location.Ip, HasFailed: failed.Contains(location.Ip))
+                : location);
         }
 
         foreach (var (pod, node) in nodes)
@@ -84,7 +90,8 @@ sealed class ServerMap
     /// <summary>
     /// Whether an entry is live. A recovered master stays flagged as failed for a while, despite pongs.
     /// </summary>
-    static bool IsLive(ClusterNode node) => node.IsMyself || (node.IsLinkUp && (node.PingSentMs == 0 || !(node.HasFailed || node.IsPossiblyFailing)));
+    static bool IsLive(ClusterNode node) =>
+        node.IsMyself || (node.IsLinkUp && (node.PingSentMs == 0 || !(node.HasFailed || node.IsPossiblyFailing)));
 
     static bool IsMember(ClusterNode node) => !node.HasFailed && !node.IsPossiblyFailing && (node.IsReplica || !node.Slots.IsEmpty);
 }

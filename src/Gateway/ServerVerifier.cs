@@ -168,7 +168,11 @@ sealed class ServerVerifier : IAsyncDisposable
     }
 
     Accepted? FindAccepted() =>
-        _accepted is { } accepted && accepted.Tls == _settings.Current.Tls && TimeProvider.System.GetElapsedTime(accepted.At) < IdentityTtl ? accepted : null;
+        _accepted is { } accepted
+            && accepted.Tls == _settings.Current.Tls
+            && TimeProvider.System.GetElapsedTime(accepted.At) < IdentityTtl
+                ? accepted
+                : null;
 
     async Task<RedisConnection> LogInAsync()
     {

@@ -1,7 +1,8 @@
 namespace Slotwise.Gateway;
 
 /// <summary>
-/// Limits clients that read replies too slowly. Each holds a buffer, and memory suffices for a third of all clients.
+/// Limits the number of clients that read replies too slowly. Each holds a buffer, and there is only enough memory for
+/// a third of all clients to do so.
 /// </summary>
 sealed class SlowClients(ClientList clients, GatewayLog log)
 {

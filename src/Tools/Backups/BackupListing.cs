@@ -23,7 +23,8 @@ static class BackupListing
         string[][] rows =
         [
             ["ID", "NAMESPACE", "KEYS", "SIZE", "NOTES"],
-            .. backups.Select(one => new[] { one.Id, one.Namespace, $"{one.Keys}", ByteText.Of(one.Bytes), Remarks(one) }),
+            .. backups.Select(one =>
+                new[] { one.Id, one.Namespace, $"{one.Keys}", ByteText.Of(one.Bytes), Remarks(one) }),
         ];
         return TextLayout.Table(rows, TextLayout.TerminalWidth).TrimEnd();
     }

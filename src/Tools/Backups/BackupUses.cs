@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Tools.Backups;
 
 /// <summary>Finds the Kubernetes resources that refer to one backup or may need it.</summary>
-/// <param name="Place">See <see cref="JobStores.PlaceOf"/>.</param>
+/// <param name="Place">The store's location; see <see cref="JobStores.PlaceOf"/>.</param>
 sealed record BackupUses(
     BackupId Id, string Place, IReadOnlyList<RedisCluster> Clusters, IReadOnlyList<RedisBackup> Backups)
 {
@@ -39,7 +39,10 @@ sealed record BackupUses(
     public RedisCluster? FindOwner(string ns) => Clusters.FirstOrDefault(one =>
         NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeThisStore(one.Spec.Backup?.Store, one));
 
-    /// <summary>Whether lastBackupTime may keep referring to the backup, as it has no RedisBackup to correct.</summary>
+    /// <summary>
+    /// Whether the cluster's lastBackupTime may still refer to this backup after its deletion, because there is no
+    /// RedisBackup to mark as Expired.
+    /// </summary>
     public bool MayBeLastGood(string ns) =>
         !Id.IsPinned && !Referrers.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
             one => JobReport.Of(one)?.Backup is { } made && made.Id != $"{Id}" && made.TakenAt > Id.StartedAt);
@@ -55,7 +58,8 @@ sealed record BackupUses(
         var spare = BackupJob.ExemptionsOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
 
         // A pinned RedisBackup is reported as a separate objection, with a different remedy.
-        string[] named = [.. Referrers.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
+        string[] named =
+            [.. Referrers.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
         return new()
         {
             Pinned = [.. spare.Pinned.Except(named)],
@@ -69,7 +73,8 @@ sealed record BackupUses(
     public IEnumerable<RecordBackupResult> ListCorrections(string ns)
     {
         var referrers = Referrers.ToList();
-        var hasOwner = FindOwner(ns) is { } owner && (referrers is not [] || IsThisStore(owner.Spec.Backup!.Store, owner));
+        var hasOwner = FindOwner(ns) is { } owner
+            && (referrers is not [] || IsThisStore(owner.Spec.Backup!.Store, owner));
         foreach (var backup in Backups)
         {
             var report = JobReport.Of(backup);

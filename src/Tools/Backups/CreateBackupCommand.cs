@@ -31,7 +31,9 @@ sealed class CreateBackupCommand
         _options.AddTo(command).SetAction((result, token) =>
         {
             CheckEncryption(result);
-            return result.GetValue(_to) is { } place ? CopyAsync(result, place, token) : RequestBackupAsync(result, token);
+            return result.GetValue(_to) is { } place
+                ? CopyAsync(result, place, token)
+                : RequestBackupAsync(result, token);
         });
         return command;
     }

@@ -27,7 +27,8 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         var uses = await ReadUsesAsync(backupNamespace);
         if (files is [] && (source.Named is null || !uses.Referrers.Any()))
         {
-            var advice = uses.PossibleReferrers.Select(AdviseDeleteByName).FirstOrDefault() ?? "see slotwise backup list";
+            var advice = uses.PossibleReferrers.Select(AdviseDeleteByName).FirstOrDefault()
+                ?? "see slotwise backup list";
             throw new UserErrorException($"{source.Store.Location} has no backup {id}: {advice}");
         }
 
@@ -44,7 +45,9 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
                 $"RedisRestore {NamespacedName.Of(restore)} may need {id}: wait for it to finish, or delete it");
         }
 
-        var ns = backupNamespace ?? uses.Referrers.FirstOrDefault()?.Metadata.NamespaceProperty ?? source.Named?.Namespace ?? "";
+        var ns = backupNamespace
+            ?? uses.Referrers.FirstOrDefault()?.Metadata.NamespaceProperty
+            ?? source.Named?.Namespace ?? "";
         List<string> objections = [.. ListObjections(uses, ns), .. await CheckRetentionAsync(uses, ns)];
         if (!isForced && objections is not [])
         {
@@ -166,7 +169,9 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         const string Unknown = "Kubernetes cannot be asked about RedisBackups and running restores";
         var none = new BackupUses(id, JobStores.Normalize(source.Store.Location), [], [])
         {
-            Server = source.Named is { } named ? JobStores.ServerOf(named.Store, named.Namespace) : source.Store.Endpoint,
+            Server = source.Named is { } named
+                ? JobStores.ServerOf(named.Store, named.Namespace)
+                : source.Store.Endpoint,
             IsDirectory = IsDirectory,
         };
         try

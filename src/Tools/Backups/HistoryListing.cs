@@ -38,7 +38,8 @@ sealed record HistoryListing(
             .. Ranges.Select(range => (range.From, $"range  {Show(range.From)} to {Show(range.To)}")),
             .. Gaps.Select(gap => (gap.From, $"gap    {Show(gap.From)} to {Show(gap.To)}: {gap.Cause}")),
             .. Flushes.Select(flush => (flush.At, $"flush  {Show(flush.At)}{Undo(flush)}")),
-            .. Held.Select(one => (one.At, $"held   {Show(one.At)}: {Plural.WithSeparators(one.Keys, "key")} as {one.Id}")),
+            .. Held.Select(one =>
+                (one.At, $"held   {Show(one.At)}: {Plural.WithSeparators(one.Keys, "key")} as {one.Id}")),
         ];
         var texts = lines.OrderBy(line => line.At).Select(line => line.Text).DefaultIfEmpty("no second yet");
         texts = Ranges is [] ? texts : texts.Append($"keys   {Keys:N0} in the last second");

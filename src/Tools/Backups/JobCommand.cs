@@ -60,7 +60,8 @@ static class JobCommand
 
             using var store = JobStores.AddressOf(task.Store, Environment.GetEnvironmentVariable).Open();
             return task.Source is null ? await BackUpAsync(task, store, token)
-                : task.InPlace is not null ? await InPlaceRestoreJob.RunAsync(task, SourceOf(task, store), loader, token)
+                : task.InPlace is not null
+                    ? await InPlaceRestoreJob.RunAsync(task, SourceOf(task, store), loader, token)
                 : await RestoreAsync(task, store, loader, token);
         }
         catch (TransferException error)

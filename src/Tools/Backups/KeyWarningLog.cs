@@ -3,7 +3,7 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Passes key names from a restore Job to the CLI via the pod log. No status may contain them.</summary>
+/// <summary>Sends key names from a restore Job to the CLI via the pod log. No status may contain them.</summary>
 sealed class KeyWarningLog(LiveApi api, NamespacedName cluster, TextWriter terminal)
 {
     const string Prefix = "Warning: ";

@@ -10,7 +10,7 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
     string? _image;
     bool _mayExist;
 
-    /// <param name="build">Builds the pod from the settings, with the image set, and an is-OpenShift flag.</param>
+    /// <param name="build">Builds the pod from the settings (with the image set) and whether this is OpenShift.</param>
     public async Task CreateAsync(Func<JobSettings, bool, V1Pod> build, CancellationToken token)
     {
         _image = named.Job.Image ?? await FindImageAsync(token);

@@ -39,7 +39,8 @@ static class VerifyPod
         var isOwn = named.OwnerNamespace is not null && source.Cluster == named.Owner;
         string[] arguments = isOwn ? ["backup", "replay", named.Namespace] : ["backup", "replay"];
         await pod.CreateAsync(
-            (settings, isOpenShift) => JobObjects.BuildVerifyPod(cluster, pod.Name, task, settings, arguments, isOpenShift),
+            (settings, isOpenShift) =>
+                JobObjects.BuildVerifyPod(cluster, pod.Name, task, settings, arguments, isOpenShift),
             token);
         await Console.Error.WriteLineAsync($"Pod {pod.Name} replays from {named.Place}.");
         for (string? shown = null; ; await Task.Delay(PollInterval, token))

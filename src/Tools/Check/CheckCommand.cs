@@ -27,7 +27,12 @@ static class CheckCommand
             var credentials = await reader.FindClientLoginAsync(cancellationToken);
             try
             {
-                return await CheckAsync(snapshot, credentials, result.GetValue(keys), result.InvocationConfiguration.Output, cancellationToken);
+                return await CheckAsync(
+                    snapshot,
+                    credentials,
+                    result.GetValue(keys),
+                    result.InvocationConfiguration.Output,
+                    cancellationToken);
             }
             catch (RedisException error)
             {
@@ -37,7 +42,12 @@ static class CheckCommand
         return command;
     }
 
-    static async Task<int> CheckAsync(ClusterSnapshot snapshot, RedisCredentials? credentials, int keys, TextWriter output, CancellationToken cancellationToken)
+    static async Task<int> CheckAsync(
+        ClusterSnapshot snapshot,
+        RedisCredentials? credentials,
+        int keys,
+        TextWriter output,
+        CancellationToken cancellationToken)
     {
         var seeds = snapshot.Seeds;
         if (seeds.Count == 0)

@@ -37,11 +37,13 @@ static class PodPrompt
         LiveApi api, ClusterSnapshot snapshot, string? named, RedisCredentials? login, CancellationToken token)
     {
         var cluster = NamespacedName.Of(snapshot.Resource);
-        var pods = snapshot.Pods.Where(pod => pod.Endpoint is not null).OrderBy(pod => (pod.Server is null, !pod.IsReady));
+        var pods = snapshot.Pods.Where(pod => pod.Endpoint is not null)
+            .OrderBy(pod => (pod.Server is null, !pod.IsReady));
         var server = pods.ThenBy(pod => !IsMaster(pod)).FirstOrDefault(pod => pod.Name == (named ?? pod.Name))
             ?? throw new UserErrorException(
                 $"{named ?? cluster.Name} has no running server: slotwise status {cluster.Name} says why");
-        var clientPod = pods.ThenBy(IsMaster).ThenByDescending(MemoryBudget).FirstOrDefault(pod => MemoryBudget(pod) >= MinMemory)
+        var clientPod = pods.ThenBy(IsMaster).ThenByDescending(MemoryBudget)
+            .FirstOrDefault(pod => MemoryBudget(pod) >= MinMemory)
             ?? throw new UserErrorException(
                 $"no pod of {cluster.Name} has enough free memory for a prompt: give one command after --");
         string[] command =

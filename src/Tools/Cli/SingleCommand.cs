@@ -82,7 +82,8 @@ sealed class SingleCommand(byte[][] arguments)
                 : null;
     }
 
-    static bool OnlyReads(CommandCall call) => call.Flags.Contains("readonly") || ReadOnlyCommands.Contains(call.Name.Split('|')[^1]);
+    static bool OnlyReads(CommandCall call) =>
+        call.Flags.Contains("readonly") || ReadOnlyCommands.Contains(call.Name.Split('|')[^1]);
 
     /// <summary>Looks up the command's flags and key. Returns null if no server reports them.</summary>
     async Task<CommandCall?> DescribeAsync(IEnumerable<ServerClient> servers, CancellationToken token)
@@ -90,7 +91,8 @@ sealed class SingleCommand(byte[][] arguments)
         foreach (var server in servers.OrderBy(one => one.Slots.IsEmpty).Take(3))
         {
             var table = new CommandTable(server);
-            if (await new DataGaps().TryAsync(server, "flags", () => table.DescribeAsync([arguments], token)) is [var call])
+            if (await new DataGaps().TryAsync(server, "flags", () => table.DescribeAsync([arguments], token))
+                is [var call])
             {
                 return call;
             }

@@ -80,7 +80,8 @@ sealed class LoginOptions
         {
             if (new FileInfo(file).Length > MaxFileBytes)
             {
-                throw new UserErrorException($"{option} {file}: is longer than {MaxFileBytes >> 10} KiB: name a file with nothing else in it");
+                throw new UserErrorException(
+                    $"{option} {file}: is longer than {MaxFileBytes >> 10} KiB: name a file with nothing else in it");
             }
 
             var text = (await File.ReadAllTextAsync(file, cancellationToken)).TrimEnd('\r', '\n');

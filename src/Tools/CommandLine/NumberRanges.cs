@@ -15,7 +15,9 @@ static class NumberRanges
             var isNumber = int.TryParse(text, CultureInfo.InvariantCulture, out var value);
             if (!isNumber || value < min || value > max)
             {
-                result.AddError($"{option.Name} {text}: must be {(isNumber ? "" : "a whole number, ")}{range ?? $"{min} to {max}"}");
+                result.AddError(
+                    $"{option.Name} {text}: must be "
+                    + $"{(isNumber ? "" : "a whole number, ")}{range ?? $"{min} to {max}"}");
             }
         });
         return option;

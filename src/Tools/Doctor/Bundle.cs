@@ -45,7 +45,9 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
     void AddObjects()
     {
         // Put back spec.paused as the user set it: the checks examine a paused cluster as if it were not.
-        AddYaml("rediscluster.yaml", [_observed.Cluster with { Spec = _observed.Cluster.Spec with { Paused = readings.Examination.IsPaused } }]);
+        AddYaml(
+            "rediscluster.yaml",
+            [_observed.Cluster with { Spec = _observed.Cluster.Spec with { Paused = readings.Examination.IsPaused } }]);
         AddYaml("objects/pods.yaml", _observed.Pods.Select(pod => pod.Pod));
         AddYaml("objects/statefulsets.yaml", _observed.Objects.StatefulSets);
         AddYaml("objects/services.yaml", _observed.Objects.Services);
@@ -53,11 +55,18 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
         AddYaml("objects/claims.yaml", _observed.Objects.Claims);
         AddYaml("objects/networkpolicies.yaml", _observed.Objects.NetworkPolicies);
         AddYaml("objects/budgets.yaml", readings.Examination.Budgets);
-        AddYaml("objects/gateway-deployment.yaml", _observed.Gateway.Deployment is { } deployment ? [deployment] : Array.Empty<V1Deployment>());
+        AddYaml(
+            "objects/gateway-deployment.yaml",
+            _observed.Gateway.Deployment is { } deployment ? [deployment] : Array.Empty<V1Deployment>());
         AddYaml("objects/gateway-pods.yaml", _observed.Gateway.Pods);
         AddYaml("objects/certificates.yaml", _observed.Certificates.Values.OfType<V1Certificate>());
-        Add("objects/hosts.txt", Lines(_observed.Nodes.Select(node => $"{node.Name}: {(node.IsReady ? "ready" : "not ready")}, zone {node.Zone ?? "unknown"}")));
-        Add("objects/secrets.txt", Lines(Redaction.SecretsOf(_observed).Select(secret => $"{secret.Metadata.Name} has the keys {string.Join(", ", secret.Data?.Keys ?? [])}").Distinct()));
+        Add("objects/hosts.txt", Lines(_observed.Nodes.Select(node =>
+            $"{node.Name}: {(node.IsReady ? "ready" : "not ready")}, zone {node.Zone ?? "unknown"}")));
+        Add(
+            "objects/secrets.txt",
+            Lines(Redaction.SecretsOf(_observed)
+                .Select(secret => $"{secret.Metadata.Name} has the keys {string.Join(", ", secret.Data?.Keys ?? [])}")
+                .Distinct()));
     }
 
     void AddServers()
@@ -94,7 +103,11 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
 
     async Task AddEventsAsync(CancellationToken cancellationToken)
     {
-        var events = await TryAsync("events", (client, token) => client.ListAsync<EventsV1Event>(_observed.Key.Namespace, new ListOptions { Limit = null }, token), cancellationToken);
+        var events = await TryAsync(
+            "events",
+            (client, token) =>
+                client.ListAsync<EventsV1Event>(_observed.Key.Namespace, new ListOptions { Limit = null }, token),
+            cancellationToken);
         var lines =
             from one in events?.Items ?? []
             where IsOfCluster(one.Regarding?.Name ?? "")
@@ -109,9 +122,12 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
     /// </summary>
     bool IsOfCluster(string name)
     {
-        var rest = name.StartsWith($"{ClusterNames.DataVolume}-{_observed.Key.Name}-", StringComparison.Ordinal) ? name[(ClusterNames.DataVolume.Length + 1)..] : name;
+        var rest = name.StartsWith($"{ClusterNames.DataVolume}-{_observed.Key.Name}-", StringComparison.Ordinal)
+            ? name[(ClusterNames.DataVolume.Length + 1)..]
+            : name;
         return rest == _observed.Key.Name
-            || (rest.StartsWith($"{_observed.Key.Name}-", StringComparison.Ordinal) && rest[_observed.Key.Name.Length..].All(letter => letter is '-' or (>= '0' and <= '9')));
+            || (rest.StartsWith($"{_observed.Key.Name}-", StringComparison.Ordinal)
+                && rest[_observed.Key.Name.Length..].All(letter => letter is '-' or (>= '0' and <= '9')));
     }
 
     /// <summary>Adds the logs of the server containers only, since other containers could print anything.</summary>
@@ -142,7 +158,9 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
                 RecordMissing($"the operator's log: no pod with the label {options.LabelSelector} was found");
             }
 
-            return pods.Where(pod => pod.Metadata.NamespaceProperty == _observed.Key.Namespace).ToList() is [_, ..] own ? own : pods;
+            return pods.Where(pod => pod.Metadata.NamespaceProperty == _observed.Key.Namespace).ToList() is [_, ..] own
+                ? own
+                : pods;
         }
     }
 
@@ -151,7 +169,13 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
         var folder = $"operator/{pod.Metadata.NamespaceProperty}/{pod.Metadata.Name}";
         AddYaml($"{folder}/pod.yaml", [pod]);
         var container = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == pod.Spec?.Containers[0].Name);
-        return AddLogsAsync(folder, pod, container, OperatorLogLines, log => LogFilter.OfOperator(log, _observed.Key), cancellationToken);
+        return AddLogsAsync(
+            folder,
+            pod,
+            container,
+            OperatorLogLines,
+            log => LogFilter.OfOperator(log, _observed.Key),
+            cancellationToken);
     }
 
     async Task AddLogsAsync(string folder, V1Pod pod, V1ContainerStatus? container, int lines, Func<string, string> filter, CancellationToken cancellationToken)
@@ -180,7 +204,8 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
             $"slotwise doctor: {ProgramVersion.Text}",
             $"Kubernetes: {kubernetes?.GitVersion ?? "unknown"}",
             .. operators.Select(pod => $"operator {pod.Metadata.Name}: {pod.Spec?.Containers[0].Image}"),
-            .. _observed.Pods.Select(pod => $"{pod.Name}: {pod.Container?.Image}, version {pod.Server?.Info.ValkeyVersion ?? pod.Server?.Info.RedisVersion ?? "unknown"}"),
+            .. _observed.Pods.Select(pod => $"{pod.Name}: {pod.Container?.Image}, version "
+                + $"{pod.Server?.Info.ValkeyVersion ?? pod.Server?.Info.RedisVersion ?? "unknown"}"),
         ]));
     }
 

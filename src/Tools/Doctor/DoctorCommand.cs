@@ -25,7 +25,8 @@ static class DoctorCommand
             var file = result.GetValue(bundle) is { } path ? new BundleFile(path) : null;
             await using var live = where.Open(result, result.GetRequiredValue(name));
             var context = string.Concat(where.GivenForKubectl(result).Select(word => $" {Quote(word)}"));
-            var readings = await DoctorReadings.CollectAsync(live, context, result.GetValue(monitor), cancellationToken);
+            var readings =
+                await DoctorReadings.CollectAsync(live, context, result.GetValue(monitor), cancellationToken);
             var findings = Checks.Run(readings.Examination);
             var text = FindingsText.Write(readings, findings);
 
@@ -45,7 +46,8 @@ static class DoctorCommand
                 await output.WriteLineAsync($"\nWrote {file.Path} with {files.Count} files. Look through it before you share it.");
             }
 
-            return readings.WhyIncomplete is not null ? 1 : findings.Any(finding => finding.Urgency != Urgency.Note) ? 2 : 0;
+            return readings.WhyIncomplete is not null ? 1
+                : findings.Any(finding => finding.Urgency != Urgency.Note) ? 2 : 0;
         });
         return command;
     }

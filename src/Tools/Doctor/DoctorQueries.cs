@@ -16,21 +16,23 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> Config = ServerCommands.ConfigGet("*");
 
     /// <summary>Returns the answers by pod name, omitting unresponsive servers.</summary>
-    public Task<IReadOnlyDictionary<string, ServerAnswers>> QueryAllAsync(CancellationToken cancellationToken) => QueryEachAsync(
-        view.Members,
-        async (member, server) =>
-        {
-            var foreign = await CountForeignKeysAsync(member, server, cancellationToken);
-            var replies = await server.ExecuteAsync(
-                [Info, Config, ClusterCommands.Info, ClusterCommands.Nodes, ServerCommands.AclList],
-                ReplyTimeout,
-                cancellationToken);
-            var facts = ReadFacts(Info.Read(replies[0]), replies[1], replies[4]) with { ForeignKeys = foreign };
-            return new ServerAnswers(facts, replies[0].AsText() ?? "", replies[2].AsText() ?? "", replies[3].AsText() ?? "");
-        },
-        cancellationToken);
+    public Task<IReadOnlyDictionary<string, ServerAnswers>> QueryAllAsync(CancellationToken cancellationToken) =>
+        QueryEachAsync(
+            view.Members,
+            async (member, server) =>
+            {
+                var foreign = await CountForeignKeysAsync(member, server, cancellationToken);
+                var replies = await server.ExecuteAsync(
+                    [Info, Config, ClusterCommands.Info, ClusterCommands.Nodes, ServerCommands.AclList],
+                    ReplyTimeout,
+                    cancellationToken);
+                var facts = ReadFacts(Info.Read(replies[0]), replies[1], replies[4]) with { ForeignKeys = foreign };
+                return new ServerAnswers(
+                    facts, replies[0].AsText() ?? "", replies[2].AsText() ?? "", replies[3].AsText() ?? "");
+            },
+            cancellationToken);
 
-    /// <summary>Asks only for settings and users.</summary>
+    /// <summary>Queries only the settings and the ACL users.</summary>
     public Task<IReadOnlyDictionary<string, ServerFacts>> QuerySettingsAsync(CancellationToken token) => QueryEachAsync(
         view.Members,
         async (member, server) =>
@@ -41,14 +43,23 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
         token);
 
     /// <summary>Adds a second reading of INFO.</summary>
-    public Task<IReadOnlyDictionary<string, ServerAnswers>> QueryAgainAsync(IReadOnlyDictionary<string, ServerAnswers> before, CancellationToken cancellationToken) => QueryEachAsync(
-        view.Members.Where(member => before.ContainsKey(member.Pod.Name)),
-        async (member, server) =>
-        {
-            var first = before[member.Pod.Name];
-            return first with { Facts = first.Facts with { Earlier = first.Facts.Info, Info = await server.ExecuteAsync(Info, ReplyTimeout, cancellationToken) } };
-        },
-        cancellationToken);
+    public Task<IReadOnlyDictionary<string, ServerAnswers>> QueryAgainAsync(
+        IReadOnlyDictionary<string, ServerAnswers> before, CancellationToken cancellationToken) =>
+        QueryEachAsync(
+            view.Members.Where(member => before.ContainsKey(member.Pod.Name)),
+            async (member, server) =>
+            {
+                var first = before[member.Pod.Name];
+                return first with
+                {
+                    Facts = first.Facts with
+                    {
+                        Earlier = first.Facts.Info,
+                        Info = await server.ExecuteAsync(Info, ReplyTimeout, cancellationToken),
+                    },
+                };
+            },
+            cancellationToken);
 
     static ServerFacts ReadFacts(RedisInfo info, RespValue config, RespValue users) => new(info)
     {
@@ -60,7 +71,8 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
     /// Counts a master's keys in slots that it does not own. Counts its own slots first, which are fewer, and the
     /// others only if it has more keys than those hold.
     /// </summary>
-    static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(Member member, IRedisServer server, CancellationToken cancellationToken)
+    static async Task<SortedDictionary<int, long>> CountForeignKeysAsync(
+        Member member, IRedisServer server, CancellationToken cancellationToken)
     {
         if (member.Server is not { IsMaster: true, HoldsKeys: true, Slots.IsFull: false })
         {
@@ -73,7 +85,10 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
         // Clients keep writing, so use the lower of the totals before and after.
         async Task<(SortedDictionary<int, long> BySlot, long Total)> CountAsync(SlotSet slots)
         {
-            var replies = await server.ExecuteAsync([Keyspace, .. slots.Select(ClusterCommands.CountKeysInSlot), Keyspace], ReplyTimeout, cancellationToken);
+            var replies = await server.ExecuteAsync(
+                [Keyspace, .. slots.Select(ClusterCommands.CountKeysInSlot), Keyspace],
+                ReplyTimeout,
+                cancellationToken);
             var counts = slots.Select((slot, index) => (Slot: slot, Keys: ClusterCommands.CountKeysInSlot(slot).Read(replies[index + 1])));
             return (new(counts.Where(count => count.Keys > 0).ToDictionary()), Math.Min(Total(replies[0]), Total(replies[^1])));
         }

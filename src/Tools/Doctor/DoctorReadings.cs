@@ -5,10 +5,11 @@ using Slotwise.Tools.Traps;
 namespace Slotwise.Tools.Doctor;
 
 /// <summary>
-/// Everything that the doctor read from a cluster, with the answers by pod. The obstacle says in one line why the
-/// examination is incomplete, or is null.
+/// Everything that the doctor read from a cluster, with the answers by pod. <c>WhyIncomplete</c> says in one line why
+/// the examination is incomplete, or is null.
 /// </summary>
-sealed record DoctorReadings(Examination Examination, IReadOnlyDictionary<string, ServerAnswers> Answers, string? WhyIncomplete)
+sealed record DoctorReadings(
+    Examination Examination, IReadOnlyDictionary<string, ServerAnswers> Answers, string? WhyIncomplete)
 {
     /// <summary>The interval between two readings of a server's counters.</summary>
     static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
@@ -69,7 +70,8 @@ sealed record DoctorReadings(Examination Examination, IReadOnlyDictionary<string
         try
         {
             var all = new ListOptions { Limit = null, ResourceVersion = "0" };
-            var nodes = await live.Api.RequestAsync((client, limit) => client.ListAsync<V1Node>(null, all, limit), token);
+            var nodes = await live.Api.RequestAsync(
+                (client, limit) => client.ListAsync<V1Node>(null, all, limit), token);
             return new(view.Observation.WithAllNodes(new(nodes.Items)));
         }
         catch (Exception error) when (error is KubernetesApiException or UserErrorException)

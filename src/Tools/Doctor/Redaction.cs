@@ -36,11 +36,13 @@ sealed partial class Redaction
             let text = Encoding.UTF8.GetString(entry.Value).Trim()
             from form in (string[])[text, Convert.ToBase64String(entry.Value), .. text.Split('\n').Where(line => line.Length >= 32)]
             select form;
-        var quotable = written.Where(text => text.Length >= MinDistinctiveLength && text != seen.Key.Name && text != seen.Key.Namespace);
+        var quotable = written.Where(
+            text => text.Length >= MinDistinctiveLength && text != seen.Key.Name && text != seen.Key.Namespace);
         _secrets = [.. stored.Concat(quotable).Where(text => text.Length > 0).Distinct().OrderByDescending(text => text.Length)];
     }
 
-    public static IEnumerable<V1Secret> SecretsOf(ClusterObservation seen) => seen.Objects.Secrets.Concat(seen.ReferencedSecrets.Values.OfType<V1Secret>());
+    public static IEnumerable<V1Secret> SecretsOf(ClusterObservation seen) =>
+        seen.Objects.Secrets.Concat(seen.ReferencedSecrets.Values.OfType<V1Secret>());
 
     public string OfText(string text)
     {

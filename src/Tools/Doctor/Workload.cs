@@ -10,12 +10,14 @@ sealed record Workload(ClusterTraffic Traffic)
 {
     public static readonly Workload None = new(ClusterTraffic.None);
 
-    /// <summary>The command timeout. A hung server has already cost this much time.</summary>
+    /// <summary>A short timeout, because the doctor has already waited this long for any hung server.</summary>
     static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longer budget for when a shard uses more memory than its sampled keys explain.</summary>
+    /// <summary>
+    /// The longer sampling time, used if a shard has more memory in use than its sampled keys explain.
+    /// </summary>
     static readonly TimeSpan SearchTime = TimeSpan.FromSeconds(5);
 
     public IReadOnlyList<LargeKey> LargestKeys { get; init; } = [];

@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Failover;
 /// <summary>
 /// Requests a handover and waits. On a timeout or Ctrl-C, it withdraws the request or determines its outcome.
 /// </summary>
-/// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
+/// <param name="observe">Reads the cluster afresh, and queries its servers.</param>
 /// <param name="report">Shows a line of progress.</param>
 public sealed class FailoverRun(
     IKubernetesApi api,

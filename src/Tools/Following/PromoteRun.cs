@@ -104,7 +104,8 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
                     $"no operator has seen the last change of {_key.Name}, so this command did nothing: {SeeStatus}");
             }
 
-            await ReportAsync($"Waiting up to {ReactionTimeout.TotalSeconds} s for the operator to see the changed spec.");
+            await ReportAsync(
+                $"Waiting up to {ReactionTimeout.TotalSeconds} s for the operator to see the changed spec.");
             await Task.Delay(Interval, time, token);
             cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, token);
         }
@@ -160,7 +161,8 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     /// <summary>Withdraws the request, so that the source does not become read-only unexpectedly later.</summary>
     async Task<(V1Condition? End, string Outcome)> WithdrawAsync(RedisCluster before, JsonObject request)
     {
-        await ReportAsync($"Withdrawing the request, and waiting up to {OutcomeTimeout.TotalSeconds} s for the outcome.");
+        await ReportAsync(
+            $"Withdrawing the request, and waiting up to {OutcomeTimeout.TotalSeconds} s for the outcome.");
         using var limit = new CancellationTokenSource(OutcomeTimeout, time);
         var earlier = before.Spec.Follow!.Promote;
         var uncertainty = "spec.follow.promote may still be set";

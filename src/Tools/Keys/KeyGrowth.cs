@@ -74,7 +74,8 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
             foreach (var some in slots.Chunk((int)Math.Clamp(MaxKeysPerSlot / perSlot, 1, 1000)))
             {
                 var queries = some.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeysPerSlot));
-                Array.ForEach(await server.QueryAsync(queries, token), list => Array.ForEach(list.ByteStrings(), onKey));
+                Array.ForEach(
+                    await server.QueryAsync(queries, token), list => Array.ForEach(list.ByteStrings(), onKey));
             }
         }
     }

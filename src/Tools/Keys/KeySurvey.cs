@@ -44,7 +44,8 @@ sealed class KeySurvey(DataGaps gaps)
     static async Task<List<byte[]>> FindSlowKeysAsync(ServerClient? master, CancellationToken token)
     {
         var log = master is { Slots.IsEmpty: false }
-            ? await new DataGaps().TryAsync(master, "slow log", () => SlowLogEntry.ReadAsync(master, new(master), token))
+            ? await new DataGaps().TryAsync(
+                master, "slow log", () => SlowLogEntry.ReadAsync(master, new(master), token))
             : null;
         var keys = (log ?? []).Select(entry => entry.Call.Key).OfType<byte[]>();
         return [.. keys.Where(key => master!.Slots.Contains(SlotHash.Of(key)))];

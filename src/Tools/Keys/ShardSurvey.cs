@@ -116,13 +116,16 @@ sealed class ShardSurvey(ServerClient server, CancellationToken token)
     }
 
     /// <summary>
-    /// Measures the largest slots, if known, and the slow log's keys: a sample misses rare large keys.
+    /// Measures the keys of the largest slots, if known, and those in the slow log, because a random sample misses rare
+    /// large keys.
     /// </summary>
     async Task OfferSuspectsAsync(SlotSet suspects)
     {
-        var stats = await server.QueryAsync([new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);
+        var stats = await server.QueryAsync(
+            [new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);
         var slots = stats[0].Items.ToArray().Select(slot => (int)slot.Items[0].Number()).Union(suspects.Take(10));
-        var lists = await server.QueryAsync(slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeysPerSlot)), token);
+        var lists = await server.QueryAsync(
+            slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeysPerSlot)), token);
         var keys = lists.Where(list => !list.IsError).SelectMany(list => list.ByteStrings());
         (await MeasureAsync(keys.Concat(SlowKeys))).ForEach(Tally.Offer);
     }

@@ -14,14 +14,14 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
         ? auth.PasswordSecret ?? new SecretKeyReference { Name = ClusterNames.AuthSecret(_name.Name), Key = Credentials.ClientPasswordKey }
         : null;
 
-    /// <summary>The operator's own Secret.</summary>
+    /// <summary>Reads the operator's credentials Secret; null if it is missing or forbidden.</summary>
     public Task<V1Secret?> TryReadCredentialsAsync(CancellationToken cancellationToken) =>
         TryReadAsync<V1Secret>(ClusterNames.CredentialsSecret(_name.Name), cancellationToken);
 
     public async Task<RedisCredentials?> TryReadLoginAsync(CancellationToken cancellationToken) =>
         Password is { } source ? await TryReadLoginAsync(AclUser.Default, source, cancellationToken) : null;
 
-    /// <summary>The login of one of <c>spec.users</c>.</summary>
+    /// <summary>Reads the login of a user in <c>spec.users</c> from its Secret.</summary>
     public async Task<RedisCredentials> ReadLoginAsync(string user, CancellationToken token)
     {
         if (resource.Spec.Users.FirstOrDefault(one => one.Name == user) is not { PasswordSecrets: [var source, ..] })
@@ -57,7 +57,11 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
 
         if (TlsFiles.Of(credentials).Ids.Any())
         {
-            return ServerEndpoints.Of(_name, await TryReadAsync<V1ConfigMap>(ClusterNames.ConfigMap(_name.Name), cancellationToken), credentials, DateTimeOffset.UtcNow);
+            return ServerEndpoints.Of(
+                _name,
+                await TryReadAsync<V1ConfigMap>(ClusterNames.ConfigMap(_name.Name), cancellationToken),
+                credentials,
+                DateTimeOffset.UtcNow);
         }
 
         if (credentials is not null || ClusterNames.TlsSecret(resource) is not { } name)
@@ -70,7 +74,9 @@ sealed class ClusterSecrets(KubernetesApi kubernetes, RedisCluster resource, Red
             : null;
         return await TryReadAsync<V1Secret>(name, cancellationToken) is { } secret
             && ServerCertificate.Read(secret, [], out _, moreRoots) is { } read
-            ? new ServerEndpoints(_name, [new RedisTls(read.Authorities) { Certificate = new ClientCertificate(read.Certificate, read.Key) }])
+            ? new ServerEndpoints(
+                _name,
+                [new RedisTls(read.Authorities) { Certificate = new ClientCertificate(read.Certificate, read.Key) }])
             : null;
     }
 

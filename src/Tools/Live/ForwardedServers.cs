@@ -39,7 +39,8 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         {
             try
             {
-                await Get(pod.Endpoint!.Value, pod.Uid, login).ExecuteAsync([ServerCommands.Ping], ConnectTimeout, cancellationToken);
+                await Get(pod.Endpoint!.Value, pod.Uid, login)
+                    .ExecuteAsync([ServerCommands.Ping], ConnectTimeout, cancellationToken);
                 return true;
             }
             catch (RedisException)
@@ -59,7 +60,8 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         return false;
     }
 
-    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) => _pool.Get(Map(endpoint), key, credentials);
+    public IRedisServer Get(RedisEndpoint endpoint, string key, RedisCredentials? credentials) =>
+        _pool.Get(Map(endpoint), key, credentials);
 
     public Task<IRedisSession> OpenAsync(RedisEndpoint endpoint, RedisCredentials? credentials, TimeSpan timeout, CancellationToken cancellationToken) =>
         _pool.OpenAsync(Map(endpoint), credentials, timeout, cancellationToken);
@@ -126,9 +128,11 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         try
         {
             // Close the tunnel with its connection, as one direction may still be reading.
-            using var forward = await api.RequestAsync((_, end) => _tunnels.ConnectNewAsync(pod, port, end), _shutdown.Token);
+            using var forward = await api.RequestAsync(
+                (_, end) => _tunnels.ConnectNewAsync(pod, port, end), _shutdown.Token);
             isOpen = true;
-            await await Task.WhenAny(local.CopyToAsync(forward, _shutdown.Token), forward.CopyToAsync(local, _shutdown.Token));
+            await await Task.WhenAny(
+                local.CopyToAsync(forward, _shutdown.Token), forward.CopyToAsync(local, _shutdown.Token));
         }
         catch (Exception error) when (error is KubernetesApiException or IOException or OperationCanceledException or KubernetesUnreachableException or UserErrorException)
         {

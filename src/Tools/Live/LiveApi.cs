@@ -22,7 +22,8 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     {
         try
         {
-            return await RequestAsync((client, token) => client.GetAsync<RedisCluster>(name.Namespace, name.Name, token), cancellationToken);
+            return await RequestAsync(
+                (client, token) => client.GetAsync<RedisCluster>(name.Namespace, name.Name, token), cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
@@ -36,7 +37,8 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     {
         try
         {
-            return await RequestAsync((client, token) => client.GetAsync<T>(name.Namespace, name.Name, token), cancellationToken);
+            return await RequestAsync(
+                (client, token) => client.GetAsync<T>(name.Namespace, name.Name, token), cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
@@ -60,7 +62,8 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
         var options = new ListOptions { LabelSelector = $"{label}={cluster.Name}", Limit = null };
         try
         {
-            return await RequestAsync((client, token) => client.ListAsync<T>(cluster.Namespace, options, token), cancellationToken);
+            return await RequestAsync(
+                (client, token) => client.ListAsync<T>(cluster.Namespace, options, token), cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
@@ -71,7 +74,8 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 
     /// <summary>Sends any request, with the timeout.</summary>
     /// <exception cref="UserErrorException">No answer came in time.</exception>
-    public async Task<T> RequestAsync<T>(Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
+    public async Task<T> RequestAsync<T>(
+        Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
         // A login may need a person at a browser, so it does not count towards the timeout.
         await configuration.Credentials.GetAsync(cancellationToken);

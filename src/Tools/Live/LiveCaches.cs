@@ -26,8 +26,12 @@ static class LiveCaches
             : [];
         await Task.WhenAll(sets, secrets, maps, services, claims, policies, budgets, named, certificates, gateways);
 
-        var recordedNodes = (await sets).List().SelectMany(MemberAnnotation.ReadAll).Select(annotation => annotation.NodeName);
-        var nodes = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName).Concat(recordedNodes).Where(node => !string.IsNullOrEmpty(node)).Distinct();
+        var recordedNodes = (await sets).List().SelectMany(MemberAnnotation.ReadAll)
+            .Select(annotation => annotation.NodeName);
+        var nodes = pods.Concat(gatewayPods).Select(pod => pod.Spec?.NodeName)
+            .Concat(recordedNodes)
+            .Where(node => !string.IsNullOrEmpty(node))
+            .Distinct();
         return new ClusterCaches
         {
             Clusters = ListedObjects<RedisCluster>.Of([cluster]),
@@ -48,7 +52,8 @@ static class LiveCaches
         };
 
         async Task<ListedObjects<T>> ListAsync<T>()
-            where T : class, IKubernetesObject<T> => ListedObjects<T>.Of(await api.ListAsync<T>(name, cancellationToken));
+            where T : class, IKubernetesObject<T> =>
+                ListedObjects<T>.Of(await api.ListAsync<T>(name, cancellationToken));
 
         async Task<ListedObjects<T>> FindAsync<T>(IEnumerable<NamespacedName> names)
             where T : class, IKubernetesObject<T>

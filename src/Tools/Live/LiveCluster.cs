@@ -27,15 +27,17 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
         : null;
 
     /// <summary>Describes a running but unresponsive server, or returns null if there is none.</summary>
-    public static string? FindHungServer(ClusterView view) => view.Observation.Pods.FirstOrDefault(IsUnresponsive) switch
-    {
-        null => null,
-        var pod when view.Observation.FindNode(pod.NodeName) is { IsReady: false } =>
-            $"the server in pod {pod.Name} does not answer, and its node {pod.NodeName} is not Ready: "
-            + "start the node, or delete its Node if it is off for good",
-        var pod => $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): see kubectl logs -n "
-            + $"{view.Observation.Key.Namespace} {pod.Name}, and try again when it answers or was replaced",
-    };
+    public static string? FindHungServer(ClusterView view) =>
+        view.Observation.Pods.FirstOrDefault(IsUnresponsive) switch
+        {
+            null => null,
+            var pod when view.Observation.FindNode(pod.NodeName) is { IsReady: false } =>
+                $"the server in pod {pod.Name} does not answer, and its node {pod.NodeName} is not Ready: "
+                + "start the node, or delete its Node if it is off for good",
+            var pod => $"the server in pod {pod.Name} runs and does not answer ({pod.WhyNoAnswer}): "
+                + $"see kubectl logs -n {view.Observation.Key.Namespace} {pod.Name}, "
+                + "and try again when it answers or was replaced",
+        };
 
     /// <exception cref="UserErrorException">There is no such cluster, or the API server does not answer.</exception>
     public Task<RedisCluster> ReadResourceAsync(CancellationToken cancellationToken) => Api.GetClusterAsync(name, cancellationToken);
@@ -53,7 +55,8 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
     }
 
     /// <summary>Returns an error message if pods are ready but no server answers, or else null.</summary>
-    public string? FindUnreachableError(ClusterView view) => !view.Observation.IsUnreachable || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
+    public string? FindUnreachableError(ClusterView view) =>
+        !view.Observation.IsUnreachable || view.Observation.Pods.First(pod => pod.IsServerReady) is not { } ready ? null
         : ForwardFailure
             ?? $"no server of {name.Name} answers at its address ({ready.WhyNoAnswer}) or "
             + $"through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, "

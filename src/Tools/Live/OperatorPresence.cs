@@ -12,8 +12,8 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
     const int MaxPolls = 4;
 
     /// <summary>
-    /// The age from which a loopback connection counts. Scripts and port-forwards connect from there briefly, and an
-    /// operator behind a service mesh permanently.
+    /// The minimum age at which a loopback connection counts as the operator's. Scripts and port-forwards connect over
+    /// loopback only briefly, while an operator behind a service mesh stays connected.
     /// </summary>
     const int ShortLivedSeconds = 10;
 
@@ -42,7 +42,8 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
             {
                 return evidence is null
                     ? null
-                    : $"no operator looks after {key.Name}: {evidence}; start it, or have it watch namespace {key.Namespace} (kubectl get pods -A -l app.kubernetes.io/name=slotwise)";
+                    : $"no operator looks after {key.Name}: {evidence}; start it, or have it watch namespace "
+                        + $"{key.Namespace} (kubectl get pods -A -l app.kubernetes.io/name=slotwise)";
             }
 
             await Task.Delay(PollInterval, cancellationToken);
@@ -78,7 +79,8 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
             // Our own connection would look like the operator's.
             redis.Forget(member.Pod.Uid);
             var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
-            var reply = (await server.ExecuteAsync([ClientList], ForwardedServers.ConnectTimeout, cancellationToken))[0];
+            var reply =
+                (await server.ExecuteAsync([ClientList], ForwardedServers.ConnectTimeout, cancellationToken))[0];
             return reply.IsError ? null : ListsOperator(reply.AsText() ?? "", [.. view.Observation.Pods.Select(pod => pod.Address)]);
         }
         catch (RedisException)
@@ -95,7 +97,8 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
         }
 
         var source = auth.PasswordSecret ?? new SecretKeyReference { Name = ClusterNames.AuthSecret(view.Observation.Key.Name), Key = Credentials.ClientPasswordKey };
-        var secret = view.Observation.ReferencedSecrets.GetValueOrDefault(source.Name) ?? view.Observation.Objects.Secrets.FirstOrDefault(owned => owned.Metadata.Name == source.Name);
+        var secret = view.Observation.ReferencedSecrets.GetValueOrDefault(source.Name)
+            ?? view.Observation.Objects.Secrets.FirstOrDefault(owned => owned.Metadata.Name == source.Name);
         return Credentials.Read(secret, source.Key) is { } password ? new RedisCredentials(AclUser.Default, password) : null;
     }
 }

@@ -71,7 +71,8 @@ sealed class Tunnel(WebSocket socket) : IDisposable
             _left = BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF;
 
             // The data stream always closes before the error stream, even after an error.
-            _isClosed = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0) || _stream == SpdyFrames.GoAway;
+            _isClosed = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0)
+                || _stream == SpdyFrames.GoAway;
         }
 
         var length = buffer.IsEmpty ? 0 : await ReceiveAsync(buffer[..Math.Min(buffer.Length, _left)], cancellationToken);

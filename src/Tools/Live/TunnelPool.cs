@@ -23,7 +23,8 @@ sealed class TunnelPool(KubernetesApi kubernetes, string ns) : IDisposable
     /// Connects to a pod's port, reusing a tunnel if possible. The callback verifies a connection, or disposes it and
     /// throws, and may be called for a second one.
     /// </summary>
-    public async Task<Stream> ConnectAsync(string pod, int port, Func<Stream, CancellationToken, Task<Stream>> verify, CancellationToken cancellationToken)
+    public async Task<Stream> ConnectAsync(
+        string pod, int port, Func<Stream, CancellationToken, Task<Stream>> verify, CancellationToken cancellationToken)
     {
         if (TakeFree(pod) is { } free)
         {
@@ -31,7 +32,8 @@ sealed class TunnelPool(KubernetesApi kubernetes, string ns) : IDisposable
             deadline.CancelAfter(ReuseTimeout);
             try
             {
-                return await verify(await free.ConnectAsync(port, tunnel => Keep(pod, tunnel), deadline.Token), deadline.Token);
+                return await verify(
+                    await free.ConnectAsync(port, tunnel => Keep(pod, tunnel), deadline.Token), deadline.Token);
             }
             catch (Exception error) when (error is IOException or OperationCanceledException)
             {

@@ -13,7 +13,8 @@ sealed class ClusterLedgerClient(ApplicationClient client, Func<RedisEndpoint, s
 
     public async Task<LedgerReply> ExecuteAsync(RedisCommand command, bool isRead, ReadFrom from, CancellationToken cancellationToken)
     {
-        var (reply, server) = await client.ExecuteWithServerAsync(command, !isRead ? Write : from == ReadFrom.Replica ? ReadReplica : Read, cancellationToken);
+        var (reply, server) = await client.ExecuteWithServerAsync(
+            command, !isRead ? Write : from == ReadFrom.Replica ? ReadReplica : Read, cancellationToken);
         return new LedgerReply(reply, server);
     }
 

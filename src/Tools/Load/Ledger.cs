@@ -96,7 +96,10 @@ sealed class Ledger
     async Task WriteAsync(IReadOnlyList<LedgerCell> cells, int writer, CancellationToken stop)
     {
         // Stagger the writers, so that the rate is even.
-        var pace = new RatePacer(_options.Rate is { } rate ? TimeSpan.FromSeconds((double)_options.Writers / rate) : TimeSpan.Zero, (double)writer / _options.Writers, _time);
+        var pace = new RatePacer(
+            _options.Rate is { } rate ? TimeSpan.FromSeconds((double)_options.Writers / rate) : TimeSpan.Zero,
+            (double)writer / _options.Writers,
+            _time);
         var random = new Random(writer);
         try
         {
@@ -180,6 +183,7 @@ sealed class Ledger
             return false;
         }
 
-        async Task<RespValue> ReadAsync(RedisCommand command, ReadFrom whom) => (await _client.ExecuteAsync(command, isRead: true, whom, deadline)).Value;
+        async Task<RespValue> ReadAsync(RedisCommand command, ReadFrom whom) =>
+            (await _client.ExecuteAsync(command, isRead: true, whom, deadline)).Value;
     }
 }

@@ -23,7 +23,8 @@ abstract class LedgerCell(string key)
     /// Reads back what was written, and classifies the result. If <paramref name="isFinal"/> is set, the result will be
     /// counted, so later checks do not report it again.
     /// </summary>
-    public abstract Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal);
+    public abstract Task<CellResult> CheckAsync(
+        Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal);
 
     /// <summary>Enqueues an item and drops the oldest beyond the limit, to bound memory use.</summary>
     protected static void EnqueueBounded<T>(Queue<T> last, T one, int max)

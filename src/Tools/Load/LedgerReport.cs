@@ -11,7 +11,7 @@ sealed record LedgerReport
     /// <summary>Writes that the servers acknowledged.</summary>
     public required long Acknowledged { get; init; }
 
-    /// <summary>Writes that got no answer: they may have been carried out.</summary>
+    /// <summary>Writes that got no reply, and so may or may not have been executed.</summary>
     public required long Uncertain { get; init; }
 
     /// <summary>Values that were read back and checked.</summary>

@@ -19,9 +19,16 @@ static class LoadCommand
     {
         var cluster = new ClusterArgument();
         var seconds = Number("--seconds", "How long to write [default: until Ctrl-C]", "N", 1, MaxSeconds);
-        var rate = Number("--rate", $"Total commands per second; 0 for no limit [default: {DefaultRate}]", "R", 0, MaxRate);
-        var connections = Number("--connections", $"How many commands may be on their way at a time [default: {DefaultConnections}]", "N", 1, MaxConnections);
-        var keys = Number("--keys", $"How many keys to write, again and again [default: {DefaultKeys}]", "N", 1, MaxKeys);
+        var rate = Number(
+            "--rate", $"Total commands per second; 0 for no limit [default: {DefaultRate}]", "R", 0, MaxRate);
+        var connections = Number(
+            "--connections",
+            $"How many commands may be on their way at a time [default: {DefaultConnections}]",
+            "N",
+            1,
+            MaxConnections);
+        var keys = Number(
+            "--keys", $"How many keys to write, again and again [default: {DefaultKeys}]", "N", 1, MaxKeys);
         var replicaReads = new Option<bool>("--replica-reads") { Description = "Read samples back from replicas" };
         var map = new Option<string[]>("--map")
         {

@@ -94,7 +94,8 @@ sealed class LoadRun(
     }
 
     /// <summary>Reads the cluster, and keeps the result to resolve hostnames to pod addresses.</summary>
-    async Task<ClusterSnapshot> RefreshAsync(CancellationToken cancellationToken) => _snapshot = await readAsync(cancellationToken);
+    async Task<ClusterSnapshot> RefreshAsync(CancellationToken cancellationToken) =>
+        _snapshot = await readAsync(cancellationToken);
 
     RedisEndpoint MapEndpoint(RedisEndpoint announced) =>
         (_snapshot! with { Forward = null }).MapEndpoint(announced) is var reached

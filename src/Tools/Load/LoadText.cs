@@ -7,7 +7,8 @@ static class LoadText
     {
         var report = progress.Report;
         return $"{report.Seconds,7:0.0} s  {progress.Phase}: {report.Acknowledged:N0} acknowledged, {report.Lost:N0} "
-            + $"lost, {report.Wrong:N0} wrong, {Plural.WithSeparators(report.ErrorCount, "error")}, gap {LongestGap(report)}";
+            + $"lost, {report.Wrong:N0} wrong, {Plural.WithSeparators(report.ErrorCount, "error")}, "
+            + $"gap {LongestGap(report)}";
     }
 
     /// <summary>Returns the report as rows of names and values.</summary>

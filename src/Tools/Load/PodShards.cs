@@ -21,7 +21,11 @@ sealed class PodShards
     /// Until cancelled, rereads the pods whenever a master has an unknown address. Polls continuously if masters use
     /// hostnames, which survive a pod's replacement, or are reached through the API server.
     /// </summary>
-    public async Task WatchAsync(ApplicationClient client, Func<CancellationToken, Task<ClusterSnapshot>> readAsync, TimeProvider time, CancellationToken stop)
+    public async Task WatchAsync(
+        ApplicationClient client,
+        Func<CancellationToken, Task<ClusterSnapshot>> readAsync,
+        TimeProvider time,
+        CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {

@@ -56,7 +56,8 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
     {
         try
         {
-            var (reply, server) = await client.ExecuteWithServerAsync(new("SPUBLISH", channel, number), RedisCallOptions.Default);
+            var (reply, server) =
+                await client.ExecuteWithServerAsync(new("SPUBLISH", channel, number), RedisCallOptions.Default);
             var isDelivered = reply.TryGetInteger(out var receivers) && receivers > 0;
             tally.Publish(number, isDelivered ? server : null);
             tally.CountMissed(ArrivalTimeout);

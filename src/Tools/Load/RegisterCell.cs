@@ -45,10 +45,12 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
 
     public override void MarkUncertain() => EnqueueBounded(_uncertain, _issued, MaxUncertain);
 
-    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
+    public override async Task<CellResult> CheckAsync(
+        Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
     {
         var age = time.GetElapsedTime(_kept);
-        var reply = await queryAsync(field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
+        var reply = await queryAsync(
+            field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
 
         // Unanswered writes may never have run, so the TTL counts from the last acknowledged one.
         if (reply.IsNull && time.GetElapsedTime(_kept) >= expiry)
@@ -73,7 +75,8 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         // A stalled server may have run an unanswered write just now, so that value's age is unknown.
         age = seen == _acknowledged ? age : TimeSpan.Zero;
         var verdict = Classify(seen);
-        if (verdict == Verdict.Fine && seen is not null && expiry is { } after && await FindExpiryTroubleAsync(queryAsync, age, after) is { } trouble)
+        if (verdict == Verdict.Fine && seen is not null && expiry is { } after
+            && await FindExpiryTroubleAsync(queryAsync, age, after) is { } trouble)
         {
             return Settle(Verdict.Wrong, seen, trouble);
         }
@@ -93,7 +96,13 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
                 _remembered = new(_remembered.Where(known => known.Number <= _acknowledged));
             }
 
-            return new CellResult(what, 1, $"{(broken is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}") { LostWrites = broken };
+            return new CellResult(
+                what,
+                1,
+                $"{(broken is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}")
+            {
+                LostWrites = broken,
+            };
         }
     }
 
@@ -106,7 +115,8 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         { } number => number < _acknowledged ? Verdict.Lost : Verdict.Wrong,
     };
 
-    async Task<string?> FindExpiryTroubleAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeSpan age, TimeSpan expiry)
+    async Task<string?> FindExpiryTroubleAsync(
+        Func<RedisCommand, Task<RespValue>> queryAsync, TimeSpan age, TimeSpan expiry)
     {
         if (age > expiry + TtlTolerance)
         {
@@ -114,8 +124,9 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         }
 
         // PTTL returns -2 if the key expired between the two commands, and -1 if it has no TTL.
-        return (await queryAsync(new RedisCommand("PTTL", Key))).TryGetInteger(out var left) && (left == -1 || left > expiry.TotalMilliseconds)
-            ? $"an expiry of {left} ms instead of at most {expiry.TotalMilliseconds} ms"
-            : null;
+        return (await queryAsync(new RedisCommand("PTTL", Key))).TryGetInteger(out var left)
+            && (left == -1 || left > expiry.TotalMilliseconds)
+                ? $"an expiry of {left} ms instead of at most {expiry.TotalMilliseconds} ms"
+                : null;
     }
 }

@@ -28,7 +28,8 @@ sealed class StreamCell(string key) : LedgerCell(key)
 
     public override void MarkUncertain() => EnqueueBounded(_uncertain, _issued, Length);
 
-    public override async Task<CellResult> CheckAsync(Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
+    public override async Task<CellResult> CheckAsync(
+        Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
     {
         var present = new SortedSet<long>();
         var reply = await queryAsync(new RedisCommand("XRANGE", Key, "-", "+"));
@@ -48,7 +49,8 @@ sealed class StreamCell(string key) : LedgerCell(key)
         // Entries before the oldest one of a full stream were trimmed, not lost.
         var from = present.Count >= Length ? present.Min : 0;
         List<long> known = [.. _acknowledged.Select(acknowledged => acknowledged.Number), .. _uncertain];
-        var unexpected = present.FirstOrDefault(number => number >= known.DefaultIfEmpty(long.MaxValue).Min() && !known.Contains(number));
+        var unexpected = present.FirstOrDefault(
+            number => number >= known.DefaultIfEmpty(long.MaxValue).Min() && !known.Contains(number));
         var missing = _acknowledged.Where(acknowledged => acknowledged.Number > from && !present.Contains(acknowledged.Number)).ToList();
         var lost = Math.Max(missing.Count, (int)Math.Min(Length, _applied) - present.Count);
         if (isFinal && lost > 0)
@@ -57,7 +59,14 @@ sealed class StreamCell(string key) : LedgerCell(key)
         }
 
         return lost > 0
-            ? new CellResult(Verdict.Lost, lost, $"{lost} acknowledged entries are missing, of {Math.Min(Length, _applied)} that should be there{First(missing)}") { LostWrites = missing }
+            ? new CellResult(
+                Verdict.Lost,
+                lost,
+                $"{lost} acknowledged entries are missing, of {Math.Min(Length, _applied)} "
+                    + $"that should be there{First(missing)}")
+            {
+                LostWrites = missing,
+            }
             : unexpected > 0
                 ? new CellResult(Verdict.Wrong, 1, $"entry {unexpected} is there, which had been refused")
                 : CellResult.Fine;

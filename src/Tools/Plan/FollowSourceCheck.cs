@@ -68,9 +68,11 @@ static class FollowSourceCheck
         string[] remarks = answer.Facts is { } facts
             ? [$"{facts.Description}.", .. facts.Warnings.Select(warning => $"About the source: {warning}.")]
             : [];
-        if (failure is null && capacity > 0 && answer.Facts?.Bytes * 100 / capacity is >= NearlyFullPercent and var percent)
+        if (failure is null && capacity > 0
+            && answer.Facts?.Bytes * 100 / capacity is >= NearlyFullPercent and var percent)
         {
-            remarks = [.. remarks, $"Warning: the keys will fill {percent} % of the masters' maxmemory: {CapacityAdvice}."];
+            remarks =
+                [.. remarks, $"Warning: the keys will fill {percent} % of the masters' maxmemory: {CapacityAdvice}."];
         }
 
         forecast = forecast with

@@ -81,7 +81,8 @@ static class ForecastRemarks
 
         var isForking = (replaced.Count > 0 && spec.ReplicasPerShard > 0) || !moving.IsEmpty
             || last.Members.Count > first.Members.Count;
-        var fullest = first.Masters.Where(master => master.Server.HoldsKeys).MinBy(master => ForkHeadroom.Of(master)?.Headroom);
+        var fullest = first.Masters.Where(master => master.Server.HoldsKeys)
+            .MinBy(master => ForkHeadroom.Of(master)?.Headroom);
         if (isForking && fullest is not null && ForkHeadroom.Of(fullest) is { IsTight: true } memory)
         {
             yield return $"Heavy writes are slowed while keys are copied: a fork of {fullest} has "

@@ -48,7 +48,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var observation = WithSecrets(await ObserveAsync(wanted, cancellationToken));
         var forecast = Simulate(observation, refuse: _ => null, cancellationToken);
         var refusals = await TryStepsAsync(observation, forecast, cancellationToken);
-        var (inUse, unsearched) = await ModuleRemovalCheck.SearchAsync(observation, ContextFor(observation), cancellationToken);
+        var (inUse, unsearched) =
+            await ModuleRemovalCheck.SearchAsync(observation, ContextFor(observation), cancellationToken);
         _remarks.AddRange(unsearched is null ? [] : [unsearched]);
         if (inUse is not null)
         {
@@ -58,7 +59,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var (successor, added) = await TryPodsAsync(observation, forecast, cancellationToken);
         if (refusals.Count > 0 || successor is not null)
         {
-            forecast = Simulate(observation, step => NewPodDryRun.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor, cancellationToken);
+            forecast = Simulate(
+                observation,
+                step => NewPodDryRun.SuccessorOf(step) is null ? refusals.GetValueOrDefault(step.GetType()) : successor,
+                cancellationToken);
         }
 
         var report = observation.Follower.Report is { Phase: < FollowPhase.Decided } current ? current : null;
@@ -115,7 +119,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
 
     ClusterObservation WithSecrets(ClusterObservation observation)
     {
-        var named = new SortedDictionary<string, V1Secret?>(observation.ReferencedSecrets.ToDictionary(), StringComparer.Ordinal);
+        var named = new SortedDictionary<string, V1Secret?>(
+            observation.ReferencedSecrets.ToDictionary(), StringComparer.Ordinal);
         foreach (var name in ClusterCaches.SecretsReferencedBy(observation.Cluster))
         {
             if (file?.FindSecret(name) is { } applied)
@@ -142,7 +147,11 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         var (ns, name) = NamespacedName.Of(present);
         try
         {
-            return patch.Count == 0 ? present : await live.Api.RequestAsync((client, token) => client.MergePatchAsync<RedisCluster>(ns, name, patch, subresource: null, token), cancellationToken);
+            return patch.Count == 0
+                ? present
+                : await live.Api.RequestAsync(
+                    (client, token) => client.MergePatchAsync<RedisCluster>(ns, name, patch, subresource: null, token),
+                    cancellationToken);
         }
         catch (KubernetesApiException error) when (error.IsForbidden && LacksPermission(error.Message))
         {
@@ -155,7 +164,8 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
     {
         var view = await live.ObserveAsync(wanted, cancellationToken);
         var trouble = LiveCluster.FindHungServer(view)
-            ?? await live.FindMissingOperatorAsync(new ClusterView(view.Observation.WithResource(present)), cancellationToken);
+            ?? await live.FindMissingOperatorAsync(
+                new ClusterView(view.Observation.WithResource(present)), cancellationToken);
         return trouble is null ? view.Observation : throw new UserErrorException(trouble);
     }
 
@@ -170,14 +180,18 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
             return default;
         }
 
-        if (!await live.Api.RequestAsync((client, token) => NewPodDryRun.MayCreatePodsAsync(client, observation.Key.Namespace, token), cancellationToken))
+        if (!await live.Api.RequestAsync(
+            (client, token) => NewPodDryRun.MayCreatePodsAsync(client, observation.Key.Namespace, token),
+            cancellationToken))
         {
             _remarks.Add("You may not create pods, so it was not checked whether the API server admits the new ones.");
             return default;
         }
 
         var context = ContextFor(observation);
-        return (await NewPodDryRun.RefuseSuccessorAsync(forecast, context, cancellationToken), await NewPodDryRun.RefuseAddedAsync(forecast, observation, context, cancellationToken));
+        return (
+            await NewPodDryRun.RefuseSuccessorAsync(forecast, context, cancellationToken),
+            await NewPodDryRun.RefuseAddedAsync(forecast, observation, context, cancellationToken));
     }
 
     /// <summary>Dry-runs the steps that only the API server can validate, one of each type.</summary>

@@ -43,7 +43,12 @@ static class NewClusterPlan
         forecast = forecast with
         {
             Refusals = [.. NeighbourCheck.Refuse(wanted, others)],
-            Remarks = [.. forecast.Remarks, shape, .. NeighbourCheck.Warn(wanted, others).Select(one => $"Warning: {one}.")],
+            Remarks =
+            [
+                .. forecast.Remarks,
+                shape,
+                .. NeighbourCheck.Warn(wanted, others).Select(one => $"Warning: {one}."),
+            ],
         };
         forecast = await ReferenceCheck.AddAsync(forecast, live, SpecReferences.Of(wanted), file, token);
         return spec.Follow is null

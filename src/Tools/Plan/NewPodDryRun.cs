@@ -16,7 +16,10 @@ static class NewPodDryRun
     public static bool HasNewPods(Forecast forecast) =>
         forecast.Actions.Any(action => action.Step is ChangeTemplate || SuccessorOf(action.Step) is not null || AddsPods(action));
 
-    /// <summary>Why an update that has begun cannot go on; null if it can, or if a template is changed first.</summary>
+    /// <summary>
+    /// Returns why the API server would reject the next pod of an update in progress. Returns null if it would not, or
+    /// if a template is changed first.
+    /// </summary>
     public static async Task<Refusal?> RefuseSuccessorAsync(Forecast forecast, StepContext context, CancellationToken cancellationToken)
     {
         var first = forecast.Actions.Select(action => action.Step).FirstOrDefault(step => step is ChangeTemplate || SuccessorOf(step) is not null);
@@ -35,7 +38,7 @@ static class NewPodDryRun
         }
     }
 
-    /// <summary>Why the pods of added shards or replicas would be rejected, or null if they would not.</summary>
+    /// <summary>Returns why the pods of added shards or replicas would be rejected, or null.</summary>
     public static async Task<Refusal?> RefuseAddedAsync(
         Forecast forecast, ClusterObservation observation, StepContext context, CancellationToken cancellationToken)
     {
@@ -52,12 +55,17 @@ static class NewPodDryRun
             return null;
         }
 
-        var pods = new PodAdmissionCheck(ObjectReference.Of(set), first.Pods[0]) { PodsForQuota = [.. adding.SelectMany(action => action.Pods)] };
-        return ToRefusal(await pods.ExplainMissingAsync(set, hasClaim: observation.ClaimOf(pods.Name) is not null, context, cancellationToken));
+        var pods = new PodAdmissionCheck(ObjectReference.Of(set), first.Pods[0])
+        {
+            PodsForQuota = [.. adding.SelectMany(action => action.Pods)],
+        };
+        return ToRefusal(await pods.ExplainMissingAsync(
+            set, hasClaim: observation.ClaimOf(pods.Name) is not null, context, cancellationToken));
     }
 
     /// <summary>Whether the user may dry-run pods. Sends an invalid one, since authorization comes first.</summary>
-    public static async Task<bool> MayCreatePodsAsync(IKubernetesApi kubernetes, string ns, CancellationToken cancellationToken)
+    public static async Task<bool> MayCreatePodsAsync(
+        IKubernetesApi kubernetes, string ns, CancellationToken cancellationToken)
     {
         try
         {

@@ -39,9 +39,17 @@ static class PlanJson
             ["seconds"] = Seconds(forecast.Duration),
             ["pace"] = new JsonObject
             {
-                ["pods"] = forecast.PodPace is { } pods ? new JsonObject { ["startSeconds"] = Seconds(pods.Start), ["endSeconds"] = Seconds(pods.Stop) } : null,
+                ["pods"] = forecast.PodPace is { } pods
+                    ? new JsonObject { ["startSeconds"] = Seconds(pods.Start), ["endSeconds"] = Seconds(pods.Stop) }
+                    : null,
                 ["moves"] = forecast.MovePace is { } moves
-                    ? new JsonObject { ["slots"] = moves.Size.Slots, ["keys"] = moves.Size.Keys, ["bytes"] = moves.Size.Bytes, ["seconds"] = Seconds(moves.Duration) }
+                    ? new JsonObject
+                    {
+                        ["slots"] = moves.Size.Slots,
+                        ["keys"] = moves.Size.Keys,
+                        ["bytes"] = moves.Size.Bytes,
+                        ["seconds"] = Seconds(moves.Duration),
+                    }
                     : null,
             },
             ["remarks"] = List(forecast.Remarks, remark => remark),

@@ -10,15 +10,17 @@ static class PlanText
         var width = $"{forecast.Actions.Count}".Length;
         string[][] parts =
         [
-            Section("The operator waits already, and this plan assumes that the wait ends:", forecast.CurrentWaits.Select(wait => $"{wait.Reason}: {wait.Message}")),
+            Section(
+                "The operator waits already, and this plan assumes that the wait ends:",
+                forecast.CurrentWaits.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"For {cluster} the operator would:", forecast.Actions.Select((action, index) => $"{$"{index + 1}".PadLeft(width)}. {Describe(action)}")),
             Section("It would then wait:", forecast.RemainingWaits.Select(wait => $"{wait.Reason}: {wait.Message}")),
             Section($"Refused for {cluster}:", forecast.Refusals.Select(refusal => $"{refusal.Reason}: {refusal.Message}")),
             Section(
                 "So these slots stay:",
                 forecast.RefusedMoves.Select(
-                    move => $"{Plural.WithSeparators(move.Size.Slots, "slot")} from shard {move.From} to shard {move.To}: "
-                        + $"{Describe(move)}")),
+                    move => $"{Plural.WithSeparators(move.Size.Slots, "slot")} from shard {move.From} "
+                        + $"to shard {move.To}: {Describe(move)}")),
             forecast.Actions.Count > 0 ? [Summarize(forecast), DescribeDuration(forecast)] : [],
             forecast is { HasWork: false, Refusals.Count: 0 } ? [$"Nothing to do for {cluster}."] : [],
             Section("Missing, so create these or correct the spec:", forecast.Missing.Select(DescribeMissing)),
@@ -55,10 +57,12 @@ static class PlanText
             (totals.PodsReplaced, $"{Plural.WithSeparators(totals.PodsReplaced, "pod")} replaced"),
             (totals.PodsRemoved, $"{Plural.WithSeparators(totals.PodsRemoved, "pod")} removed"),
             (totals.Handovers, Plural.WithSeparators(totals.Handovers, "handover")),
-            (totals.Moved.Slots, $"{Plural.WithSeparators(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
+            (totals.Moved.Slots,
+                $"{Plural.WithSeparators(totals.Moved.Slots, "slot")} moved with {Describe(totals.Moved)}"),
         ];
         var texts = parts.Where(part => part.Number > 0).Select(part => part.Text);
-        return $"In all: {string.Join(", ", texts.DefaultIfEmpty(Plural.WithSeparators(forecast.Actions.Count, "step")))}.";
+        return "In all: "
+            + $"{string.Join(", ", texts.DefaultIfEmpty(Plural.WithSeparators(forecast.Actions.Count, "step")))}.";
     }
 
     static string DescribeDuration(Forecast forecast)
@@ -74,7 +78,8 @@ static class PlanText
         if (forecast.Actions.Any(action => action.Move is not null))
         {
             paces.Add(forecast.MovePace is { } moves
-                ? $"{Plural.WithSeparators(moves.Size.Slots, "slot")} with {Describe(moves.Size)} took {Describe(moves.Duration)}"
+                ? $"{Plural.WithSeparators(moves.Size.Slots, "slot")} with {Describe(moves.Size)} "
+                    + $"took {Describe(moves.Duration)}"
                 : "no move of slots was timed in this cluster yet");
         }
 

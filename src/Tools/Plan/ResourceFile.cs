@@ -19,7 +19,10 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
     /// <summary>All objects in the file. The namespace is null where an object names none.</summary>
     IReadOnlyList<(string? Kind, string? Name, string? Namespace)> Objects { get; init; } = [];
 
-    /// <summary>The keys of a Secret in the file, none for another kind, and null for an absent object.</summary>
+    /// <summary>
+    /// Returns the keys of a Secret in the file, an empty list for an object of another kind, or null if the file lacks
+    /// the object.
+    /// </summary>
     public IEnumerable<string>? FindKeys(string kind, NamespacedName name) =>
         kind == SpecReference.Secret ? FindSecret(name)?.Data!.Keys : Has(kind, name) ? [] : null;
 

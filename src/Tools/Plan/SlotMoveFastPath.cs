@@ -5,9 +5,9 @@ using ReconcilePlan = Slotwise.Reconcilers.Planning.Plan;
 namespace Slotwise.Tools.Plan;
 
 /// <summary>
-/// Speeds up a rehearsal. Scaling takes a reconcile per pair of shards, in which only slots move. So all rules run in
-/// the first and last reconcile of such a series, and only the slot-moving rule in between. Work that another rule
-/// wanted meanwhile is still undone, so it shows up in the last reconcile.
+/// Speeds up a <see cref="PlanSimulation"/>. Scaling takes a reconcile per pair of shards, in which only slots move. So
+/// all rules run in the first and last reconcile of such a series, and only the slot-moving rule in between. Work that
+/// another rule wanted meanwhile is still undone, so it shows up in the last reconcile.
 /// </summary>
 sealed class SlotMoveFastPath
 {
@@ -15,7 +15,7 @@ sealed class SlotMoveFastPath
     int? _owners;
     ClusterView? _unchecked;
 
-    /// <summary>Whether a skipped rule had something to plan, which invalidates the rehearsal so far.</summary>
+    /// <summary>Whether a skipped rule had something to plan, which invalidates the simulation so far.</summary>
     public bool HasMissed { get; private set; }
 
     public ReconcilePlan Plan(ClusterView view)

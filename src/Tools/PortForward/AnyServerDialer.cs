@@ -11,13 +11,15 @@ sealed class AnyServerDialer(NamespacedName cluster, PodWatcher pods, PodDialer 
     // This pod is the most likely to have a pooled tunnel.
     volatile string? _lastToAnswer;
 
-    /// <exception cref="PodUnreachableException">None answers.</exception>
+    /// <exception cref="PodUnreachableException">No server answers.</exception>
     /// <exception cref="UserErrorException">A permission is missing, or TLS fails with every pod.</exception>
     public async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
     {
         var untried = new Queue<string>(pods.MostReadyFirst(_lastToAnswer).Take(MaxAttempts));
         var tries = new List<Task<Stream>>();
-        Exception failure = new PodUnreachableException($"no pod of {cluster.Name} runs: if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}");
+        Exception failure = new PodUnreachableException(
+            $"no pod of {cluster.Name} runs: "
+            + $"if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}");
         try
         {
             while (untried.Count + tries.Count > 0)
@@ -39,7 +41,9 @@ sealed class AnyServerDialer(NamespacedName cluster, PodWatcher pods, PodDialer 
                     catch (Exception error) when (error is PodUnreachableException or UserErrorException)
                     {
                         // TLS may work with the next pod, as during a CA rotation. If none works, report the TLS error.
-                        failure = error is PodUnreachableException && failure is not PodUnreachableException ? failure : error;
+                        failure = error is PodUnreachableException && failure is not PodUnreachableException
+                            ? failure
+                            : error;
                     }
                 }
             }

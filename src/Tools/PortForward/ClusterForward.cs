@@ -19,7 +19,12 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
         await pods.ListAsync(cancellationToken);
 
         using var tunnels = new TunnelPool(api.Client, cluster.Namespace);
-        var dialer = new PodDialer(api, tunnels, cluster, tls, await api.RequestAsync((_, token) => secrets.GetEndpointsAsync(token), cancellationToken));
+        var dialer = new PodDialer(
+            api,
+            tunnels,
+            cluster,
+            tls,
+            await api.RequestAsync((_, token) => secrets.GetEndpointsAsync(token), cancellationToken));
         var members = new AnyServerDialer(cluster, pods, dialer);
         var trouble = await ProbeAsync(members, cancellationToken);
 
@@ -40,7 +45,8 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
                 await using var server = await (pod is null ? members.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
                 await new Relay(client, server, addresses).RunAsync(CancellationToken.None, stop);
             }
-            catch (Exception error) when ((error is PodUnreachableException ? error.Message : ErrorText.TryDescribe(error)) is { } line)
+            catch (Exception error)
+                when ((error is PodUnreachableException ? error.Message : ErrorText.TryDescribe(error)) is { } line)
             {
                 // Closing, unlike an error reply, makes every client try again.
                 text.Warn(line);

@@ -8,6 +8,6 @@ sealed class LocalAddresses(NamespacedName cluster, PodWatcher pods, LocalPorts 
     public async ValueTask<RedisEndpoint?> FindAsync(string ip, string hostname, CancellationToken cancellationToken) =>
         (PodNamed(hostname) ?? (hostname.Length == 0 ? await pods.FindAtAsync(ip, cancellationToken) : null)) is { } pod ? ports.Of(pod) : null;
 
-    // The pod need not exist just now.
+    // Parses the pod name from a hostname. The pod need not exist at the moment.
     string? PodNamed(string hostname) => hostname.Split('.')[0] is var pod && hostname == ClusterNames.StableHost(cluster, pod) ? pod : null;
 }

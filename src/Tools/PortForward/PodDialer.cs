@@ -8,7 +8,8 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.PortForward;
 
 /// <summary>Connects to the server of a pod through the API server, with TLS where the cluster has it.</summary>
-sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, RedisTls? tls, ServerEndpoints endpoints)
+sealed class PodDialer(
+    LiveApi api, TunnelPool tunnels, NamespacedName cluster, RedisTls? tls, ServerEndpoints endpoints)
 {
     static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
@@ -23,7 +24,7 @@ sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, 
     ServerEndpoints _endpoints = endpoints;
 
     /// <summary>Returns a connection on which the server has answered.</summary>
-    /// <exception cref="PodUnreachableException">The pod or its server is not there.</exception>
+    /// <exception cref="PodUnreachableException">The pod is gone, or its server is down.</exception>
     /// <exception cref="UserErrorException">A permission is missing, or the TLS handshake fails.</exception>
     public async Task<Stream> DialAsync(string pod, CancellationToken cancellationToken)
     {
@@ -50,7 +51,10 @@ sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, 
         }
         catch (RedisConnectionException error)
         {
-            throw Unreachable(pod, error.IsRefused ? $"nobody listens on port {error.Endpoint.Port}" : error.InnerException!.Message, error);
+            throw Unreachable(
+                pod,
+                error.IsRefused ? $"nobody listens on port {error.Endpoint.Port}" : error.InnerException!.Message,
+                error);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -68,7 +72,8 @@ sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, 
             if (endpoint.Tls is not null)
             {
                 server = new SslStream(server);
-                await ((SslStream)server).AuthenticateAsClientAsync(_loaded.GetOrAdd(endpoint, endpoint.Tls.For), cancellationToken);
+                await ((SslStream)server).AuthenticateAsClientAsync(
+                    _loaded.GetOrAdd(endpoint, endpoint.Tls.For), cancellationToken);
             }
 
             await ConnectionProbe.VerifyAsync(server, cancellationToken);
@@ -108,7 +113,8 @@ sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, 
     {
         lock (_lock)
         {
-            if (_reading is null || (_reading.IsCompleted && TimeProvider.System.GetElapsedTime(_readAt) > EndpointsCacheTime))
+            if (_reading is null
+                || (_reading.IsCompleted && TimeProvider.System.GetElapsedTime(_readAt) > EndpointsCacheTime))
             {
                 _readAt = TimeProvider.System.GetTimestamp();
                 _reading = ReadAsync();
@@ -118,18 +124,23 @@ sealed class PodDialer(LiveApi api, TunnelPool tunnels, NamespacedName cluster, 
         }
 
         async Task<ServerEndpoints> ReadAsync() =>
-            await new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, CancellationToken.None), tls).GetEndpointsAsync(CancellationToken.None);
+            await new ClusterSecrets(api.Client, await api.GetClusterAsync(cluster, CancellationToken.None), tls)
+                .GetEndpointsAsync(CancellationToken.None);
     }
 
     async Task<Stream> DialAsync(string pod, RedisEndpoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
-            return await tunnels.ConnectAsync(pod, endpoint.Port, (server, token) => HandshakeAsync(server, endpoint, token), cancellationToken);
+            return await tunnels.ConnectAsync(
+                pod, endpoint.Port, (server, token) => HandshakeAsync(server, endpoint, token), cancellationToken);
         }
         catch (Exception error) when (error is IOException or AuthenticationException or CryptographicException)
         {
-            throw new RedisConnectionException(endpoint, error.Message, error) { IsRefused = error.Message.Contains("refused", StringComparison.OrdinalIgnoreCase) };
+            throw new RedisConnectionException(endpoint, error.Message, error)
+            {
+                IsRefused = error.Message.Contains("refused", StringComparison.OrdinalIgnoreCase),
+            };
         }
     }
 }

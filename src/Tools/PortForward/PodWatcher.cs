@@ -59,7 +59,10 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
                 }
 
                 _pods.Keys.OrderBy(pod => pod.Length).ThenBy(pod => pod, StringComparer.Ordinal).ToList().ForEach(onPod);
-                await WatchAsync(new WatchOptions { LabelSelector = selector, ResourceVersion = _version, Timeout = WatchTimeout }, onPod, cancellationToken);
+                await WatchAsync(
+                    new WatchOptions { LabelSelector = selector, ResourceVersion = _version, Timeout = WatchTimeout },
+                    onPod,
+                    cancellationToken);
             }
             catch (KubernetesApiException error) when (error.IsForbidden && isListed)
             {
@@ -77,7 +80,8 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
     }
 
     /// <summary>
-    /// Lists running pods, ready ones first. Among equals, the favourite leads and the rest are shuffled.
+    /// Lists running pods, ready ones first. Among equally ready pods, the given one comes first and the rest are
+    /// shuffled.
     /// </summary>
     public IReadOnlyList<string> MostReadyFirst(string? favourite)
     {

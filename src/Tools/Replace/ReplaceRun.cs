@@ -4,7 +4,7 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Replace;
 
 /// <summary>Requests a replacement and waits. If the run stops early, it says that the request remains.</summary>
-/// <param name="observe">Reads the cluster afresh, and asks its servers.</param>
+/// <param name="observe">Reads the cluster afresh, and queries its servers.</param>
 /// <param name="report">Shows a line of progress.</param>
 public sealed class ReplaceRun(
     IKubernetesApi api,

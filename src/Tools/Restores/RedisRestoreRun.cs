@@ -181,7 +181,8 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
         }
         catch (KubernetesUnreachableException error)
         {
-            throw new UserErrorException($"{error.Message}. If the approval has arrived, {MayContinueNotice(restore)}", error);
+            throw new UserErrorException(
+                $"{error.Message}. If the approval has arrived, {MayContinueNotice(restore)}", error);
         }
     }
 

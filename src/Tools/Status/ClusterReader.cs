@@ -45,7 +45,8 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
             {
                 Age = TimeProvider.System.GetUtcNow() - resource.Metadata.CreationTimestamp,
             };
-            bool? hasAnswered = snapshot.IsRedisReachable || _wasRefused ? true : snapshot.IsReadyButUnreachable ? false : null;
+            bool? hasAnswered =
+                snapshot.IsRedisReachable || _wasRefused ? true : snapshot.IsReadyButUnreachable ? false : null;
             return (snapshot with { Forward = hasAnswered == true ? live.Forward : known }, hasAnswered);
         });
     }
@@ -91,11 +92,16 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) ?? false;
 
     async Task<PodSnapshot> ReadPodAsync(
-        V1Pod pod, ServerEndpoints? endpoints, RedisCredentials? login, bool isQueried, CancellationToken cancellationToken)
+        V1Pod pod,
+        ServerEndpoints? endpoints,
+        RedisCredentials? login,
+        bool isQueried,
+        CancellationToken cancellationToken)
     {
         var name = pod.Metadata.Name ?? "";
         var isReady = IsReady(pod);
-        var snapshot = new PodSnapshot(name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, FindStartProblem(pod), Server: null)
+        var snapshot = new PodSnapshot(
+            name, ClusterMetadata.ShardOf(pod.Metadata) ?? -1, isReady, FindStartProblem(pod), Server: null)
         {
             MemoryLimit = (long?)RedisConfig.MemoryLimit(PodTemplates.RedisOf(new() { Spec = pod.Spec })?.Resources),
         };
@@ -115,9 +121,13 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
         {
             return await endpoints.QueryAsync(address, name, async endpoint =>
             {
-                var replies = await live.Redis.Get(endpoint, pod.Metadata.Uid ?? "", login).ExecuteAsync([ClusterCommands.Nodes, info], ReplyTimeout, cancellationToken);
+                var replies = await live.Redis.Get(endpoint, pod.Metadata.Uid ?? "", login)
+                    .ExecuteAsync([ClusterCommands.Nodes, info], ReplyTimeout, cancellationToken);
                 var nodes = ClusterCommands.Nodes.Read(replies[0]);
-                var server = nodes.Myself is { } myself ? new ServerSnapshot(myself, info.Read(replies[1]), nodes.Nodes.Count(other => !other.IsInHandshake)) : null;
+                var server = nodes.Myself is { } myself
+                    ? new ServerSnapshot(
+                        myself, info.Read(replies[1]), nodes.Nodes.Count(other => !other.IsInHandshake))
+                    : null;
                 return snapshot with { Server = server, ClusterNodes = nodes.Nodes, Endpoint = endpoint };
             });
         }

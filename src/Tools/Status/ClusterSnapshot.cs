@@ -39,10 +39,14 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     public int JoinedServers => Wanted.Count(pod => pod.Server?.KnownNodes >= WantedPods);
 
     public int Slots => IsRedisReachable
-        ? Pods.Aggregate(SlotSet.Empty, (slots, pod) => slots.Union(pod.Server?.Myself is { IsMaster: true } master ? master.Slots : SlotSet.Empty)).Count
+        ? Pods.Aggregate(
+            SlotSet.Empty,
+            (slots, pod) =>
+                slots.Union(pod.Server?.Myself is { IsMaster: true } master ? master.Slots : SlotSet.Empty)).Count
         : Resource.Status?.SlotsAssigned ?? 0;
 
-    public int ReplicasInSync => Wanted.Count(pod => pod.Server is { Myself.IsMaster: false, Info.IsMasterLinkUp: true });
+    public int ReplicasInSync =>
+        Wanted.Count(pod => pod.Server is { Myself.IsMaster: false, Info.IsMasterLinkUp: true });
 
     /// <summary>The slots left to move according to the status, or null if none are moving.</summary>
     public int? SlotsToMove => Resource.Status?.Operation?.SlotsRemaining;
@@ -53,7 +57,8 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     public List<RedisEndpoint> Seeds => [.. Pods.Select(pod => pod.Endpoint).OfType<RedisEndpoint>()];
 
     /// <summary>Maps an announced endpoint to the one at which this process reaches the server.</summary>
-    public RedisEndpoint MapEndpoint(RedisEndpoint announced) => Forward?.Invoke(Resolve(announced)) ?? Resolve(announced);
+    public RedisEndpoint MapEndpoint(RedisEndpoint announced) =>
+        Forward?.Invoke(Resolve(announced)) ?? Resolve(announced);
 
     /// <summary>The pod with this address, name or Service.</summary>
     public string? FindPodAt(string host) =>
@@ -108,7 +113,7 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
 
 /// <summary>
 /// One pod, such as <c>sample-0-1</c>, with its Ready condition and any reason why it cannot start, such as a missing
-/// image. Node is what its server reports, or null if that did not answer.
+/// image. <c>Server</c> is what its server reports, or null if that did not answer.
 /// </summary>
 sealed record PodSnapshot(string Name, int Shard, bool IsReady, string? StartProblem, ServerSnapshot? Server)
 {

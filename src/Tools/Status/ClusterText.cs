@@ -42,7 +42,7 @@ static class ClusterText
         return $"{string.Join(", ", parts)}: {State(snapshot)}";
     }
 
-    /// <summary>How far slots have moved, how fast, and how long it will take; null while none move.</summary>
+    /// <summary>Describes the progress, rate and time left of slot moves; null while none move.</summary>
     public static string? Moves(ClusterSnapshot snapshot) => snapshot.Moves switch
     {
         null => snapshot.SlotsToMove is { } left ? $"({left} left)" : null,
@@ -54,7 +54,7 @@ static class ClusterText
     public static V1Condition? FindStateCondition(ClusterSnapshot snapshot) =>
         StateConditions.Select(snapshot.Condition).FirstOrDefault(condition => condition is { Status: "True" });
 
-    /// <summary>What the operator says that it does or waits for.</summary>
+    /// <summary>Describes what the operator is doing or waiting for, according to the status.</summary>
     public static string State(ClusterSnapshot snapshot)
     {
         if (snapshot.IsReady)
@@ -84,7 +84,7 @@ static class ClusterText
         return snapshot.Condition("Ready") is { } ready ? MessageOf(ready) : "not ready";
     }
 
-    /// <summary>The conditions, a line each, in the order in which they matter.</summary>
+    /// <summary>Formats the conditions, one per line, the most important first.</summary>
     public static IReadOnlyList<(V1Condition Condition, string Line)> Conditions(ClusterSnapshot snapshot)
     {
         var conditions = snapshot.Resource.Status?.Conditions ?? [];
@@ -111,7 +111,8 @@ static class ClusterText
     /// <summary>Formats the complete state.</summary>
     public static string Full(ClusterSnapshot snapshot, int? width = null)
     {
-        var details = Conditions(snapshot).Select(condition => condition.Line).Concat(Problems(snapshot)).Select(line => $"  {line}\n");
+        var details = Conditions(snapshot).Select(condition => condition.Line).Concat(Problems(snapshot))
+            .Select(line => $"  {line}\n");
         var notice = snapshot.IsReadyButUnreachable ? $"{NotReachable}\n" : "";
         return TextLayout.Wrap($"{Headline(snapshot)}\n{Progress(snapshot)}\n\n{string.Concat(details)}\n", width)
             + Table(snapshot, width ?? TextLayout.DefaultWidth)
@@ -121,7 +122,8 @@ static class ClusterText
     /// <summary>Explains why some table cells are empty.</summary>
     public const string NotReachable = "No server answers from here, so this is the operator's last report.";
 
-    static string MessageOf(V1Condition condition) => string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;
+    static string MessageOf(V1Condition condition) =>
+        string.IsNullOrEmpty(condition.Message) ? condition.Reason ?? "" : condition.Message;
 
     static string Fraction(MoveProgress moves) => $"{moves.Moved}/{moves.Moved + moves.Remaining}";
 

@@ -6,7 +6,8 @@ namespace Slotwise.Tools.Status;
 /// Polls a cluster and shows changes until cancelled. With <paramref name="readyTimeout"/>, it returns once the cluster
 /// is ready, and fails after that time.
 /// </summary>
-sealed class ClusterWatch(Func<CancellationToken, Task<ClusterSnapshot>> readAsync, TimeProvider time, TimeSpan? readyTimeout)
+sealed class ClusterWatch(
+    Func<CancellationToken, Task<ClusterSnapshot>> readAsync, TimeProvider time, TimeSpan? readyTimeout)
 {
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
@@ -66,7 +67,8 @@ sealed class ClusterWatch(Func<CancellationToken, Task<ClusterSnapshot>> readAsy
     }
 
     /// <returns>Whether the cluster became ready. Always false for an indefinite watch.</returns>
-    async Task<bool> PollAsync(Action<ClusterSnapshot> show, Action<string> showTrouble, CancellationToken cancellationToken)
+    async Task<bool> PollAsync(
+        Action<ClusterSnapshot> show, Action<string> showTrouble, CancellationToken cancellationToken)
     {
         var wasRead = false;
         try

@@ -10,9 +10,17 @@ static class LiveView
 
     public static IRenderable Build(ClusterSnapshot snapshot)
     {
-        List<IRenderable> rows = [new Markup($"[bold]{Markup.Escape(ClusterText.Headline(snapshot))}[/]"), Text.Empty, Progress(snapshot), Text.Empty];
-        rows.Add(new Markup(snapshot.IsReady ? "[green]ready[/]" : $"[yellow]{Markup.Escape(ClusterText.State(snapshot))}[/]"));
-        rows.AddRange(ClusterText.Problems(snapshot).Select(trouble => new Markup($"[red]{Markup.Escape(trouble)}[/]")));
+        List<IRenderable> rows =
+        [
+            new Markup($"[bold]{Markup.Escape(ClusterText.Headline(snapshot))}[/]"),
+            Text.Empty,
+            Progress(snapshot),
+            Text.Empty,
+        ];
+        rows.Add(new Markup(
+            snapshot.IsReady ? "[green]ready[/]" : $"[yellow]{Markup.Escape(ClusterText.State(snapshot))}[/]"));
+        rows.AddRange(
+            ClusterText.Problems(snapshot).Select(trouble => new Markup($"[red]{Markup.Escape(trouble)}[/]")));
         rows.AddRange([Text.Empty, Table(snapshot)]);
         if (snapshot.IsReadyButUnreachable)
         {

@@ -12,14 +12,19 @@ sealed record ShardRow(string Index, string Master, string Replicas, string Slot
     public static IReadOnlyList<ShardRow> BuildAll(ClusterSnapshot snapshot)
     {
         var indices = Enumerable.Range(0, snapshot.Spec.Shards).Union(snapshot.Pods.Select(pod => pod.Shard)).Order();
-        return [.. indices.Select(index => snapshot.IsRedisReachable ? BuildFromRedis(snapshot, index) : BuildFromReport(snapshot, index))];
+        return
+        [
+            .. indices.Select(index =>
+                snapshot.IsRedisReachable ? BuildFromRedis(snapshot, index) : BuildFromReport(snapshot, index)),
+        ];
     }
 
     static ShardRow BuildFromRedis(ClusterSnapshot snapshot, int index)
     {
         var pods = snapshot.Pods.Where(pod => pod.Shard == index).ToList();
         // While the cluster forms, servers without slots also report as masters, so pick the one with most slots.
-        var master = pods.Where(pod => pod.Server is { Myself.IsMaster: true }).MaxBy(pod => pod.Server!.Myself.Slots.Count);
+        var master = pods.Where(pod => pod.Server is { Myself.IsMaster: true })
+            .MaxBy(pod => pod.Server!.Myself.Slots.Count);
         var replicas = pods.Where(pod => pod != master).Select(pod => $"{pod.Name} {Describe(pod, master)}");
         var server = master?.Server;
         return new ShardRow(

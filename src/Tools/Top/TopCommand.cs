@@ -12,7 +12,10 @@ sealed class TopCommand(ClusterReader reader, ServerSessions sessions)
     /// <summary>Pods and slots seldom change, and reading them costs more than polling the traffic.</summary>
     const int PollsPerListing = 5;
 
-    /// <summary>The pause between polls, per client: about 100 times what listing it twice costs the server.</summary>
+    /// <summary>
+    /// The pause between polls, per client connection. It is about 100 times the server time that a poll's two CLIENT
+    /// LIST commands take for one connection.
+    /// </summary>
     static readonly TimeSpan PausePerClient = TimeSpan.FromMilliseconds(0.5);
     static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
 

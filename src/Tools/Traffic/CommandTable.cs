@@ -12,7 +12,8 @@ sealed class CommandTable(ServerClient server)
     {
         if (commands.Select(arguments => ArgumentAt(arguments, 0)).Except(_known.Keys).ToList() is [_, ..] names)
         {
-            var replies = await server.QueryAsync(names.Select(name => new RedisCommand("COMMAND", "INFO", name)), token);
+            var replies = await server.QueryAsync(
+                names.Select(name => new RedisCommand("COMMAND", "INFO", name)), token);
             foreach (var (name, reply) in names.Zip(replies))
             {
                 _known[name] = reply.ThrowIfError().Items is [var entry] ? entry : RespValue.Null;
@@ -57,14 +58,16 @@ sealed class CommandTable(ServerClient server)
         return start > 0
             && Read("find_keys", "keynumidx").TryGetInteger(out var count)
             && Read("find_keys", "firstkey").TryGetInteger(out var first)
-                ? int.TryParse(ArgumentAt(arguments, start + (int)count), out var keys) && keys > 0 ? start + (int)first : 0
+                ? int.TryParse(ArgumentAt(arguments, start + (int)count), out var keys) && keys > 0
+                    ? start + (int)first
+                    : 0
                 : start;
 
         RespValue Read(string step, string name) => specification.Entry(step).Entry("spec").Entry(name);
     }
 }
 
-/// <summary>A command without its values.</summary>
+/// <summary>A command's name, first key and flags, without its other arguments.</summary>
 /// <param name="Name">As in the server's statistics, such as <c>client|list</c>.</param>
 sealed record CommandCall(string Name, byte[]? Key, string[] Flags)
 {

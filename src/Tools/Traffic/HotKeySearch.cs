@@ -86,8 +86,10 @@ sealed class HotKeySearch(ServerClient server)
     /// <summary>Returns a hot slot's only active key, or null if several are active or it has too many keys.</summary>
     async Task<string?> FindInSlotAsync(int slot, bool countsAccesses, CancellationToken token)
     {
-        var keys = (await server.QueryAsync(new RedisCommand("CLUSTER", "GETKEYSINSLOT", slot, BatchSize), token)).ByteStrings();
-        var uses = await QueryUsageAsync(keys.Length < BatchSize ? keys : [], countsAccesses ? "FREQ" : "IDLETIME", token);
+        var keys = (await server.QueryAsync(new RedisCommand("CLUSTER", "GETKEYSINSLOT", slot, BatchSize), token))
+            .ByteStrings();
+        var uses = await QueryUsageAsync(
+            keys.Length < BatchSize ? keys : [], countsAccesses ? "FREQ" : "IDLETIME", token);
         return uses.FindAll(use => countsAccesses ? use.Number >= HotFrequency : use.Number <= 1) is [var only]
             ? KeyName.Of(only.Key)
             : null;

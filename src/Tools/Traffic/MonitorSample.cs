@@ -4,14 +4,14 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Traffic;
 
-/// <summary>Counts the keys of the commands that MONITOR shows. MONITOR can halve a server's rate meanwhile.</summary>
+/// <summary>Counts the keys of the commands that MONITOR shows. MONITOR can halve a server's throughput.</summary>
 static partial class MonitorSample
 {
     /// <summary>Stops the sample early on a busy server.</summary>
     const int MaxCommands = 5000;
     const int MaxBytes = 4 << 20;
 
-    /// <summary>Common commands have their first key within this many words.</summary>
+    /// <summary>Common commands have their first key within this many arguments.</summary>
     const int MaxArguments = 12;
 
     public static async Task<List<HotKey>> TakeAsync(

@@ -11,13 +11,15 @@ sealed record SlowLogEntry(DateTimeOffset At, TimeSpan Took, CommandCall Call, s
     static readonly RedisCommand Newest = new("SLOWLOG", "GET", 128);
 
     /// <summary>Whether Slotwise sent it. The log has no user names, and some of our connections are unnamed.</summary>
-    public bool IsOwn => ClientName.StartsWith("slotwise-", StringComparison.Ordinal) || CommandCall.IsHousekeeping(Call.Name);
+    public bool IsOwn =>
+        ClientName.StartsWith("slotwise-", StringComparison.Ordinal) || CommandCall.IsHousekeeping(Call.Name);
 
     public string? Key => Call.Key is not { } key ? null
         : key.Length > MaxArgumentBytes ? $"{KeyName.Of(key.AsSpan(0, MaxArgumentBytes))}..."
         : KeyName.Of(key);
 
-    public static async Task<List<SlowLogEntry>> ReadAsync(ServerClient server, CommandTable table, CancellationToken token)
+    public static async Task<List<SlowLogEntry>> ReadAsync(
+        ServerClient server, CommandTable table, CancellationToken token)
     {
         var entries = (await server.QueryAsync(Newest, token)).Items.ToArray()
             .Select(entry => entry.Items.ToArray())

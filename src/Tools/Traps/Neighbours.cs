@@ -56,7 +56,8 @@ public sealed record Neighbours
             where T : class, IKubernetesObject<T> => TryAsync<T>(async () =>
             {
                 var options = new ListOptions { LabelSelector = selector, Limit = null };
-                return (await api.RequestAsync((client, limit) => client.ListAsync<T>(ns, options, limit), token)).Items;
+                return (await api.RequestAsync(
+                    (client, limit) => client.ListAsync<T>(ns, options, limit), token)).Items;
             });
 
         Task<IReadOnlyList<T>> FindAsync<T>(IEnumerable<string> names)

@@ -98,7 +98,7 @@ public sealed class Examination
         + $$$$"""'{"spec":{"config":{"{{{{directive}}}}":"{{{{value}}}}"}}}'""";
 
     /// <summary>Builds the remedy text for a problem that the operator repairs by itself.</summary>
-    /// <param name="repair">What it does, in words that follow "the operator will".</param>
+    /// <param name="repair">The repair, as a phrase that completes "the operator will".</param>
     /// <param name="ifItLasts">What to do if that does not help.</param>
     internal string OperatorWill(string repair, string ifItLasts) =>
         !HasOperator ? $"start the operator, which will {repair}"

@@ -25,8 +25,8 @@ public sealed record KnownBug(bool IsValkey, string Since, IReadOnlyList<string>
 }
 
 /// <summary>
-/// Faults that crash a cluster's servers, lose keys, break slot moves or let a client run code, from the release notes
-/// of Redis and Valkey and from CVE records. It is a selection; docs/cli.md lists it.
+/// Bugs that crash a cluster's servers, lose keys, break slot moves or let a client run code, from the release notes of
+/// Redis and Valkey and from CVE records. It is a selection; docs/cli.md lists it.
 /// </summary>
 public static class KnownBugs
 {

@@ -38,7 +38,7 @@ static class ManualUsers
         ];
     }
 
-    /// <summary>Whether the user is restricted. Ignores extra rule words, which differ between versions.</summary>
+    /// <summary>Whether the user is restricted. Ignores extra rule tokens, which differ between versions.</summary>
     static bool IsRestricted(AclUser user) => user.Login != AclUser.NoPassword
         || user.DenyRules.Length > 0
         || user.RuleTokens.Contains("off")

@@ -8,7 +8,7 @@ static class ClientCheck
 {
     const string Name = "clients";
 
-    /// <summary>The minimum that is reported. A few redirects are normal after a failover or slot move.</summary>
+    /// <summary>The fewest redirects that are reported. A few are normal after a failover or slot move.</summary>
     const int MinRedirects = 10;
     const int MinRedirectPercent = 5;
     const int ManyClientsPercent = 90;
@@ -79,7 +79,8 @@ static class ClientCheck
             [
                 .. from server in exam.Servers
                    let errors = read(server.Facts, field)
-                   let all = errors + read(server.Facts, "total_commands_processed") - read(server.Facts, OwnCommandStat)
+                   let all = errors + read(server.Facts, "total_commands_processed")
+                       - read(server.Facts, OwnCommandStat)
                    where code == "MOVED"
                        ? errors >= MinRedirects && errors * 100 >= all * MinRedirectPercent
                        : errors > 0

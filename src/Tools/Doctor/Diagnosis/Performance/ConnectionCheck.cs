@@ -8,7 +8,10 @@ static class ConnectionCheck
     const string Name = "clients";
     const int MaxFindings = 3;
 
-    /// <summary>Unused connections from one address to one server. Pools are smaller and reuse theirs.</summary>
+    /// <summary>
+    /// The number of unused connections from one address to one server that counts as a leak. Connection pools are
+    /// smaller, and reuse their connections.
+    /// </summary>
     const int LeakedConnections = 200;
 
     /// <summary>The threshold for an address that many pools may share, as behind a sidecar or a router.</summary>

@@ -61,7 +61,8 @@ static class MemoryUseCheck
             : memory.IsTight && member.Server is { IsMaster: true, HoldsKeys: true } ? new(
                 Urgency.Note,
                 Name,
-                $"a fork of {member} has {ByteText.Of(memory.Headroom)} of room, so heavy writes are slowed while one runs",
+                $"a fork of {member} has {ByteText.Of(memory.Headroom)} of room, so heavy writes are slowed "
+                + "while one runs",
                 $"for full speed, give the same keys a memory limit of {ByteText.Of(memory.LimitForFullSpeed)}")
             : null;
     }

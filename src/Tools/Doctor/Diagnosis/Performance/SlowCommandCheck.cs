@@ -10,7 +10,10 @@ static class SlowCommandCheck
     const int MaxFindings = 5;
     const int Repeats = 3;
 
-    /// <summary>The threshold for write or blocking commands: on a queue's one key, more are slow by chance.</summary>
+    /// <summary>
+    /// The slow log entries that one key needs for a write or blocking command to be reported. It is higher because a
+    /// queue sends all its commands to one key, so more of them are slow by chance.
+    /// </summary>
     const int QueueRepeats = 20;
     const string UseScan = "KEYS reads every key of a server. Have the application use SCAN, as this command does";
 
@@ -84,13 +87,16 @@ static class SlowCommandCheck
         };
     }
 
-    /// <summary>Commands that take much of a server's time, though no single call may reach the slow log.</summary>
+    /// <summary>
+    /// Finds commands that take much of a server's time, though no single call may reach the slow log.
+    /// </summary>
     static IEnumerable<Finding> FindCostlyInTotal(Examination exam, IEnumerable<string> known) =>
         from server in exam.Workload.Traffic.Servers
         from name in (server.Info.IsMaster ? server.Info.Commands : server.Reads).Except(known)
         let calls = server.Rate(name, "calls")
         let share = server.Rate(name, "usec") / 1e6
-        where calls > 2 && !CommandCall.IsHousekeeping(name) && (name == "keys" ? share > 0.02 : share > 0.25 && share > calls / 1e3)
+        where calls > 2 && !CommandCall.IsHousekeeping(name)
+            && (name == "keys" ? share > 0.02 : share > 0.25 && share > calls / 1e3)
         orderby share descending
         group (Server: server, Calls: calls, Share: share) by name into loops
         let worst = loops.First()
@@ -99,8 +105,9 @@ static class SlowCommandCheck
         select new Finding(
             Urgency.Warning,
             Name,
-            $"{CommandCall.TitleOf(loops.Key)}{(clients == "" ? "" : $" of client {clients}")} runs {worst.Calls:N0} times a "
-            + $"second on {worst.Server.Pod}, and takes {100 * worst.Share:0} % of its time",
+            $"{CommandCall.TitleOf(loops.Key)}{(clients == "" ? "" : $" of client {clients}")} runs "
+            + $"{worst.Calls:N0} times a second on {worst.Server.Pod}, "
+            + $"and takes {100 * worst.Share:0} % of its time",
             loops.Key == "keys" ? UseScan : "have the application do less in one call. This command finds the keys")
         {
             Command = loops.Key == "keys" ? Scan(exam, "*") : $"slotwise top {exam.Target} --monitor 1",
@@ -124,9 +131,11 @@ static class SlowCommandCheck
         {
             ("keys", _) => (UseScan, Scan(exam, key ?? "*")),
             (_, { }) when type is not null => (
-                "have the application read the key in parts, as this command does", exam.CliCommandLine("", PartialReadCommand(type), key)),
+                "have the application read the key in parts, as this command does",
+                exam.CliCommandLine("", PartialReadCommand(type), key)),
             ("del", _) => (
-                "have servers free deleted keys in the background", exam.ConfigPatchCommand("lazyfree-lazy-user-del", "yes")),
+                "have servers free deleted keys in the background",
+                exam.ConfigPatchCommand("lazyfree-lazy-user-del", "yes")),
             _ => (
                 "have the application do less in one call. This command shows the calls with their arguments",
                 exam.CliCommandLine($"--pod {pod}", "SLOWLOG GET 10")),

@@ -33,7 +33,8 @@ static class BudgetCheck
                     Name,
                     $"budget {name} allows no eviction, "
                     + $"with {status.CurrentHealthy} of {Plural.Of(status.ExpectedPods, "pod")} "
-                    + $"ready: a drain of {Names(pods.Select(pod => pod.NodeName).Where(node => node.Length > 0))} hangs",
+                    + "ready: a drain of "
+                    + $"{Names(pods.Select(pod => pod.NodeName).Where(node => node.Length > 0))} hangs",
                     isPermanent
                         ? $"let it allow one pod to be unavailable, or {narrow}"
                         : "get all its pods ready before you drain; do not delete the budget, which protects the rest");

@@ -66,7 +66,8 @@ static class CoverageCheck
             return "end the script, as the finding about it says; delete no pod";
         }
 
-        if (failover.Steps is [] && masterless.Find(pod => pod is { IsUnresponsive: true, IsRunning: true }) is { } mute)
+        if (failover.Steps is []
+            && masterless.Find(pod => pod is { IsUnresponsive: true, IsRunning: true }) is { } mute)
         {
             return $"{mute.Name} runs, and may be in a long command or script: run slotwise top {exam.Target}, and "
                 + "run slotwise doctor again; delete no pod, as it may hold the last copy of the keys";

@@ -29,7 +29,8 @@ static class LagCheck
                 }
             }
 
-            if (view.Spec.ReplicasPerShard > 0 && !others.Exists(other => ServerHealth.IsInSyncWithItsShard(view, other)))
+            if (view.Spec.ReplicasPerShard > 0
+                && !others.Exists(other => ServerHealth.IsInSyncWithItsShard(view, other)))
             {
                 yield return new(
                     Urgency.Warning,

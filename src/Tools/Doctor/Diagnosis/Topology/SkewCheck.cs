@@ -57,7 +57,8 @@ static class SkewCheck
                 + $"of two shards may wait for {(double)slot.LargestKey / SlotMove.BytesPerStallSecond:0} s";
         var suspected =
             from shard in figures?.Unexplained ?? []
-            where shard.Bytes > SlotMove.BytesPerStallSecond && view.MasterOf(shard.Shard)?.Server.Slots.Overlaps(slots) == true
+            where shard.Bytes > SlotMove.BytesPerStallSecond
+                && view.MasterOf(shard.Shard)?.Server.Slots.Overlaps(slots) == true
             select $"shard {shard.Shard} holds {ByteText.Of(shard.Bytes)} more than its sampled keys explain: if that "
                 + "is a large key, clients wait while it moves";
         return found.Concat(suspected).Take(MaxKeys);
