@@ -3,11 +3,13 @@ using Slotwise.Kubernetes.Stored;
 
 namespace Slotwise.Reconcilers.Tests.Stored;
 
-/// <summary>The tables under "Stored state" in docs/architecture.md say what is declared.</summary>
+/// <summary>The tables under "Stored state" in docs/contributing/formats.md match the declarations.</summary>
 public sealed class StateTableTests
 {
+    const string FormatsPage = "docs/contributing/formats.md";
+
     static readonly List<string[]> Rows =
-        [.. ReadRows(Repository.Read("docs/architecture.md").Split("\n## Stored state")[1].Split("\n## ")[0])];
+        [.. ReadRows(Repository.Read(FormatsPage).Split("\n## Stored state")[1].Split("\n## ")[0])];
 
     [Fact]
     public void Each_annotation_is_listed_once_with_its_objects_and_its_lifetime()
@@ -35,7 +37,7 @@ public sealed class StateTableTests
 
     [Fact]
     public void The_manual_lists_each_annotation_that_users_may_set() => Assert.Equal(
-        ListNames("docs/architecture.md", "Requests from users"),
+        ListNames(FormatsPage, "Requests from users"),
         ListNames("docs/objects.md", "Annotations that you may set"));
 
     [Fact]
