@@ -2,7 +2,7 @@ namespace Slotwise.Kubernetes.Stored;
 
 /// <summary>
 /// Declares state that is stored on a Kubernetes object. Declarations are static fields, next to their value's type if
-/// it has its own. A test compares them with the tables in docs/architecture.md.
+/// it has its own. A test compares them with the tables in docs/contributing/formats.md.
 /// </summary>
 public abstract class StoredValue(string name, StoredOn storedOn, Lasts lifetime)
 {

@@ -2,7 +2,7 @@ namespace Slotwise.Reconcilers.State;
 
 /// <summary>
 /// The cluster as the rules see it in one reconcile: the observation, and what several rules derive from it. The view
-/// makes no decisions, queries no server, and does not change. docs/architecture.md explains the terms.
+/// makes no decisions, queries no server, and does not change. docs/concepts.md explains the terms.
 /// </summary>
 public sealed class ClusterView
 {

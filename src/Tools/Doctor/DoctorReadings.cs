@@ -1,6 +1,6 @@
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Live;
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 
 namespace Slotwise.Tools.Doctor;
 

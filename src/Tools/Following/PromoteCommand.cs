@@ -1,5 +1,5 @@
 using Slotwise.Tools.Live;
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 
 namespace Slotwise.Tools.Following;
 

@@ -7,7 +7,7 @@ using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Volumes;
 using Slotwise.Tools.Doctor;
 using Slotwise.Tools.Live;
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 
 namespace Slotwise.Tools.Plan;
 

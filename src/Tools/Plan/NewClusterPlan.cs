@@ -1,7 +1,7 @@
 using Slotwise.Entities.Validation;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Live;
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 
 namespace Slotwise.Tools.Plan;
 

@@ -1,5 +1,5 @@
 using Slotwise.Reconcilers.Writes;
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 using static Slotwise.Tools.Plan.SpecReference;
 
 namespace Slotwise.Tools.Plan;

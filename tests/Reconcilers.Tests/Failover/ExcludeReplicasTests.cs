@@ -87,10 +87,10 @@ public sealed class ExcludeReplicasTests
             replica.Info["master_last_io_seconds_ago"] = "20";
         });
 
-    static Given Unnoted(Func<MemberAnnotation, MemberAnnotation> master) => NotElected(Given.Cluster(3, replicas: 2))
+    static Given Unnoted(Func<MemberAnnotation, MemberAnnotation> change) => NotElected(Given.Cluster(3, replicas: 2))
         .Servers(server => server.Image = "redis:7.0")
         .Silent("orders-0-0")
-        .Server("orders-0-0", master => master.Noted = master);
+        .Server("orders-0-0", master => master.Noted = change);
 
     static Given SilentWithImage(string image) => Versions(master: "", replica: "7.0.15")
         .Silent("orders-0-0")

@@ -1,6 +1,7 @@
 using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
+using Slotwise.Reconcilers.Tests.Rollout;
 
 namespace Slotwise.Reconcilers.Tests.PodReplacement;
 

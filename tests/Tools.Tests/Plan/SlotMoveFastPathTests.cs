@@ -1,3 +1,4 @@
+using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Projection;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;

@@ -1,4 +1,4 @@
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 

@@ -1,7 +1,7 @@
 using Slotwise.Reconcilers;
 using Slotwise.Reconcilers.Status;
+using Slotwise.Tools.NamespaceChecks;
 using Slotwise.Tools.Traffic;
-using Slotwise.Tools.Traps;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Slotwise.Tools.Live;
 
-namespace Slotwise.Tools.Traps;
+namespace Slotwise.Tools.NamespaceChecks;
 
 /// <summary>The foreign objects in a cluster's namespace, such as those of the Redis that it replaces.</summary>
 public sealed record Neighbours

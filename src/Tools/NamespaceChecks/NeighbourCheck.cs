@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Tools.Doctor.Diagnosis;
 
-namespace Slotwise.Tools.Traps;
+namespace Slotwise.Tools.NamespaceChecks;
 
 /// <summary>Finds conflicts between a cluster and its <see cref="Neighbours"/>. It needs no running server.</summary>
 public static class NeighbourCheck

@@ -3,9 +3,9 @@ using Slotwise.Kubernetes.Models;
 using Slotwise.Reconcilers.Objects;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Tests.Observed;
-using Slotwise.Tools.Traps;
+using Slotwise.Tools.NamespaceChecks;
 
-namespace Slotwise.Tools.Tests.Traps;
+namespace Slotwise.Tools.Tests.NamespaceChecks;
 
 /// <summary>Each trap beside the harmless case that looks like it.</summary>
 public sealed class NeighbourCheckTests
