@@ -50,7 +50,7 @@ sealed class ConnectionClassifier(GatewayOptions options, SettingsFile settings,
             var now = settings.Current;
             if (now.RouteAt(client.Route.ListenPort) is { } route)
             {
-                await plain.CloseAsync(now.AnswerOf(route), cancellationToken);
+                await plain.CloseAsync(now.ProbeReplyOf(route), cancellationToken);
             }
 
             return null;

@@ -7,7 +7,7 @@ namespace Slotwise.Gateway;
 sealed class GatewayServer : IDisposable
 {
     /// <summary>The same error that Redis sends, so that clients recognize it.</summary>
-    const string IsFull = "-ERR max number of clients reached\r\n";
+    const string MaxClientsError = "-ERR max number of clients reached\r\n";
 
     static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(50);
 
@@ -52,7 +52,7 @@ sealed class GatewayServer : IDisposable
         }
 
         var finding = _finder.RunAsync();
-        await FollowSettingsAsync(finding, shutdown);
+        await WatchSettingsAsync(finding, shutdown);
         _listeners.Dispose();
         await DrainAsync();
         await _stopped.CancelAsync();
@@ -65,7 +65,7 @@ sealed class GatewayServer : IDisposable
         _stopped.Cancel();
     }
 
-    async Task FollowSettingsAsync(Task finding, CancellationToken shutdown)
+    async Task WatchSettingsAsync(Task finding, CancellationToken shutdown)
     {
         var areOpen = false;
         var isReady = false;
@@ -167,7 +167,7 @@ sealed class GatewayServer : IDisposable
             else
             {
                 _log.Full(_clients.Limit);
-                await commands.CloseAsync(IsFull, client.Aborted);
+                await commands.CloseAsync(MaxClientsError, client.Aborted);
             }
         }
         catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)

@@ -78,7 +78,7 @@ sealed class LoadedSettings
 
     public GatewayRoute? RouteTo(string pod) => _byPod.GetValueOrDefault(pod);
 
-    public string AnswerOf(GatewayRoute route) => _file.ProbeReplyOf(route, Stamp);
+    public string ProbeReplyOf(GatewayRoute route) => _file.ProbeReplyOf(route, Stamp);
 
     /// <summary>Returns the pod's hostname, which the servers' certificate covers.</summary>
     public string HostOf(string pod) => ClusterNames.StableHost(new(_file.Namespace, _file.Cluster), pod);

@@ -62,14 +62,14 @@ sealed class LoadedTls
 
     X509ChainPolicy Policy() => TrustedRoots.PolicyOf(_texts.Authorities);
 
-    bool IsTrustedClient(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
-        TrustedRoots.Accepts(shown, chain, errors)
-        || (shown is null && _texts.ClientCertificates != ClientCertificates.Required);
+    bool IsTrustedClient(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(presented, chain, errors)
+        || (presented is null && _texts.ClientCertificates != ClientCertificates.Required);
 
     /// <summary>Validates a server's certificate. The cluster's own is trusted even after it has expired.</summary>
-    bool IsTrustedServer(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
-        TrustedRoots.Accepts(shown, chain, errors)
-        || (errors == SslPolicyErrors.RemoteCertificateChainErrors && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(shown!.GetRawCertData())));
+    bool IsTrustedServer(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors) =>
+        TrustedRoots.Accepts(presented, chain, errors)
+        || (errors == SslPolicyErrors.RemoteCertificateChainErrors && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(presented!.GetRawCertData())));
 
     /// <summary>A certificate with its key, both as text and parsed.</summary>
     public sealed record Identity(ClientCertificate Texts, SslStreamCertificateContext Context);

@@ -9,11 +9,11 @@ sealed class ServerFinder
     /// <summary>How many servers are tried in one round.</summary>
     const int MaxServersPerRound = 4;
 
-    static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
     static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
     static readonly TimeSpan RefreshPause = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(2);
-    static readonly TimeSpan LookUpTimeout = TimeSpan.FromSeconds(6);
+    static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(6);
 
     readonly SettingsFile _settings;
     readonly IReadOnlyList<string> _seeds;
@@ -48,7 +48,7 @@ sealed class ServerFinder
     {
         try
         {
-            await await Task.WhenAny(FollowAsync(), SearchAsync());
+            await await Task.WhenAny(PollAsync(), SearchAsync());
         }
         finally
         {
@@ -82,11 +82,11 @@ sealed class ServerFinder
         return table;
     }
 
-    async Task FollowAsync()
+    async Task PollAsync()
     {
         while (true)
         {
-            await Task.Delay(FollowInterval, _stopping);
+            await Task.Delay(PollInterval, _stopping);
             await _round.NextAsync();
         }
     }
@@ -171,7 +171,7 @@ sealed class ServerFinder
                 }
             }
 
-            await Task.Delay(_isCutOff ? SearchInterval : FollowInterval, _stopping);
+            await Task.Delay(_isCutOff ? SearchInterval : PollInterval, _stopping);
         }
     }
 
@@ -181,7 +181,7 @@ sealed class ServerFinder
         IPAddress[] addresses;
         try
         {
-            addresses = await Dns.GetHostAddressesAsync(name, _stopping).WaitAsync(LookUpTimeout, _stopping);
+            addresses = await Dns.GetHostAddressesAsync(name, _stopping).WaitAsync(DnsTimeout, _stopping);
         }
         catch (Exception error) when (error is SocketException or TimeoutException or ArgumentException)
         {

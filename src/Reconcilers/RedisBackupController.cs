@@ -13,7 +13,7 @@ public sealed class RedisBackupController(
     ClusterCaches caches,
     JobInformers jobs,
     IKubernetesApi api,
-    OperatorEnvironment place,
+    OperatorEnvironment environment,
     IEventRecorder events,
     TimeProvider time) : IEntityController<RedisBackup>
 {
@@ -43,7 +43,7 @@ public sealed class RedisBackupController(
                 secrets.Any(secret => WriteRecord.Read(secret) is { IsRestoring: true } or { CatchUp: not null }),
             KeysLostAt = secrets.Max(secret => KeyLossAnnotation.Of(secret)?.At),
         };
-        var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, place.IsOpenShift);
+        var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, environment.IsOpenShift);
         string? refusal = null;
         foreach (var step in plan.Steps)
         {

@@ -59,7 +59,7 @@ public sealed partial class RedisClusterController(
     readonly Func<ClusterView, Plan> _plan = plan ?? Rules.Plan;
     readonly StatusThrottle _statusThrottle = new(time);
     readonly RefusedSteps _refusals = new(time);
-    readonly DeletionNotifier _dismissal = new(caches, kubernetes, redis, time);
+    readonly DeletionNotifier _notifier = new(caches, kubernetes, redis, time);
     bool _hasWarned;
 
     /// <summary>The per-cluster cache of values that are expensive to compute, kept across reconciles.</summary>
@@ -85,15 +85,15 @@ public sealed partial class RedisClusterController(
             Metrics?.Forget(key);
             Watchers.Forget(key);
             return new ReconcileResult(
-                await _dismissal.NotifyClusterAsync(key, cancellationToken) ? AfterFailure : null);
+                await _notifier.NotifyClusterAsync(key, cancellationToken) ? AfterFailure : null);
         }
 
-        using var measure = new ReconcileTelemetry(key, time);
+        using var telemetry = new ReconcileTelemetry(key, time);
         var cluster = _statusThrottle.Refresh(cached);
         var observation = await ObserveAsync(cluster, cancellationToken);
         ReportInterventions(observation);
-        _dismissal.Remember(observation);
-        var dismissesAgain = await _dismissal.NotifyClusterAsync(key, cancellationToken);
+        _notifier.Remember(observation);
+        var notifiesAgain = await _notifier.NotifyClusterAsync(key, cancellationToken);
         var cache = Results.Of(observation.Cluster);
         observation = await VolumeAffinityObserver.AddToAsync(observation, cache, kubernetes, time);
         var view = new ClusterView(await OtherAutoscalers.AddToAsync(observation, cache, kubernetes, time), cache);
@@ -114,9 +114,9 @@ public sealed partial class RedisClusterController(
         results.RemoveAll(outcome => outcome.IsEventOnly);
         Metrics?.Set(key, ClusterMetricValues.Next(Metrics.Find(key), view, status, results));
         var reportAgain = await ReportAsync(view, plan, status, cancellationToken);
-        measure.SetOutcome(plan, results);
+        telemetry.SetOutcome(plan, results);
         Watchers.AfterReconcile(view);
-        var delay = dismissesAgain ? AfterFailure : FindRequeueDelay(key, plan, [.. refused, .. outcomes]);
+        var delay = notifiesAgain ? AfterFailure : FindRequeueDelay(key, plan, [.. refused, .. outcomes]);
         delay = UsageTracker.FindInterval(view) is { } interval && interval < delay ? interval : delay;
         delay = WorkerSecretSync.FindInterval(view) is { } forWorkers && forWorkers < delay ? forWorkers : delay;
         delay = FencedCondition.FindInterval(view) is { } forFence && forFence < delay ? forFence : delay;
@@ -134,7 +134,7 @@ public sealed partial class RedisClusterController(
     /// their pods will not be replaced, because no later reconcile could.
     /// </summary>
     public Task DismissServersAsync(string ownNamespace, CancellationToken cancellationToken) =>
-        _dismissal.NotifyNamespaceAsync(ownNamespace, cancellationToken);
+        _notifier.NotifyNamespaceAsync(ownNamespace, cancellationToken);
 
     async Task<ClusterObservation> ObserveAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
@@ -224,11 +224,11 @@ public sealed partial class RedisClusterController(
             return TimeSpan.Zero;
         }
 
-        var rest =
+        var delay =
             plan.IsSettled ? TimeSpan.Zero : _statusThrottle.GetDelay(view.Observation.Key, cluster.Status, status);
-        if (rest > TimeSpan.Zero)
+        if (delay > TimeSpan.Zero)
         {
-            return rest;
+            return delay;
         }
 
         try

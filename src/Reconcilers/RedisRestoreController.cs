@@ -25,31 +25,31 @@ public sealed class RedisRestoreController(
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
     {
         var cluster = caches.Clusters.Get(key) is { Metadata.DeletionTimestamp: null } found ? found : null;
-        if (jobs.Read(key, spec: null) is not { Restores: { } orders } seen)
+        if (jobs.Read(key, spec: null) is not { Restores: { } requests } seen)
         {
             return new ReconcileResult(PollInterval);
         }
 
         var now = time.GetUtcNow();
-        var turns = cluster is not null && orders.Count > 0
+        var runFinder = cluster is not null && requests.Count > 0
             && ClusterObservation.FindCredentials(cluster, caches.Read(key)) is { } secret
                 ? new RestoreRunFinder(cluster, secret, seen, now)
                 : null;
-        foreach (var order in orders)
+        foreach (var request in requests)
         {
-            var run = RestoreRun.FinishedRunOf(order.Resource) ?? turns?.Find(order);
-            var status = RestoreStatus.Of(order, run, cluster, now);
+            var run = RestoreRun.FinishedRunOf(request.Resource) ?? runFinder?.Find(request);
+            var status = RestoreStatus.Of(request, run, cluster, now);
             try
             {
-                if (order.IsUnfinished && run is { Stage: RestoreStage.Ended })
+                if (request.IsUnfinished && run is { Stage: RestoreStage.Ended })
                 {
                     var annotation = RestoreRun.Annotation.To(run);
-                    await ObjectReference.Of(order.Resource)
+                    await ObjectReference.Of(request.Resource)
                         .AnnotateAsync<RedisRestore>(api, annotation, cancellationToken);
                     RecordEvent(cluster!, run, status);
                 }
 
-                await ReportAsync(order.Resource, status, cancellationToken);
+                await ReportAsync(request.Resource, status, cancellationToken);
             }
             catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
             {
@@ -57,7 +57,7 @@ public sealed class RedisRestoreController(
             }
         }
 
-        return new ReconcileResult(orders.Any(order => order.IsUnfinished) ? PollInterval : null);
+        return new ReconcileResult(requests.Any(request => request.IsUnfinished) ? PollInterval : null);
     }
 
     static string ToJson(RedisRestoreStatus? status) =>

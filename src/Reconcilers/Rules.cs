@@ -175,8 +175,8 @@ public static class Rules
         TrackUnreadyCanaries.Plan,
         RecordState.Plan,
         RecordOperation.Plan,
-        RecordInheritedFence.Plan,
-        MarkHandover.Plan,
+        RecordInheritedReadOnly.Plan,
+        RecordSwitchover.Plan,
     ];
 
     /// <summary>The rules that record what the <see cref="Healing"/> rules are about to do.</summary>
@@ -342,9 +342,9 @@ public static class Rules
             plan.Add(postponed);
         }
 
-        if (plan.Blocker is { } hold)
+        if (plan.Blocker is { } blocker)
         {
-            plan.Add(MovePreconditions.Explain(view, hold));
+            plan.Add(MovePreconditions.Explain(view, blocker));
             return;
         }
 

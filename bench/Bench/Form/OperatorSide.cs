@@ -114,7 +114,7 @@ sealed class OperatorSide : IAsyncDisposable
     {
         var patch = new JsonObject { ["spec"] = new JsonObject { ["shards"] = shards } };
         var cluster = await _api.MergePatchAsync<RedisCluster>(Key.Namespace, Key.Name, patch, null, token);
-        for (var shard = Addresses.Count / cluster.Spec.NodesPerShard; shard < shards; shard++)
+        for (var shard = Addresses.Count / cluster.Spec.ServersPerShard; shard < shards; shard++)
         {
             var name = NamespacedName.Of(StatefulSets.Build(cluster, shard));
             V1StatefulSet? set;
@@ -183,7 +183,7 @@ sealed class OperatorSide : IAsyncDisposable
         RedisCluster cluster, V1StatefulSet set, int shard, Func<V1Pod, string> startServer, CancellationToken token)
     {
         var asKubelet = new ApplyOptions { FieldManager = "kubelet", Subresource = "status" };
-        for (var ordinal = 0; ordinal < cluster.Spec.NodesPerShard; ordinal++)
+        for (var ordinal = 0; ordinal < cluster.Spec.ServersPerShard; ordinal++)
         {
             var pod = await _api.CreateAsync(BuildPod(cluster, set, shard, ordinal), token);
             await _api.ApplyAsync(Ready(pod, startServer(pod)), asKubelet, token);

@@ -18,7 +18,7 @@ public sealed class Follower(
 
     bool _isReplaced;
     bool _isClean;
-    (string? FoundOpen, SourceCluster? Former) _reported;
+    (string? WritableWarning, SourceCluster? Former) _reported;
 
     public required IPlatform Platform { get; init; }
 
@@ -69,24 +69,24 @@ public sealed class Follower(
             guard.WatchOpen(finder, target.Router);
         }
 
-        ReportPromoted(key, recreated.FoundOpen ?? guard.FoundOpen, recreated.Evaluated);
+        ReportPromoted(key, recreated.WritableWarning ?? guard.WritableWarning, recreated.Evaluated);
         if (failure is not null)
         {
             throw failure;
         }
     }
 
-    void ReportPromoted(ReportKey key, string? foundOpen, SourceCluster? former)
+    void ReportPromoted(ReportKey key, string? writableWarning, SourceCluster? former)
     {
-        if ((foundOpen, former) != _reported)
+        if ((writableWarning, former) != _reported)
         {
             key.WriteAfterPromotion(new FollowReport(run)
             {
                 Phase = FollowPhase.Promoted,
-                WritableSourceWarning = foundOpen,
+                WritableSourceWarning = writableWarning,
                 Former = former,
             });
-            _reported = (foundOpen, former);
+            _reported = (writableWarning, former);
         }
     }
 

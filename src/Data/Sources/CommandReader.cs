@@ -6,12 +6,12 @@ sealed class CommandReader(ReplicationLink link, long offset)
 {
     /// <summary>Beyond this many bytes of a command, only arguments that may be keys are kept in memory.</summary>
     const int MaxCompleteBytes = 1 << 20;
-    const int LongestKey = 1 << 10;
+    const int MaxKeyLength = 1 << 10;
     const int MaxBufferedBytes = 4 << 20;
     const int BytesPerArgument = 32;
 
     /// <summary>A sanity limit: no server sends a length of more than ten terabytes.</summary>
-    const long LargestCount = 10L << 40;
+    const long MaxCount = 10L << 40;
 
     readonly RespInput _input = new(link.ReadStream, bufferSize: 64 << 10);
 
@@ -29,7 +29,7 @@ sealed class CommandReader(ReplicationLink link, long offset)
         {
             var length = ReadCount(RespType.BulkString);
             var isValue = index % 2 == 0 && arguments is [{ } first, ..] && Ascii.EqualsIgnoreCase(first, "MSET"u8);
-            var isHeld = held + length <= (length <= LongestKey && !isValue ? MaxBufferedBytes : MaxCompleteBytes);
+            var isHeld = held + length <= (length <= MaxKeyLength && !isValue ? MaxBufferedBytes : MaxCompleteBytes);
             var argument = isHeld ? new byte[length] : null;
             _input.ReadBlob(length, argument);
             held += (argument?.Length ?? 0) + BytesPerArgument;
@@ -53,7 +53,7 @@ sealed class CommandReader(ReplicationLink link, long offset)
     long ReadCount(RespType type)
     {
         var line = _input.ReadLine();
-        return line.Type == type && line.Count is >= 0 and <= LargestCount ? line.Count : throw Broken();
+        return line.Type == type && line.Count is >= 0 and <= MaxCount ? line.Count : throw Broken();
     }
 }
 

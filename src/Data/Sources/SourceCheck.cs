@@ -120,8 +120,8 @@ public static class SourceCheck
             .Where(type => !type.IsError).Select(type => $"{type}").Except(["none"]).ToList();
         warnings.AddRange(types.Except(["string", "list", "set", "zset", "hash", "stream"])
             .Select(type => $"it has values of the type {type}, which spec.image or spec.modules has to know"));
-        var figures = server.Info[$"db{master.Choice.SourceDatabase}"];
-        if (figures?.Split(',', '=') is [.., "subexpiry" or "keys_with_volatile_items", not "0"])
+        var keyspace = server.Info[$"db{master.Choice.SourceDatabase}"];
+        if (keyspace?.Split(',', '=') is [.., "subexpiry" or "keys_with_volatile_items", not "0"])
         {
             warnings.Add("it has hash fields with TTLs, which need Redis 7.4, Valkey 9 or later in spec.image");
         }

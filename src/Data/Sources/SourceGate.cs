@@ -42,7 +42,7 @@ sealed class SourceGate : IDisposable
     /// See <see cref="FollowReport.WritableSourceWarning"/>; null if <see cref="ClosePermanently"/> found no writable
     /// server.
     /// </summary>
-    public string? FoundOpen { get; private set; }
+    public string? WritableWarning { get; private set; }
 
     /// <summary>
     /// The source's UID if it is a RedisCluster, or else null. Its operator keeps such a source closed once the
@@ -223,7 +223,7 @@ sealed class SourceGate : IDisposable
             .Select(one => one.Server)
             .Intersect(due)
             .ToList();
-        FoundOpen = open.Select(DescribeOpen).FirstOrDefault();
+        WritableWarning = open.Select(DescribeOpen).FirstOrDefault();
 
         // A server that was open may have accepted writes, so it must not get the switchover's own token.
         Change((server, value, lag) =>
@@ -236,7 +236,7 @@ sealed class SourceGate : IDisposable
             server.Send([IsSlotwise ? WakeOperator : ConfigRewrite.Command], _token);
         }
 
-        FoundOpen = open.Where(server => !IsStarting(server)).Select(DescribeOpen).FirstOrDefault();
+        WritableWarning = open.Where(server => !IsStarting(server)).Select(DescribeOpen).FirstOrDefault();
         return true;
     }
 

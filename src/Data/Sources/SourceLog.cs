@@ -24,10 +24,10 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
     public long WaitingBytes => link.Received - Offset;
 
     /// <summary>Why the master was lost, or null. Data that was already received can still be read.</summary>
-    public TransferException? Lost { get; private set; }
+    public TransferException? LossError { get; private set; }
 
     /// <summary>Why no more data will arrive, or null while the stream is live.</summary>
-    public TransferException? CloseReason => Lost ?? link.CloseReason;
+    public TransferException? CloseReason => LossError ?? link.CloseReason;
 
     public bool IsOver => CloseReason is not null && !_reader.HasMore;
 
@@ -57,8 +57,8 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
     /// <returns>False if the master is lost.</returns>
     public bool TryPoll()
     {
-        Lost ??= FindLoss();
-        if (Lost is not null)
+        LossError ??= FindLoss();
+        if (LossError is not null)
         {
             return false;
         }

@@ -97,8 +97,8 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         : null;
 
     /// <summary>Returns the offset in an INFO reply of this server. Throws if it has failed over.</summary>
-    public long OffsetOf(RedisInfo place) =>
-        place.IsMaster && place.ReplicationId == ReplicationId ? place.MasterOffset : throw FailedOver();
+    public long OffsetOf(RedisInfo info) =>
+        info.IsMaster && info.ReplicationId == ReplicationId ? info.MasterOffset : throw FailedOver();
 
     public TransferException FailedOver() => new(Failure.Interrupted, $"{server} has failed over");
 
@@ -136,10 +136,10 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         try
         {
             replica = server.Platform.Connect(address, token);
-            var suits =
+            var isUsable =
                 SnapshotSources.IsUsableReplica(replica.Info, Info) && replica.Info.ReplicationId == ReplicationId;
             for (var tries = 0;
-                suits && tries < 50;
+                isUsable && tries < 50;
                 tries++, server.Platform.Sleep(TimeSpan.FromMilliseconds(20), token))
             {
                 if (replica.Query(Shard.Replication, token).ReplicaOffset >= Info.MasterOffset)

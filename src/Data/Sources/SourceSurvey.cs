@@ -61,8 +61,8 @@ static class SourceSurvey
     public static bool MayHideVectorChanges(SourceMaster master, CancellationToken token) =>
         HasVectorSets(master)
         && RedisInfo.Parse($"{master.Server.Send([ServerCommands.Info("commandstats")], token)[0]}")["cmdstat_VADD"]
-            is { } figures
-        && !figures.StartsWith("calls=0,", StringComparison.Ordinal);
+            is { } stats
+        && !stats.StartsWith("calls=0,", StringComparison.Ordinal);
 
     /// <summary>Sanitizes text from the source, because it is written to the status and into YAML.</summary>
     static string Sanitize(string text) =>

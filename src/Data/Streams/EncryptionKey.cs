@@ -6,7 +6,7 @@ namespace Slotwise.Data.Streams;
 public sealed class EncryptionKey
 {
     /// <summary>Where the user can provide the key, for error messages.</summary>
-    public const string WhereToGive = "store.encryptionSecret, or --encryption-key-file";
+    public const string KeyOptionsHint = "store.encryptionSecret, or --encryption-key-file";
 
     internal const int HeaderLength = 40;
     internal const int ChunkLength = 64 << 10;

@@ -136,5 +136,5 @@ static class FileCodec
     }
 
     static TransferException WrongKey(string cause) => new(
-        Failure.WrongKey, $"{cause}: give the key that the backup was made with ({WhereToGive})");
+        Failure.WrongKey, $"{cause}: give the key that the backup was made with ({KeyOptionsHint})");
 }

@@ -14,9 +14,9 @@ sealed class ResponseHandler(Uri server, TimeProvider time) : DelegatingHandler
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.PathAndQuery[_basePathLength..];
-        using var measure = new RequestTelemetry(request.Method, path, time);
+        using var telemetry = new RequestTelemetry(request.Method, path, time);
         var response = await base.SendAsync(request, cancellationToken);
-        measure.Code = response.StatusCode;
+        telemetry.Code = response.StatusCode;
         var isUpgrade = request.Headers.Upgrade.Count > 0;
         if (isUpgrade ? response.StatusCode == HttpStatusCode.SwitchingProtocols : response.IsSuccessStatusCode)
         {

@@ -12,8 +12,8 @@ public sealed class ControllerHost(IReadOnlyList<IInformer> informers, Func<Canc
     /// <exception cref="LeadershipLostException">Another process may be the leader, so this one must exit.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var informing = new CancellationTokenSource();
-        var caches = informers.Select(informer => informer.RunAsync(informing.Token)).ToList();
+        using var stopInformers = new CancellationTokenSource();
+        var caches = informers.Select(informer => informer.RunAsync(stopInformers.Token)).ToList();
         var working = elector is null ? work(cancellationToken) : elector.RunAsync(work, cancellationToken);
         var first = await Task.WhenAny([working, .. caches]);
         if (first != working)
@@ -27,7 +27,7 @@ public sealed class ControllerHost(IReadOnlyList<IInformer> informers, Func<Canc
         }
         finally
         {
-            informing.Cancel();
+            stopInformers.Cancel();
         }
 
         await Task.WhenAll(caches);

@@ -11,7 +11,7 @@ public sealed record V1PodTemplateSpec
     /// The complete template, with fields that these models do not know. If set, only this is written: a copy with
     /// another <see cref="Metadata"/> or <see cref="Spec"/> has to change it too.
     /// </summary>
-    public JsonObject? Whole { get; init; }
+    public JsonObject? RawJson { get; init; }
 }
 
 sealed class V1PodTemplateSpecConverter : JsonConverter<V1PodTemplateSpec>
@@ -19,20 +19,20 @@ sealed class V1PodTemplateSpecConverter : JsonConverter<V1PodTemplateSpec>
     public override V1PodTemplateSpec? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         // A JsonElement is deserialized directly from its text, whereas a JsonNode would be serialized first.
-        var whole = JsonElement.ParseValue(ref reader);
-        return whole.ValueKind is not JsonValueKind.Object ? null : new V1PodTemplateSpec
+        var raw = JsonElement.ParseValue(ref reader);
+        return raw.ValueKind is not JsonValueKind.Object ? null : new V1PodTemplateSpec
         {
-            Metadata = whole.TryGetProperty("metadata", out var metadata) ? metadata.Deserialize(KubernetesJson.Default.V1ObjectMeta) : null,
-            Spec = whole.TryGetProperty("spec", out var spec) ? spec.Deserialize(KubernetesJson.Default.V1PodSpec) : null,
-            Whole = JsonObject.Create(whole),
+            Metadata = raw.TryGetProperty("metadata", out var metadata) ? metadata.Deserialize(KubernetesJson.Default.V1ObjectMeta) : null,
+            Spec = raw.TryGetProperty("spec", out var spec) ? spec.Deserialize(KubernetesJson.Default.V1PodSpec) : null,
+            RawJson = JsonObject.Create(raw),
         };
     }
 
     public override void Write(Utf8JsonWriter writer, V1PodTemplateSpec value, JsonSerializerOptions options)
     {
-        if (value.Whole is { } whole)
+        if (value.RawJson is { } raw)
         {
-            whole.WriteTo(writer);
+            raw.WriteTo(writer);
             return;
         }
 

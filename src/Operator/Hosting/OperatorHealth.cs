@@ -29,7 +29,7 @@ sealed class OperatorHealth
     /// unreachable, because a restart would not help.
     /// </summary>
     public string? NotReadyReason =>
-        _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } behind
-            ? $"the cache of {behind.Name} has not synced yet{(behind.LastError is { } trouble ? $": {trouble}" : "")}"
+        _notReady ?? (Informers.FirstOrDefault(informer => !informer.HasSynced) is { } unsynced
+            ? $"the cache of {unsynced.Name} has not synced yet{(unsynced.LastError is { } error ? $": {error}" : "")}"
             : null);
 }

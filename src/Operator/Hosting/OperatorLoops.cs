@@ -74,9 +74,9 @@ sealed class OperatorLoops(
     {
         foreach (var kind in kinds)
         {
-            if (kind.Informers.FirstOrDefault(one => one is { HasSynced: false, LastError: not null }) is { } behind)
+            if (kind.Informers.FirstOrDefault(one => one is { HasSynced: false, LastError: not null }) is { } unsynced)
             {
-                log.Missing(kind.Name, behind.Name, behind.LastError!);
+                log.Missing(kind.Name, unsynced.Name, unsynced.LastError!);
             }
         }
     }

@@ -54,7 +54,7 @@ static class OperatorServices
         services.AddSingleton<RouteChecks>();
         services.AddSingleton(OperatorLoops.AllKinds);
         services.AddSingleton<Func<OperatorEnvironment, KindServices>>(provider =>
-            place => CreateKindServices(provider, options, place));
+            environment => CreateKindServices(provider, options, environment));
 
         // Hosted services stop in reverse order, so the events of the last reconciles are still written.
         services.AddHostedService<IdleHeapTrimmer>();
@@ -83,10 +83,10 @@ static class OperatorServices
         provider.GetRequiredService<ILogger<LeaderElector>>());
 
     static KindServices CreateKindServices(
-        IServiceProvider provider, OperatorOptions options, OperatorEnvironment place) =>
+        IServiceProvider provider, OperatorOptions options, OperatorEnvironment environment) =>
         new(
             options,
-            place,
+            environment,
             provider.GetRequiredService<KubernetesApi>(),
             provider.GetRequiredService<RedisConnectionPool>(),
             provider.GetRequiredService<RouteChecks>(),

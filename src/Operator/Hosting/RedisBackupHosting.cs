@@ -11,7 +11,7 @@ static class RedisBackupHosting
     {
         var (clusters, jobs) = (services.Clusters, services.Jobs);
         var reconciler = new RedisBackupController(
-            clusters.Caches, jobs, services.Kubernetes, services.Place, services.Events, services.Time);
+            clusters.Caches, jobs, services.Kubernetes, services.OperatorEnvironment, services.Events, services.Time);
         var controller = new Controller<RedisBackup>(
             reconciler,
             RedisClusterController.Options with { Workers = 4 },

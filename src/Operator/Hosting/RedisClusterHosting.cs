@@ -11,7 +11,7 @@ static class RedisClusterHosting
 {
     public static HostedKind Create(KindServices services)
     {
-        var (options, place, api, redis, routes, events, telemetry, loggers, time) = services;
+        var (options, environment, api, redis, routes, events, telemetry, loggers, time) = services;
         var (informers, image, jobs) = (services.Clusters, services.Image, services.Jobs);
         var (caches, log) = (informers.Caches, loggers.CreateLogger<RedisClusterController>());
         var gateways = new GatewayObserver(caches, routes, image.TryFind);
@@ -19,7 +19,7 @@ static class RedisClusterHosting
         {
             Gateways = gateways,
             Jobs = jobs,
-            Environment = place,
+            Environment = environment,
         };
         var passwords = new RandomPasswordSource();
         var watchers = new ClusterWatchers(caches, api, redis, passwords, events, time, log);

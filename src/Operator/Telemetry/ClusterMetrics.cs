@@ -38,15 +38,15 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
 
     public ClusterMetricValues? Find(NamespacedName cluster) => _clusters.GetValueOrDefault(cluster);
 
-    public void Set(NamespacedName cluster, ClusterMetricValues figures)
+    public void Set(NamespacedName cluster, ClusterMetricValues metrics)
     {
         lock (_gate)
         {
             // The lost slots are a label, so a change creates a new series.
-            _spare -= figures.LostSlots == Find(cluster)?.LostSlots ? 0 : 1;
+            _spare -= metrics.LostSlots == Find(cluster)?.LostSlots ? 0 : 1;
             var known = Find(cluster)?.Shards ?? [];
-            _clusters[cluster] = figures;
-            _spare -= figures.Shards.Count(shard => !known.Any(other => other.Index == shard.Index));
+            _clusters[cluster] = metrics;
+            _spare -= metrics.Shards.Count(shard => !known.Any(other => other.Index == shard.Index));
         }
     }
 

@@ -46,13 +46,13 @@ sealed class ScraperAuthorizer(IKubernetesApi kubernetes, TimeProvider time) : I
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var refusal = await ReviewAsync(token, linked.Token);
-            if (refusal is null)
+            var rejection = await ReviewAsync(token, linked.Token);
+            if (rejection is null)
             {
                 Cache(hash);
             }
 
-            return refusal;
+            return rejection;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {

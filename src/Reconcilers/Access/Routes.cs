@@ -16,7 +16,7 @@ public static class Routes
     /// <summary>The routes of the pods that the spec asks for.</summary>
     public static IEnumerable<GatewayRoute> Wanted(ClusterView view) =>
         from shard in Enumerable.Range(0, view.Spec.Shards)
-        from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+        from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
         select ExternalServices.RouteTo(view.Observation.Key.Name, shard, ordinal);
 
     static IReadOnlyList<Route> Find(ClusterView view)

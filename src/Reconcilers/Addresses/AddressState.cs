@@ -97,13 +97,13 @@ public sealed class AddressState
             nameof(AnnouncedAddresses.ServiceAddresses),
             servers,
             [.. _view.Members.Where(member => ServiceOf(member) is not { } address || !member.IsAnnouncedAt(address))],
-            first => AnnounceAddress.Of(first, MayAnnounce(first) ? ServiceOf(first) : null))
+            canary => AnnounceAddress.Of(canary, MayAnnounce(canary) ? ServiceOf(canary) : null))
         {
             IsDue = servers.Count > 0,
 
             // Every server pings every other one within half of cluster-node-timeout.
             ObservationPeriod = (RedisConfig.NodeTimeout(_view.Spec) / 2) + (2 * PingTimeout),
-            FindHarm = first => FindUnansweredPing(first, PingTimeout),
+            FindHarm = canary => FindUnansweredPing(canary, PingTimeout),
         };
     }
 }

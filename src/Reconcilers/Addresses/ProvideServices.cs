@@ -23,7 +23,7 @@ public static class ProvideServices
         var (cluster, state) = (view.Observation.Cluster, AddressState.Of(view));
         var hasModules = view.HasModules;
         var wanted = from shard in Enumerable.Range(0, view.Spec.Shards)
-                     from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                     from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
                      select ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal);
         return from pod in wanted.Union(state.Services.Keys)
                let live = state.Services.GetValueOrDefault(pod)

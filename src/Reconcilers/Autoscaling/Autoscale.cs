@@ -89,7 +89,7 @@ public static class Autoscale
     /// </summary>
     static int? FindUnstarted(ClusterView view, TimeSpan waited) => (
         from shard in Enumerable.Range(0, view.Spec.Shards).Reverse().TakeWhile(shard => view.MasterOf(shard) is null)
-        from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+        from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
         let pod = view.Observation.Pod(shard, ordinal)
         let age = view.Observation.At - view.StatefulSet(shard)?.Metadata.CreationTimestamp
         let timeout = pod is null ? CreationTimeout : StartTimeout

@@ -9,11 +9,11 @@ static class OtherAutoscalers
     static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
 
     public static async Task<ClusterObservation> AddToAsync(
-        ClusterObservation seen, ResultCache lasting, IKubernetesApi api, TimeProvider time)
+        ClusterObservation seen, ResultCache cache, IKubernetesApi api, TimeProvider time)
     {
         var name = seen.Cluster.Spec.Autoscaling is null
             ? null
-            : await lasting.GetOrCompute(
+            : await cache.GetOrCompute(
                 nameof(OtherAutoscalers), seen.At.Ticks / PollInterval.Ticks, () => FindAsync(seen, api, time));
         return name is null ? seen : seen with { Usage = seen.Usage with { OtherAutoscaler = name } };
     }

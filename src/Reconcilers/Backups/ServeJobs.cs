@@ -55,7 +55,7 @@ public static class ServeJobs
         var seen = view.Observation;
         var endpoint = view.Members[0].Reference.Endpoint;
         var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
-                   from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                   from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
                    select new JobServer(
                        ClusterNames.Pod(seen.Key.Name, shard, ordinal),
                        (long?)RedisConfig.MemoryLimit(view.Spec.Resources));

@@ -43,13 +43,13 @@ public static class UsageBalancing
     public static IReadOnlyList<SlotTransfer>? PlanScaling(
         ClusterView view, IReadOnlyList<ShardShare> shards, bool rebalance)
     {
-        if (view.Observation.Usage.Metrics is not { } figures)
+        if (view.Observation.Usage.Metrics is not { } metrics)
         {
             return null;
         }
 
         var by = MeasureOf(view);
-        var byLoad = by == RebalanceMeasure.Load && figures.Load?.Total > Skew.MinLoad && !IsAnyMasterAbove(view, 0.5);
+        var byLoad = by == RebalanceMeasure.Load && metrics.Load?.Total > Skew.MinLoad && !IsAnyMasterAbove(view, 0.5);
         var moves = GetOrPlan(view, $"scaling {rebalance}", shards, () =>
         {
             // Slots with large keys stay, unless a shard would then remain too heavy.
@@ -60,7 +60,7 @@ public static class UsageBalancing
             return pinningLargeKeys.Pinned.IsEmpty
                 || heaviest < 1.25 * pinningLargeKeys.Weights.Total / shards.Count(one => one.Stays)
                 ? first
-                : Plan(pinningLargeKeys with { Pinned = figures.WithKeysAbove(UnmovableKeySize) });
+                : Plan(pinningLargeKeys with { Pinned = metrics.WithKeysAbove(UnmovableKeySize) });
         });
         return moves is not null && (!rebalance || SlotBalancer.OwnersMatchSpec(SlotBalancer.After(shards, moves)))
             ? moves
@@ -112,14 +112,14 @@ public static class UsageBalancing
 
     static BalanceProblem BuildProblem(ClusterView view, IReadOnlyList<ShardShare> shards, bool byLoad, bool mayEvict)
     {
-        var figures = view.Observation.Usage.Metrics!;
+        var metrics = view.Observation.Usage.Metrics!;
 
         // An idle slot with keys gets a little weight, so that it is placed where there is memory for it.
-        var perByte = byLoad ? figures.Load!.Total / 1000 / Math.Max(1, figures.Bytes.Total) : 0;
-        var weights = byLoad ? new(slot => figures.Load![slot] + (perByte * figures.Bytes[slot])) : figures.Bytes;
-        return new(shards, weights, figures.Bytes, [.. shards.Select(HeadroomOf)])
+        var perByte = byLoad ? metrics.Load!.Total / 1000 / Math.Max(1, metrics.Bytes.Total) : 0;
+        var weights = byLoad ? new(slot => metrics.Load![slot] + (perByte * metrics.Bytes[slot])) : metrics.Bytes;
+        return new(shards, weights, metrics.Bytes, [.. shards.Select(HeadroomOf)])
         {
-            Pinned = figures.WithKeysAbove(SlotMove.BytesPerStallSecond),
+            Pinned = metrics.WithKeysAbove(SlotMove.BytesPerStallSecond),
         };
 
         double HeadroomOf(ShardShare shard)
@@ -131,7 +131,7 @@ public static class UsageBalancing
             }
 
             var headroom = UsableHeadroom * (MemoryHeadroom.OfShard(view, master) ?? (NearlyFull * capacity));
-            var coming = figures.Bytes.Of(shard.Slots.Except(master?.Server.Slots ?? SlotSet.Empty));
+            var coming = metrics.Bytes.Of(shard.Slots.Except(master?.Server.Slots ?? SlotSet.Empty));
             var most = byLoad ? (MaxFillByLoad * capacity) - (master?.Server.Info.UsedMemory ?? 0) : headroom;
             return Math.Max(0, Math.Min(headroom, most) - coming);
         }

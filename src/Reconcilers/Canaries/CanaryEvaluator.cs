@@ -28,9 +28,9 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
     /// <summary>How long to keep trying to set a value on the canary before other values get their turn.</summary>
     static readonly TimeSpan SetValueTimeout = TimeSpan.FromSeconds(30);
 
-    readonly CanaryTest _canary = value.FindCanary(view)!;
+    readonly CanaryTest _test = value.FindTest(view)!;
 
-    CanaryTestRun Run => _canary.Run!;
+    CanaryTestRun Run => _test.Run!;
 
     /// <summary>How long this operator process has been observing the test.</summary>
     TimeSpan Age =>
@@ -143,13 +143,13 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
 
         if (Age.Duration() > SetValueTimeout)
         {
-            var unaccepted = _canary with { Run = null, UnappliedSince = _canary.UnappliedSince ?? Run.Since };
+            var unaccepted = _test with { Run = null, UnappliedSince = _test.UnappliedSince ?? Run.Since };
             return WaitWith(RecordCanaries.Of(
                 view, RecordsWith(unaccepted), $"record that {Run.Pod} has not taken {value.Field}"));
         }
 
         return WaitWith(StartCanary.Of(
-            view, RecordsWith(_canary with { Run = Run with { IsUnresponsive = false } }), value, member));
+            view, RecordsWith(_test with { Run = Run with { IsUnresponsive = false } }), value, member));
     }
 
     /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
@@ -159,8 +159,8 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
     RuleResult Pass(Member member)
     {
         var passed = new CanaryTest(
-            _canary.Field, _canary.Fingerprint, [.. _canary.PassedOn, NewValue.VersionOf(member)]);
-        var interrupted = _canary with { Run = Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 } };
+            _test.Field, _test.Fingerprint, [.. _test.PassedOn, NewValue.VersionOf(member)]);
+        var interrupted = _test with { Run = Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 } };
         return WaitWith(new PassCanary(
             member.Reference,
             Run.RunId,
@@ -176,20 +176,20 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
             $"{value.Field}: {Run.Pod} {harm} after it got this value, so no other server gets it. {evidence}. "
             + "Correct the value or take it back. If the value was not the cause, try it again with "
             + $"kubectl annotate configmap {map} -n {ns} {CanaryAnnotation.Annotation}-");
-        var records = RecordsWith(_canary with { Run = null, Failure = failure });
+        var records = RecordsWith(_test with { Run = null, Failure = failure });
         return WaitWith(RecordCanaries.Of(view, records, $"record that {value.Field} has harmed {Run.Pod}"));
     }
 
     RuleResult Abandon(string why) =>
         WaitWith(RecordCanaries.Of(
-            view, RecordsWith(_canary with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
+            view, RecordsWith(_test with { Run = null }), $"repeat the canary test of {value.Field}: {why}"));
 
     RuleResult Continue(CanaryTestRun? run = null) => run is null || run == Run
         ? RuleResult.Of(RunCanaries.WaitFor(view, value, Run))
         : WaitWith(RecordCanaries.Of(
-            view, RecordsWith(_canary with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
+            view, RecordsWith(_test with { Run = run }), $"record how {Run.Pod} runs with {value.Field}"));
 
     RuleResult WaitWith(IStep step) => new([step], [RunCanaries.WaitFor(view, value, Run)], []);
 
-    CanaryAnnotation RecordsWith(CanaryTest canary) => CanaryAnnotation.Of(view).With(canary);
+    CanaryAnnotation RecordsWith(CanaryTest test) => CanaryAnnotation.Of(view).With(test);
 }

@@ -12,7 +12,7 @@ public static class CanarySelector
     /// <summary>Returns the server on which to test the value; null while none can be risked.</summary>
     public static Member? For(ClusterView view, NewValue value)
     {
-        var passed = value.FindCanary(view)?.PassedOn ?? [];
+        var passed = value.FindTest(view)?.PassedOn ?? [];
         var untried = value.Servers
             .Where(member => !member.Pod.IsTerminating && !passed.Contains(NewValue.VersionOf(member)))
             .ToList();

@@ -44,21 +44,21 @@ public sealed record NewValue(
     public static string VersionOf(Member member) => $"{ServerVersion.Of(member.Server.Info)}";
 
     /// <summary>Returns the canary test record of exactly this value; null if it was never tested.</summary>
-    public CanaryTest? FindCanary(ClusterView view) => CanaryAnnotation.Of(view).Find(Field, Fingerprint);
+    public CanaryTest? FindTest(ClusterView view) => CanaryAnnotation.Of(view).Find(Field, Fingerprint);
 
     /// <summary>Returns a refusal if the value has failed its test or is known to be fatal; otherwise null.</summary>
     public Refusal? Refuse(ClusterView view) =>
-        FindCanary(view)?.Failure is { } failure && failure.StillApplies(view.Observation)
+        FindTest(view)?.Failure is { } failure && failure.StillApplies(view.Observation)
             ? new Refusal(failure.Reason, failure.Message)
             : IsProven(view) ? null : Objection;
 
     /// <summary>Whether the value may be set on all servers and written to their startup files.</summary>
     public bool IsProven(ClusterView view)
     {
-        if (FindCanary(view) is { } canary)
+        if (FindTest(view) is { } test)
         {
-            return canary is { PassedOn.Count: > 0, Run: null, Failure: null }
-                && Servers.All(server => canary.PassedOn.Contains(VersionOf(server)));
+            return test is { PassedOn.Count: > 0, Run: null, Failure: null }
+                && Servers.All(server => test.PassedOn.Contains(VersionOf(server)));
         }
 
         // All servers already run with the value. A single one may be a canary whose record is not in the cache yet.

@@ -17,7 +17,7 @@ public sealed record RecordCanaries(
     /// <summary>The planned RedisCluster. It is rechecked before dropping a record, as its spec may be stale.</summary>
     public required V1ObjectMeta Resource { get; init; }
 
-    bool DropsRecord => Before.Tests.Any(canary => After.Find(canary.Field, canary.Fingerprint) is null);
+    bool DropsRecord => Before.Tests.Any(test => After.Find(test.Field, test.Fingerprint) is null);
 
     public static RecordCanaries Of(ClusterView view, CanaryAnnotation after, string description) =>
         new(ObjectReference.Of(view.ConfigMap!), CanaryAnnotation.Of(view), after, description)

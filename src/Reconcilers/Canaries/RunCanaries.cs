@@ -27,7 +27,7 @@ public static class RunCanaries
         }
 
         var values = findValues(view).ToList();
-        var result = values.Find(value => value.FindCanary(view)?.Run is not null) is { } running
+        var result = values.Find(value => value.FindTest(view)?.Run is not null) is { } running
             ? new CanaryEvaluator(view, running).Evaluate()
             : BeginNext(view, values);
         var refusals = values.Select(value => value.Refuse(view) ?? ReportUnaccepted(view, value));
@@ -39,7 +39,7 @@ public static class RunCanaries
     /// a file that has not arrived yet as for an unusable one.
     /// </summary>
     static Refusal? ReportUnaccepted(ClusterView view, NewValue value) =>
-        view.Observation.At - value.FindCanary(view)?.UnappliedSince > AcceptTimeout
+        view.Observation.At - value.FindTest(view)?.UnappliedSince > AcceptTimeout
             ? new Refusal(
                 "ChangeNotTaken",
                 $"{value.Field}: no server has taken this value within {AcceptTimeout.TotalMinutes} minutes. "
@@ -64,9 +64,9 @@ public static class RunCanaries
         var records = CanaryAnnotation.Of(view);
         var kept = new CanaryAnnotation(
         [
-            .. from canary in records.Tests
-               where values.Exists(value => value.Field == canary.Field)
-               select canary with { Run = null },
+            .. from test in records.Tests
+               where values.Exists(value => value.Field == test.Field)
+               select test with { Run = null },
         ]);
         var due = values.FindAll(value => value.IsDue && value.Refuse(view) is null && !value.IsProven(view));
         foreach (var value in due)
@@ -91,9 +91,9 @@ public static class RunCanaries
         {
             NodeReadySince = view.Observation.FindNode(pod.NodeName)?.ReadySince,
         };
-        var earlier = value.FindCanary(view) ?? new CanaryTest(value.Field, value.Fingerprint, PassedOn: []);
-        var canary = earlier with { Run = run, Failure = null };
-        var step = StartCanary.Of(view, records.With(canary), value, server);
+        var earlier = value.FindTest(view) ?? new CanaryTest(value.Field, value.Fingerprint, PassedOn: []);
+        var test = earlier with { Run = run, Failure = null };
+        var step = StartCanary.Of(view, records.With(test), value, server);
         return new RuleResult([step], [WaitFor(view, value, run)], []);
     }
 

@@ -23,9 +23,9 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
 
     public StepLabel Label => new("start-canary", Server.Server.Pod);
 
-    public string Description => $"try {Canary.Field} on {Server}";
+    public string Description => $"try {Test.Field} on {Server}";
 
-    CanaryTest Canary => Record.After.Running!;
+    CanaryTest Test => Record.After.Running!;
 
     public static StartCanary Of(ClusterView view, CanaryAnnotation records, NewValue value, Member server) => new(
         RecordCanaries.Of(view, records, $"record that {server} tries {value.Field}"),
@@ -43,7 +43,7 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
 
         var (replies, objection) =
             await context.ExecuteAsync(Server.Server, CheckRole, [ServerInfo], cancellationToken);
-        if (replies is null || ServerInfo.Read(replies[0]).RunId != Canary.Run!.RunId)
+        if (replies is null || ServerInfo.Read(replies[0]).RunId != Test.Run!.RunId)
         {
             var why = replies is null ? objection : $"{Server} has restarted";
             await AbortAsync(failure: null, context, cancellationToken);
@@ -79,6 +79,6 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
         (Record with
         {
             Before = Record.After,
-            After = Record.After.With(Canary with { Run = null, Failure = failure }),
+            After = Record.After.With(Test with { Run = null, Failure = failure }),
         }).ExecuteAsync(context.Kubernetes, cancellationToken);
 }

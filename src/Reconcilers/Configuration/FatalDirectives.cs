@@ -36,7 +36,7 @@ public static class FatalDirectives
     {
         // The two cluster bus links to every other server count as clients, and so do replicas.
         var shards = spec.Autoscaling?.MaxShards ?? spec.Shards;
-        var minClients = (2 * shards * spec.NodesPerShard) + spec.ReplicasPerShard + ReservedConnections;
+        var minClients = (2 * shards * spec.ServersPerShard) + spec.ReplicasPerShard + ReservedConnections;
         return name switch
         {
             "maxclients" when DirectiveValues.ParseBytes(value) is > 0 and var clients && clients < minClients =>

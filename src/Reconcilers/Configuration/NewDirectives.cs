@@ -88,12 +88,12 @@ public sealed class NewDirectives
     /// </summary>
     string? ChooseValue(string name, string value)
     {
-        if (AreAllProven || !_new.TryGetValue(name, out var tried))
+        if (AreAllProven || !_new.TryGetValue(name, out var newValue))
         {
             return value;
         }
 
-        var mustRevert = IsAnyRefused && tried.FindCanary(_view) is { Run: null };
+        var mustRevert = IsAnyRefused && newValue.FindTest(_view) is { Run: null };
         return mustRevert && _config.StartupValue(name) is var former && former != value ? former : null;
     }
 
@@ -109,8 +109,8 @@ public sealed class NewDirectives
         FingerprintOf(value),
         _view.Members,
         lacking,
-        first => new ConfigureServers(
-            [_config.Change(name, value, [first])], ObjectReference.Of(_config.Map!), _config.Learned))
+        canary => new ConfigureServers(
+            [_config.Change(name, value, [canary])], ObjectReference.Of(_config.Map!), _config.Learned))
     {
         Objection = FatalDirectives.Refuse(_view.Spec, name, value, _config.MaxMemory)
             ?? ClientLimits.Refuse(name, value, lacking),

@@ -57,7 +57,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
     {
         var (key, tls) = (view.Observation.Key, view.Spec.Tls!);
         var pods = from shard in Enumerable.Range(0, view.Spec.Shards)
-                   from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+                   from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
                    select ClusterNames.StableHost(key, ClusterNames.Pod(key.Name, shard, ordinal));
         var service = $"{ClusterNames.ClientService(key.Name)}.{key.Namespace}.svc";
         var moreRoots = tls.CaSecret is null ? null : Credentials.Read(roots, tls.CaSecret.Key);

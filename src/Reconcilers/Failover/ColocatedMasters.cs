@@ -9,5 +9,5 @@ public sealed record ColocatedMasters(string MastersHash, DateTimeOffset Since)
     public override string ToString() => $"{MastersHash} {Since.UtcDateTime:O}";
 
     static ColocatedMasters? Parse(string text) =>
-        text.Split(' ') is [var roles, var time] && Codecs.Time.Parse(time) is { } since ? new(roles, since) : null;
+        text.Split(' ') is [var hash, var time] && Codecs.Time.Parse(time) is { } since ? new(hash, since) : null;
 }

@@ -26,7 +26,7 @@ static class Elections
             var hasVotes =
                 canWait || view.Find(entry.Candidate) is not { } candidate || !NeverRequestedVotes(candidate);
             return Until(
-                view, entry.LatestTime(view), hasVotes ? VoterMemory(view) + VotingTime : HandoverLimits.Timeout);
+                view, entry.LatestTime(view), hasVotes ? VoterCooldown(view) + VotingTime : HandoverLimits.Timeout);
         });
     }
 
@@ -50,7 +50,7 @@ static class Elections
         return Until(
             view,
             lastElection ?? (canWait ? view.Observation.ObservedSince : null),
-            CandidateMemory(view) + VotingTime);
+            CandidateCooldown(view) + VotingTime);
     }
 
     /// <summary>
@@ -81,13 +81,13 @@ static class Elections
         !NeverRequestedVotes(candidate)
         && candidate.Server.NodeTable.Find(master) is { HasFailed: true }
         && !candidate.Server.Myself.Flags.HasFlag(ClusterNodeFlags.NoFailover)
-        && candidate.Server.Info.TimeSinceMasterIo < LongestDisconnection(view) + CandidateMemory(view);
+        && candidate.Server.Info.TimeSinceMasterIo < LongestDisconnection(view) + CandidateCooldown(view);
 
     /// <summary>
     /// Whether the servers have had enough time to detect the master's failure and elect a successor.
     /// </summary>
     public static bool IsOverdue(ClusterView view, Member candidate) =>
-        candidate.Server.Info.TimeSinceMasterIo > VoterMemory(view) + HandoverLimits.Timeout;
+        candidate.Server.Info.TimeSinceMasterIo > VoterCooldown(view) + HandoverLimits.Timeout;
 
     /// <summary>Returns how long a replica may be disconnected from its master and still be elected.</summary>
     public static TimeSpan LongestDisconnection(ClusterView view) =>
@@ -122,10 +122,10 @@ static class Elections
     /// </summary>
     static bool NeverRequestedVotes(Member candidate) => candidate.Server.Cluster.VoteRequestsSent == 0;
 
-    static TimeSpan VoterMemory(ClusterView view) =>
+    static TimeSpan VoterCooldown(ClusterView view) =>
         HandoverLimits.VoterCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
 
-    static TimeSpan CandidateMemory(ClusterView view) =>
+    static TimeSpan CandidateCooldown(ClusterView view) =>
         HandoverLimits.CandidateCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
 
     static TimeSpan? Until(ClusterView view, DateTimeOffset? since, TimeSpan length) =>

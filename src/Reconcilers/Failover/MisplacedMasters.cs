@@ -71,7 +71,7 @@ public static class MisplacedMasters
     static IEnumerable<Refusal> Refuse(ClusterView view, int shard)
     {
         var members = view.MembersOf(shard).ToList();
-        if (members.Count >= view.Spec.NodesPerShard
+        if (members.Count >= view.Spec.ServersPerShard
             && members.TrueForAll(member => !member.Pod.IsTerminating && MasterOf(view, member) is not null))
         {
             yield return new Refusal(

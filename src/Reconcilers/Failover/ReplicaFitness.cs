@@ -94,5 +94,5 @@ static class ReplicaFitness
     static bool IsFresh(ClusterView view, LostMaster lost, Member replica, TimeSpan downFor) =>
         view.MemberAnnotations.Any(entry => entry.Id == replica.Id && entry.IsInSync)
         || downFor <= Elections.LongestDisconnection(view)
-        || (lost.ExitedAt is { } ended && downFor <= view.Observation.At - ended + RedisConfig.NodeTimeout(view.Spec));
+        || (lost.ExitedAt is { } exitAt && downFor <= view.Observation.At - exitAt + RedisConfig.NodeTimeout(view.Spec));
 }

@@ -37,16 +37,16 @@ public static class SpreadMasters
         }
 
         var (master, candidate) = handover;
-        var roles = Fingerprint(masters);
-        if (ColocatedMasters.Annotation.Read(firstSet) is not { } crowded || crowded.MastersHash != roles)
+        var hash = Fingerprint(masters);
+        if (ColocatedMasters.Annotation.Read(firstSet) is not { } colocated || colocated.MastersHash != hash)
         {
             var purpose = $"masters share nodes or zones: {candidate} will take over from {master} if nothing changes";
-            return RuleResult.Of([Annotate(firstSet, new(roles, view.Observation.At), purpose)]);
+            return RuleResult.Of([Annotate(firstSet, new(hash, view.Observation.At), purpose)]);
         }
 
         // Waits are dropped, so that a delayed handover does not mark the cluster as changing. A later reconcile
         // retries.
-        return view.Observation.At - crowded.Since >= StablePeriod && view.StatefulSet(master.Shard) is { } set
+        return view.Observation.At - colocated.Since >= StablePeriod && view.StatefulSet(master.Shard) is { } set
             ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a node or a zone").Steps)
             : RuleResult.Nothing;
     }
@@ -78,8 +78,8 @@ public static class SpreadMasters
         PodLocation PlaceOf(Member member) => PodLocation.Of(view.Observation, member.Pod);
     }
 
-    static ChangeStatefulSet Annotate(V1StatefulSet set, ColocatedMasters? crowded, string purpose) =>
-        new(ObjectReference.Of(set), [ColocatedMasters.Annotation.To(crowded)], purpose) { IsClusterWide = true };
+    static ChangeStatefulSet Annotate(V1StatefulSet set, ColocatedMasters? colocated, string purpose) =>
+        new(ObjectReference.Of(set), [ColocatedMasters.Annotation.To(colocated)], purpose) { IsClusterWide = true };
 
     /// <summary>Returns a hash of the masters' node IDs that is short enough for the annotation.</summary>
     static string Fingerprint(IEnumerable<Member> masters)

@@ -94,7 +94,7 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            var reach = e switch
+            var reachability = e switch
             {
                 RedisServerException => Reachability.Busy,
                 _ when last.Answers => Reachability.Unresponsive,
@@ -102,7 +102,7 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
                 RedisTimeoutException when await nodeCheck => Reachability.Busy,
                 _ => Reachability.Unresponsive,
             };
-            return last with { Reachability = reach, WasBusy = last.WasBusy || reach == Reachability.Busy };
+            return last with { Reachability = reachability, WasBusy = last.WasBusy || reachability == Reachability.Busy };
         }
     }
 

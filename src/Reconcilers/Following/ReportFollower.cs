@@ -36,9 +36,9 @@ public static class ReportFollower
         {
             BlocksReady = isFollowing && state.Report?.SyncedAt is null && view.Observation.Follower.IsReportRead,
         };
-        var waits = wait.BlocksReady
+        var mustWait = wait.BlocksReady
             || (isFollowing && (view.Spec.Follow?.Promote is not null || state.Report is null));
-        return new([], waits ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
+        return new([], mustWait ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
     }
 
     /// <summary>Returns the standby's state; null for a cluster that is not involved in following.</summary>
@@ -68,12 +68,12 @@ public static class ReportFollower
     }
 
     /// <summary>Returns a suffix for a message about the former source; empty while the follower is healthy.</summary>
-    public static string DescribeTrouble(ClusterView view) =>
+    public static string DescribeProblem(ClusterView view) =>
         view.Observation.Follower.Problem is { } why ? $"; the follower fails: {why}" : "";
 
     static string DescribePromotion(ClusterView view, WriteRecord record) => record.Result
         + (record.WritableSourceWarning is { } found ? $"; writes may have gone to the source since: {found}" : "")
-        + DescribeTrouble(view);
+        + DescribeProblem(view);
 
     static StandbyStatus? FindObstacle(ClusterView view, WriteState state)
     {

@@ -100,7 +100,7 @@ public static class AssignFirstSlots
 
     static IEnumerable<(int Shard, int Ordinal)> FindMissingPods(ClusterView view) =>
         from shard in Enumerable.Range(0, view.Spec.Shards)
-        from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+        from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
         where view.Observation.Pod(shard, ordinal) is null
         select (shard, ordinal);
 

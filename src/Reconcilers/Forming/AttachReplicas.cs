@@ -33,7 +33,7 @@ public static class AttachReplicas
         }
 
         // A full sync that may never complete must not block the removal of its own pod or shard.
-        var isSurplus = replica.Shard >= view.Spec.Shards || replica.Ordinal >= view.Spec.NodesPerShard;
+        var isSurplus = replica.Shard >= view.Spec.Shards || replica.Ordinal >= view.Spec.ServersPerShard;
         var message = replica.Server.Info.IsMasterSyncInProgress
             ? $"{replica} is copying the keys of {master}"
             : $"{replica} is not connected to its master {master}";

@@ -50,7 +50,7 @@ public static class ForgetForeignServers
         from follower in followers
         group follower by follower.Shard into shard
         where view.MasterOf(shard.Key) is null
-            && view.Members.Count(member => member.Shard == shard.Key) >= view.Spec.NodesPerShard
+            && view.Members.Count(member => member.Shard == shard.Key) >= view.Spec.ServersPerShard
         let best = shard
             .Where(member => !member.Server.Info.IsMasterLinkUp)
             .MaxBy(member => member.Server.Info.MasterOffset)

@@ -40,7 +40,7 @@ public static class FirstMasters
         return
         [
             .. from pod in view.Observation.PodsOf(shard)
-               where pod.Ordinal < view.Spec.NodesPerShard
+               where pod.Ordinal < view.Spec.ServersPerShard
                where !pod.IsTerminating && pod.NodeName.Length > 0
                orderby pod.Ordinal
                select pod,

@@ -46,12 +46,12 @@ public sealed class PlacementRisk
     int ChangeOf(
         ShardLocations before,
         ShardLocations after,
-        ILookup<string?, ShardLocations> led,
+        ILookup<string?, ShardLocations> shardsByPlace,
         Func<PodLocation, string?> placeOf)
     {
         var (from, to) = (placeOf(before.Master), placeOf(after.Master));
-        var relief = from != to && from is not null && led[from].Count() > _maxMasters ? 1 : 0;
-        var burden = from != to && to is not null && led[to].Count() >= _maxMasters ? 1 : 0;
+        var relief = from != to && from is not null && shardsByPlace[from].Count() > _maxMasters ? 1 : 0;
+        var burden = from != to && to is not null && shardsByPlace[to].Count() >= _maxMasters ? 1 : 0;
         return burden - relief + CountIfConfined(after, placeOf) - CountIfConfined(before, placeOf);
     }
 

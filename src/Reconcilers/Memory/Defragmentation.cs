@@ -19,21 +19,21 @@ public sealed class Defragmentation
         settings.GetValueOrDefault(Directive) == "yes";
 
     /// <summary>Returns the settings to send with CONFIG SET now; empty if no change is due.</summary>
-    /// <param name="given">The directives set in spec.config, which are never overridden.</param>
+    /// <param name="userDirectives">The directives set in spec.config, which are never overridden.</param>
     public List<KeyValuePair<string, string>> Advance(
-        MemoryTracker server, MemoryLevels levels, IReadOnlyCollection<string> given)
+        MemoryTracker server, MemoryLevels levels, IReadOnlyCollection<string> userDirectives)
     {
         var (use, now, isOn) = (server.Use, server.AnsweredAt!.Value, IsOn(server.Settings));
         var isNeeded = use.Fragmentation >= levels.DefragmentFrom && levels.WouldNeed(use, use.Fragmentation);
         var wasRequested = _lastRequest is var (process, former, at) && process == use.Info.RunId && former == levels
             && (isOn || now - at < RetryAfter);
-        if (!isNeeded || wasRequested || (!isOn && given.Contains(Directive)))
+        if (!isNeeded || wasRequested || (!isOn && userDirectives.Contains(Directive)))
         {
             return [];
         }
 
         _lastRequest = (use.Info.RunId, levels, now);
-        return [.. SettingsFor(levels).Where(setting => !given.Contains(setting.Key))];
+        return [.. SettingsFor(levels).Where(setting => !userDirectives.Contains(setting.Key))];
     }
 
     /// <summary>Returns defragmentation settings that are scaled to the server's headroom.</summary>

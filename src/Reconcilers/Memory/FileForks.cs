@@ -14,7 +14,7 @@ public sealed class FileForks
     static readonly TimeSpan RetriesWithin = TimeSpan.FromMinutes(2);
 
     /// <summary>The fraction of a volume above which the volume is reported as nearly full.</summary>
-    const double UsablePart = 0.8;
+    const double UsableFraction = 0.8;
 
     (TimeSpan First, TimeSpan Last)? _aborted;
 
@@ -61,7 +61,7 @@ public sealed class FileForks
     public bool CanPostpone(TimeSpan now, RedisInfo info)
     {
         // The next rewrite needs disk space for the keys, plus the concurrent writes, which are smaller.
-        var lacksSpace = info.AofSize + (2 * info.KeyMemory) > Volume * UsablePart;
+        var lacksSpace = info.AofSize + (2 * info.KeyMemory) > Volume * UsableFraction;
         return PodKillsForks
             && now - (_aborted?.First ?? now) < MaxPostponement
             && !(info.IsRewritingAof && (lacksSpace || (info.IsMaster && !_hasAof)));

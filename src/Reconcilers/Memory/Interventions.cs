@@ -13,7 +13,7 @@ sealed class Interventions
         Comparer<(Intervention Kind, string Pod)>.Create((one, other) =>
             one.Kind != other.Kind ? one.Kind - other.Kind : string.CompareOrdinal(one.Pod, other.Pod)));
 
-    TimeSpan? _announcedAt;
+    TimeSpan? _reportedAt;
 
     public void Add(Intervention kind, string pod, long count)
     {
@@ -31,8 +31,8 @@ sealed class Interventions
     {
         lock (_lock)
         {
-            var isDue = _unreported.Count > 0 && !(now - _announcedAt < BatchInterval);
-            _announcedAt = isDue ? now : _announcedAt;
+            var isDue = _unreported.Count > 0 && !(now - _reportedAt < BatchInterval);
+            _reportedAt = isDue ? now : _reportedAt;
             return isDue;
         }
     }

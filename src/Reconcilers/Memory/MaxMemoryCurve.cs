@@ -11,7 +11,7 @@ public sealed class MaxMemoryCurve
     (string Process, MemoryLevels Levels, long Start) _subject;
 
     /// <summary>The usage and maxmemory when first seen, if the server was already above the start level.</summary>
-    (long Lasting, long MaxMemory)? _found;
+    (long Usage, long MaxMemory)? _found;
 
     /// <summary>Returns the maxmemory that the server can afford, at most the configured value.</summary>
     /// <param name="start">The memory use above which maxmemory is lowered.</param>
@@ -22,20 +22,20 @@ public sealed class MaxMemoryCurve
         _found = use.SteadyState <= start ? null : subject == _subject ? _found : (use.SteadyState, present);
         _subject = subject;
         var allowed = Lower(levels.MaxMemory, use.SteadyState, start, levels.Critical);
-        if (_found is not var (lasting, maxMemory))
+        if (_found is not var (usage, maxMemory))
         {
             return allowed;
         }
 
         // A server first seen above the start may have been stable for months, so only further growth evicts keys.
-        var top = Math.Max(levels.Critical, lasting + (new ContainerMemory(lasting, levels.Limit).Headroom / 2));
-        return Math.Clamp(Lower(maxMemory, use.SteadyState, lasting, top), allowed, levels.MaxMemory);
+        var top = Math.Max(levels.Critical, usage + (new ContainerMemory(usage, levels.Limit).Headroom / 2));
+        return Math.Clamp(Lower(maxMemory, use.SteadyState, usage, top), allowed, levels.MaxMemory);
     }
 
     /// <summary>Lowers maxmemory quadratically from start to top, so that a small excess evicts few keys.</summary>
-    static long Lower(long maxMemory, long lasting, long start, long top)
+    static long Lower(long maxMemory, long usage, long start, long top)
     {
-        var excess = Math.Clamp((double)(lasting - start) / (top - start), 0, 1);
+        var excess = Math.Clamp((double)(usage - start) / (top - start), 0, 1);
         return maxMemory - (long)(maxMemory * excess * excess);
     }
 }

@@ -93,7 +93,7 @@ public sealed class MemoryTracker(string pod)
     /// or as keys are deleted. All three rise only when new pages are allocated although others are not full.
     /// </remarks>
     public double GrowthRate =>
-        Math.Min(RateOf(one => one.Wasted), Math.Min(RateOf(one => one.Lasting), RateOf(one => one.Resident)));
+        Math.Min(RateOf(one => one.Wasted), Math.Min(RateOf(one => one.SteadyState), RateOf(one => one.Resident)));
 
     /// <summary>The most bytes that a fork could copy per byte written, based on recent writes.</summary>
     public double WorkPerByte { get; private set; } = 1;
@@ -264,7 +264,7 @@ public sealed class MemoryTracker(string pod)
     /// <summary>The cumulative work and written bytes at one poll, and the memory use at that time.</summary>
     readonly record struct Sample(TimeSpan At, double Work, double Bytes)
     {
-        public long Lasting { get; init; }
+        public long SteadyState { get; init; }
 
         public long Resident { get; init; }
 
@@ -272,7 +272,7 @@ public sealed class MemoryTracker(string pod)
 
         public Sample With(MemoryUse use) => this with
         {
-            Lasting = use.SteadyState,
+            SteadyState = use.SteadyState,
             Resident = use.Info.ResidentMemory - use.Releasable + use.Sockets,
             Wasted = use.Fragmentation + use.Sockets,
         };

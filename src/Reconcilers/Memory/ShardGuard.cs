@@ -137,8 +137,8 @@ sealed class ShardGuard(
             await PollReplicasAsync(others, reading.Info);
         }
 
-        var tracks = others.ConvertAll(other => other.CollectPoll());
-        _throttle.Advance(master.Tracker, tracks, shard.BufferLimit, shard.AwaitsReplica, shard.Policy);
+        var trackers = others.ConvertAll(other => other.CollectPoll());
+        _throttle.Advance(master.Tracker, trackers, shard.BufferLimit, shard.AwaitsReplica, shard.Policy);
         var reachable = others.Where(other => !other.IsUnreachable).Select(other => other.Tracker);
         SendRemedies(_pressure.Advance(master.Tracker, reachable, shard.Policy));
         await ActAsync(shard, master);
@@ -186,14 +186,14 @@ sealed class ShardGuard(
         _master = _master is not null && _servers.ContainsValue(_master) ? _master : null;
         foreach (var (server, limit, volume, killsForks) in shard.Servers)
         {
-            var watched = _servers.GetValueOrDefault(server.PodUid) ?? new PolledServer(server.Pod, Interventions);
-            _servers[server.PodUid] = watched;
-            watched.Commands = new GuardCommands(redis, server, shard.Login);
-            watched.Tracker.Limit = limit;
-            watched.Tracker.IsAofEnabled = shard.IsAofEnabled;
-            watched.Tracker.MaxMemory = shard.Policy.MaxMemory;
-            watched.Tracker.Persistence.Volume = volume;
-            watched.Tracker.Persistence.PodKillsForks = killsForks;
+            var polled = _servers.GetValueOrDefault(server.PodUid) ?? new PolledServer(server.Pod, Interventions);
+            _servers[server.PodUid] = polled;
+            polled.Commands = new GuardCommands(redis, server, shard.Login);
+            polled.Tracker.Limit = limit;
+            polled.Tracker.IsAofEnabled = shard.IsAofEnabled;
+            polled.Tracker.MaxMemory = shard.Policy.MaxMemory;
+            polled.Tracker.Persistence.Volume = volume;
+            polled.Tracker.Persistence.PodKillsForks = killsForks;
         }
     }
 
@@ -270,7 +270,7 @@ sealed class ShardGuard(
         var server = _servers.Values.First(one => one.Tracker == forking);
         var (info, commands) = (forking.Info, server.Commands);
         var fork = info.Number("total_forks");
-        if (server.AbortedFork is var (given, exitsBy) && given == fork)
+        if (server.AbortedFork is var (aborted, exitsBy) && aborted == fork)
         {
             return forking.AnsweredAt < exitsBy;
         }

@@ -158,13 +158,13 @@ public sealed class WriteThrottle
             return null;
         }
 
-        var (lasting, rate) = (server.Use.SteadyState, server.GrowthRate);
+        var (usage, rate) = (server.Use.SteadyState, server.GrowthRate);
         var start = policy.LoweringThreshold(master.Info, levels);
-        var isRefusalAhead = start == levels.RefuseWritesFrom && lasting < start;
-        var available = Math.Max((isRefusalAhead ? start : levels.Critical) - lasting, levels.Headroom / 32);
+        var isRefusalAhead = start == levels.RefuseWritesFrom && usage < start;
+        var available = Math.Max((isRefusalAhead ? start : levels.Critical) - usage, levels.Headroom / 32);
 
         // Evictions come before throttling, so throttling does not keep a cache below the level where they begin.
-        var isEvictionAhead = start == levels.EvictFrom && lasting < start;
+        var isEvictionAhead = start == levels.EvictFrom && usage < start;
         var isUrgent = rate * GrowthHorizon.TotalSeconds > available;
         var isOngoing = OpenFraction < 1 && !isEvictionAhead && levels.IsFragmented(server.Use);
         return isUrgent || isOngoing ? new(BudgetKind.Growth, server, available, Spent: 0, rate, GrowthHorizon) : null;
@@ -214,15 +214,15 @@ public sealed class WriteThrottle
     /// <remarks>The replica then gets all writes buffered during the sync at once, too late for a pause.</remarks>
     WriteBudget? OfUpcomingFork(MemoryTracker replica, MemoryTracker master, double cost)
     {
-        if (FullSyncs.Running is not { } copy
+        if (FullSyncs.Running is not { } sync
             || replica is not { Info.IsMasterLinkUp: false, IsAofEnabled: true, ProcessLimit: { } limit }
-            || new ContainerMemory(copy.Resident, limit) is not { IsTight: true } memory)
+            || new ContainerMemory(sync.Resident, limit) is not { IsTight: true } memory)
         {
             return null;
         }
 
-        var spent = (long)((master.Work - copy.FirstWork) * cost);
-        var timeLeft = SyncTimeLeft(master) + TypicalTime(copy.Resident);
+        var spent = (long)((master.Work - sync.FirstWork) * cost);
+        var timeLeft = SyncTimeLeft(master) + TypicalTime(sync.Resident);
         return new(BudgetKind.UpcomingFork, replica, memory.Headroom, spent, RateOf(master, cost), timeLeft);
     }
 
@@ -246,9 +246,9 @@ public sealed class WriteThrottle
     {
         // The first buffered bytes are accounted to the backlog, but also count towards the limit.
         var info = master.Info;
-        var isCopying = FullSyncs.Running is not null || info.IsSaving || info.IsForkingForSlots;
+        var isSyncing = FullSyncs.Running is not null || info.IsSaving || info.IsForkingForSlots;
         var lag = replicas.Where(one => one.ByteRate >= MinCatchUpRate).Max(one => (long?)one.Lag);
-        var spent = isCopying ? BufferFields.Sum(info.Number) : lag - info.BacklogMemory;
+        var spent = isSyncing ? BufferFields.Sum(info.Number) : lag - info.BacklogMemory;
         if (limit is null || spent is not > 0)
         {
             return null;
@@ -258,7 +258,7 @@ public sealed class WriteThrottle
             ? new ContainerMemory(master.Use.SteadyState, bytes).Headroom
             : long.MaxValue;
         var available = Math.Clamp(limit.Value - info.BacklogMemory, 1 << 20, headroom);
-        var timeLeft = isCopying ? SyncTimeLeft(master) : TimeSpan.FromSeconds(1);
+        var timeLeft = isSyncing ? SyncTimeLeft(master) : TimeSpan.FromSeconds(1);
         return new(BudgetKind.Buffer, master, available, spent.Value, master.ByteRate, timeLeft);
     }
 

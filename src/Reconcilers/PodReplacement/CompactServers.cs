@@ -20,7 +20,7 @@ public static class CompactServers
         var due = view.Observation.Memory.Pressured.Where(shard => shard.ToCompact.Count > 0).ToList();
         if (due is []
             || view is not { IsFormed: true, Spec.Update.Paused: false, Unreachable.Count: 0 }
-            || view.Members.Count < view.Spec.Shards * view.Spec.NodesPerShard
+            || view.Members.Count < view.Spec.Shards * view.Spec.ServersPerShard
             || !view.Members.All(member => ServerHealth.IsFullyReady(view, member)))
         {
             return RuleResult.Nothing;

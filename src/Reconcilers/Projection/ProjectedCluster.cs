@@ -106,7 +106,7 @@ public sealed class ProjectedCluster
 
     /// <summary>Deletes and creates pods as the StatefulSet controller would, and advances the clock.</summary>
     /// <returns>Whether a pod was deleted or created.</returns>
-    public bool RunStatefulSets(PodTimings? pace)
+    public bool RunStatefulSets(PodTimings? timings)
     {
         var (hasDeleted, hasStarted) = (false, false);
         foreach (var set in Objects.Read().StatefulSets)
@@ -138,7 +138,7 @@ public sealed class ProjectedCluster
             }
         }
 
-        Wait(pace is null ? TimeSpan.Zero : hasStarted ? pace.Start : hasDeleted ? pace.Stop : TimeSpan.Zero);
+        Wait(timings is null ? TimeSpan.Zero : hasStarted ? timings.Start : hasDeleted ? timings.Stop : TimeSpan.Zero);
         return hasDeleted || hasStarted;
     }
 
@@ -192,7 +192,7 @@ public sealed class ProjectedCluster
             Overhead = Math.Max(0, info.UsedMemory - data.KeyMemory),
             Unused = info.ResidentMemory - info.UsedMemory,
             RunId = info.RunId,
-            EvictablePart = info.EvictableFraction,
+            EvictableFraction = info.EvictableFraction,
             Version = ServerVersion.Of(info),
             Config = new OrderedDictionary<string, string>(server.Config),
             Users = server.Users,
@@ -253,7 +253,7 @@ public sealed class ProjectedCluster
         return new ProjectedServer(shard, ordinal, pod, id, Seen.At)
         {
             Overhead = _model.Overhead,
-            EvictablePart = model.EvictablePart,
+            EvictableFraction = model.EvictableFraction,
             Version = twin?.Version ?? ServerVersion.FromImage(container?.Image ?? "") ?? model.Version,
             Config = config,
             Users = model.Users,

@@ -34,7 +34,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
     /// <summary>The bytes by which the resident memory exceeds <c>used_memory</c>.</summary>
     public long Unused { get; init; }
 
-    public double EvictablePart { get; init; }
+    public double EvictableFraction { get; init; }
 
     /// <summary>The server's <c>run_id</c>.</summary>
     public string RunId { get; init; } = "";
@@ -133,7 +133,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
             number_of_libraries:{master.Data.Functions}
             search_number_of_indexes:{(MigratesIndexes(seen.Cluster.Spec) ? 0 : Data.Indexes)}
             aof_enabled:{(Config.GetValueOrDefault("appendonly") == "yes" ? 1 : 0)}
-            db0:keys={master.Data.Keys},expires={master.Data.Keys * master.EvictablePart:0}
+            db0:keys={master.Data.Keys},expires={master.Data.Keys * master.EvictableFraction:0}
             """));
 
     /// <summary>Whether a slot migration creates the search indexes on its target automatically.</summary>

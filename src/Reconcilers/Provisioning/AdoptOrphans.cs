@@ -27,25 +27,25 @@ public static class AdoptOrphans
         var isAuthOurs = view.Spec.Auth?.PasswordSecret?.Name != auth;
         List<IStep> first =
         [
-            .. TakeOver(view, objects.Secrets, secret => secret.Name == ClusterNames.CredentialsSecret(name)
+            .. Adopt(view, objects.Secrets, secret => secret.Name == ClusterNames.CredentialsSecret(name)
                 || secret.Name == gateway
                 || (secret.Name == auth && isAuthOurs)),
-            .. TakeOver(view, objects.ConfigMaps, map => map.Name == ClusterNames.ConfigMap(name)),
-            .. TakeOver(view, objects.StatefulSets, set => IsOfShard(name, set)),
+            .. Adopt(view, objects.ConfigMaps, map => map.Name == ClusterNames.ConfigMap(name)),
+            .. Adopt(view, objects.StatefulSets, set => IsOfShard(name, set)),
         ];
         IEnumerable<IStep> others =
         [
-            .. TakeOver(view, objects.Secrets, secret => BindingSecret.IsBindingSecret(secret, name)),
-            .. TakeOver(view, objects.Services, service => IsService(name, service.Name!)),
-            .. TakeOver(view, objects.NetworkPolicies, policy => policy.Name == ClusterNames.NetworkPolicy(name)),
-            .. TakeOver(view, objects.DisruptionBudgets, budget => budget.Name == gateway || IsOfShard(name, budget)),
+            .. Adopt(view, objects.Secrets, secret => BindingSecret.IsBindingSecret(secret, name)),
+            .. Adopt(view, objects.Services, service => IsService(name, service.Name!)),
+            .. Adopt(view, objects.NetworkPolicies, policy => policy.Name == ClusterNames.NetworkPolicy(name)),
+            .. Adopt(view, objects.DisruptionBudgets, budget => budget.Name == gateway || IsOfShard(name, budget)),
         ];
         var wait =
             new Wait("TakingOver", "objects of this cluster have no owner, and are taken over first", RequeueDelay);
         return new RuleResult([.. first, .. others], first.Count > 0 ? [wait] : [], []);
     }
 
-    static IEnumerable<IStep> TakeOver<T>(ClusterView view, IReadOnlyList<T> objects, Func<V1ObjectMeta, bool> isNamed)
+    static IEnumerable<IStep> Adopt<T>(ClusterView view, IReadOnlyList<T> objects, Func<V1ObjectMeta, bool> isNamed)
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
         from orphan in objects
         where orphan.Metadata.IsOrphanOf(view.Observation.Key.Name) && isNamed(orphan.Metadata)

@@ -71,7 +71,7 @@ public static class EnsureObjects
 
         steps.AddRange(objects.StatefulSets
             .Where(set => view.IsOurs(set) && IsStoppedBeforeEmpty(set, cluster.Spec))
-            .Select(set => Resize(set, cluster.Spec.NodesPerShard, [])));
+            .Select(set => Resize(set, cluster.Spec.ServersPerShard, [])));
         var volumes = GrowVolumes.Plan(view);
         return new RuleResult([.. steps, .. volumes.Steps], [.. waits, .. volumes.Waits], []);
     }
@@ -139,7 +139,7 @@ public static class EnsureObjects
         var live = view.StatefulSet(shard);
         if (live is { Metadata.DeletionTimestamp: null })
         {
-            KeepShard(steps, live, view.Spec.NodesPerShard);
+            KeepShard(steps, live, view.Spec.ServersPerShard);
             return;
         }
 
@@ -188,7 +188,7 @@ public static class EnsureObjects
     static Wait? WaitForEarlierCluster(ClusterView view, int shard)
     {
         var observation = view.Observation;
-        var pods = Enumerable.Range(0, view.Spec.NodesPerShard)
+        var pods = Enumerable.Range(0, view.Spec.ServersPerShard)
             .Select(ordinal => ClusterNames.Pod(observation.Key.Name, shard, ordinal))
             .ToList();
 

@@ -21,7 +21,7 @@ public static class ReportRefusedPods
                 : null;
         }
 
-        var ordinal = Enumerable.Range(0, view.Spec.NodesPerShard)
+        var ordinal = Enumerable.Range(0, view.Spec.ServersPerShard)
             .First(ordinal => view.Observation.Pod(shard.Shard, ordinal) is null);
         var pod = ClusterNames.Pod(view.Observation.Key.Name, shard.Shard, ordinal);
         var hasClaim = view.Observation.ClaimOf(pod) is not null;

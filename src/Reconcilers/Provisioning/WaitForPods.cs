@@ -24,7 +24,7 @@ public static class WaitForPods
     static IEnumerable<(string Pod, Wait Wait)> WaitForWanted(ClusterView view) =>
         from shard in Enumerable.Range(0, view.Spec.Shards)
         where view.StatefulSet(shard) is not null
-        from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+        from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
         let wait = WaitFor(view, shard, ordinal)
         where wait is not null
         select (ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal), wait with { Pod = (shard, ordinal) });

@@ -16,8 +16,8 @@ static class InPlaceJob
     public static IStep[] Ensure(ClusterView view, RestoreRun? run)
     {
         var seen = view.Observation;
-        var facts = run is { NeedsJob: true } ? new ObservedRun(view, run) : null;
-        var wanted = facts?.Order is null || InvalidSpec.Of(view).Count > 0 ? null : Build(view, run!, facts);
+        var observed = run is { NeedsJob: true } ? new ObservedRun(view, run) : null;
+        var wanted = observed?.Order is null || InvalidSpec.Of(view).Count > 0 ? null : Build(view, run!, observed);
         if (seen.Jobs?.Find(JobObjects.InPlaceName(seen.Key.Name)) is not { } live)
         {
             return wanted is not null && CanLogIn(seen) ? [new CreateOnce<V1Job>(wanted)] : [];
@@ -29,7 +29,7 @@ static class InPlaceJob
         var isIdleWithoutSuccess = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } };
         var isOver = isIdleWithoutSuccess
             && (isCorrected || live.IsStuckTerminating(seen.At) || seen.At - live.FinishedAt > RetryDelay);
-        return facts?.Job is null || isOver ? [new DeleteJob(ObjectReference.Of(live.Job))] : [];
+        return observed?.Job is null || isOver ? [new DeleteJob(ObjectReference.Of(live.Job))] : [];
     }
 
     static bool CanLogIn(ClusterObservation seen) =>
@@ -39,10 +39,10 @@ static class InPlaceJob
     /// <summary>
     /// Builds the Job; null if the store or the image that the restore began with is no longer known.
     /// </summary>
-    static V1Job? Build(ClusterView view, RestoreRun run, ObservedRun facts)
+    static V1Job? Build(ClusterView view, RestoreRun run, ObservedRun observed)
     {
         var seen = view.Observation;
-        var spec = facts.Order!.Spec;
+        var spec = observed.Order!.Spec;
         var own = view.Spec.Backup;
         var source = spec.ToRestoreFrom(own?.Store);
         if ((source.Store ?? spec.WithKey(run.Backup?.Store)) is not { } store
@@ -70,8 +70,8 @@ static class InPlaceJob
         };
         var job = JobObjects.Build(seen.Cluster, seen.Cluster, task, settings, seen.Environment?.IsOpenShift == true);
         var pod = JsonSerializer.SerializeToNode(job.Spec!.Template!, KubernetesJson.Default.V1PodTemplateSpec)!;
-        var madeFrom = JobAnnotations.InputHash.To($"{facts.JobStamp} {ContentHash.Of(pod)}");
+        var inputHash = JobAnnotations.InputHash.To($"{observed.JobStamp} {ContentHash.Of(pod)}");
         job = StoreAffinity.Prefer(job, task.Store, seen.Jobs!.MountedStores);
-        return job with { Metadata = job.Metadata.With(madeFrom) };
+        return job with { Metadata = job.Metadata.With(inputHash) };
     }
 }

@@ -32,8 +32,8 @@ public static class RestoreCluster
 
         if (view.Spec.RestoreFrom is not { } source)
         {
-            var end = view.Observation.RestoreMarkers is [var mark, ..]
-                ? Refuse("HalfRestored", $"is missing, and servers hold a part of {mark.Source}: put the field back, "
+            var end = view.Observation.RestoreMarkers is [var marker, ..]
+                ? Refuse("HalfRestored", $"is missing, and servers hold a part of {marker.Source}: put the field back, "
                     + "or delete the cluster and its PVCs")
                 : Wait("the restore is being cancelled");
             return end with { Steps = Remove(state.Runs) };
@@ -85,10 +85,10 @@ public static class RestoreCluster
 
     /// <summary>Describes the restored keys and bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>
-        view.Observation.RestoreMarkers?.MaxBy(mark => mark.Bytes) is { } mark
-            ? $"{mark.Keys:N0} of {Plural.WithSeparators(mark.TotalKeys, "key")} and {ByteText.Of(mark.Bytes)} of "
-                + $"{ByteText.Of(mark.TotalBytes)} are restored"
-                + (mark.SecondsLeft > 0 ? $", {mark.SecondsLeft} s left" : "")
+        view.Observation.RestoreMarkers?.MaxBy(marker => marker.Bytes) is { } marker
+            ? $"{marker.Keys:N0} of {Plural.WithSeparators(marker.TotalKeys, "key")} and {ByteText.Of(marker.Bytes)} of "
+                + $"{ByteText.Of(marker.TotalBytes)} are restored"
+                + (marker.SecondsLeft > 0 ? $", {marker.SecondsLeft} s left" : "")
             : null;
 
     /// <summary>
@@ -110,7 +110,7 @@ public static class RestoreCluster
     static RuleResult EnsureJob(ClusterView view, JobTask task, JobSettings settings, bool isSettled)
     {
         var (seen, runs) = (view.Observation, RestoreState.Of(view).Runs);
-        var madeFrom = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}";
+        var inputs = $"{seen.Cluster.Metadata.Generation} {task.AllowsEviction} {task.Source!.Id} {settings.Image}";
         if (runs is not [var run, ..])
         {
             var secret = JobSecret.Find(seen.Key.Name, seen.Objects.Secrets);
@@ -120,7 +120,7 @@ public static class RestoreCluster
                 : Wait("the restore waits for the cluster");
         }
 
-        var isOutdated = JobAnnotations.InputHash.Read(run.Job) != madeFrom;
+        var isOutdated = JobAnnotations.InputHash.Read(run.Job) != inputs;
         var answer = run switch
         {
             { Report.Reason: "UnknownFormat" } when !isOutdated => Start(task with { HasLoader = true }),
@@ -138,7 +138,7 @@ public static class RestoreCluster
             var job = JobObjects.Build(
                 seen.Cluster, seen.Cluster, started, settings, seen.Environment?.IsOpenShift == true);
             job = StoreAffinity.Prefer(job, started.Store, seen.Jobs!.MountedStores);
-            job = job with { Metadata = job.Metadata.With(JobAnnotations.InputHash.To(madeFrom)) };
+            job = job with { Metadata = job.Metadata.With(JobAnnotations.InputHash.To(inputs)) };
             return Wait($"Job {job.Metadata.Name} starts") with { Steps = [new CreateOnce<V1Job>(job)] };
         }
     }

@@ -42,15 +42,15 @@ public static class RestoreInPlace
     public static string Describe(ClusterView view, RestoreRun run)
     {
         var seen = view.Observation;
-        var facts = new ObservedRun(view, run);
-        var work = facts.Obstacle ?? seen.RestoreSignal?.Progress ?? DescribeJob(view, facts.Job);
+        var observed = new ObservedRun(view, run);
+        var work = observed.Obstacle ?? seen.RestoreSignal?.Progress ?? DescribeJob(view, observed.Job);
         return run.Stage switch
         {
-            RestoreStage.AwaitingApproval when !facts.IsApproved => "waiting for its approval",
+            RestoreStage.AwaitingApproval when !observed.IsApproved => "waiting for its approval",
             RestoreStage.Preparing => $"preparing the pods, while clients keep working: {work}",
             RestoreStage.ClosingWrites => $"stopping the writes of clients: {work}",
             RestoreStage.ClosingReads => $"stopping the reads of clients: {work}",
-            RestoreStage.Ending => facts.Obstacle ?? "ending",
+            RestoreStage.Ending => observed.Obstacle ?? "ending",
             _ => work,
         };
     }
@@ -83,15 +83,15 @@ public static class RestoreInPlace
             return $"{BlockedMessage}. {half.DescribeRemedies(seen.Key)}";
         }
 
-        var facts = new ObservedRun(view, run);
-        var hasFailed = facts.Job is { Report.IsTransient: false } or { FinishedAt: not null }
-            || facts.Idle > StartTimeout;
+        var observed = new ObservedRun(view, run);
+        var hasFailed = observed.Job is { Report.IsTransient: false } or { FinishedAt: not null }
+            || observed.Idle > StartTimeout;
 
         // Stay stalled while a later Job runs, so that each retry does not reset the alert.
-        var isRepeated = (facts.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartTimeout;
+        var isRepeated = (observed.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartTimeout;
         return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
-            && facts.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)
-            ? $"{BlockedMessage}; {DescribeJob(view, facts.Job)}. {half.DescribeRemedies(seen.Key, run.Name)}"
+            && observed.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)
+            ? $"{BlockedMessage}; {DescribeJob(view, observed.Job)}. {half.DescribeRemedies(seen.Key, run.Name)}"
             : null;
     }
 

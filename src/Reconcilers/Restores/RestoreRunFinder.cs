@@ -12,13 +12,13 @@ public sealed class RestoreRunFinder(RedisCluster cluster, V1Secret secret, JobO
     readonly RestoreRun? _current = WriteRecord.Read(secret)?.Restore;
 
     /// <summary>Returns the cluster's current run, or one that finished without a Job; null while pending.</summary>
-    public RestoreRun? Find(RequestedRestore order) =>
-        _current?.IsOf(order.Resource) == true ? _current
-        : (order.FindEarlyResult(cluster, secret, jobs) ?? RefuseSecond(order)) is { } result
-            ? RestoreRun.Begin(order.Resource, cluster, now) with { Stage = RestoreStage.Ended, Result = result }
+    public RestoreRun? Find(RequestedRestore request) =>
+        _current?.IsOf(request.Resource) == true ? _current
+        : (request.FindEarlyResult(cluster, secret, jobs) ?? RefuseSecond(request)) is { } result
+            ? RestoreRun.Begin(request.Resource, cluster, now) with { Stage = RestoreStage.Ended, Result = result }
         : null;
 
-    JobReport? RefuseSecond(RequestedRestore order)
+    JobReport? RefuseSecond(RequestedRestore request)
     {
         if (_current is not { Stage: < RestoreStage.Ending } run
             || jobs.Restores!.FirstOrDefault(one => one.IsUnfinished && run.IsOf(one.Resource)) is not { } first)
@@ -27,9 +27,9 @@ public sealed class RestoreRunFinder(RedisCluster cluster, V1Secret secret, JobO
         }
 
         var givesWay = run.Stage == RestoreStage.AwaitingApproval && !run.IsApprovedBy(first.Resource);
-        return givesWay && order.Spec.DryRun != true ? null : new JobReport(
+        return givesWay && request.Spec.DryRun != true ? null : new JobReport(
             "AnotherRestore",
-            $"spec.cluster: RedisRestore {run.Name} is running on {order.Spec.Cluster}: wait until it finishes or "
+            $"spec.cluster: RedisRestore {run.Name} is running on {request.Spec.Cluster}: wait until it finishes or "
             + "delete it, and create this restore again");
     }
 }

@@ -94,7 +94,7 @@ public static class ReplaceOutdatedPods
     /// become ready, and no other shard may get that template then.
     /// </summary>
     static string? WhyUnready(ClusterView view, ShardRollout shard) => view.MembersOf(shard.Shard)
-        .Where(member => member.Ordinal < view.Spec.NodesPerShard)
+        .Where(member => member.Ordinal < view.Spec.ServersPerShard)
         .Select(member => WhyUnready(view, shard, member))
         .FirstOrDefault(reason => reason is not null);
 
@@ -234,7 +234,7 @@ public static class ReplaceOutdatedPods
             return Replace(view, shard, master.Pod);
         }
 
-        if (view.Spec.NodesPerShard > 1)
+        if (view.Spec.ServersPerShard > 1)
         {
             // If pod 0 is the master and must get its volume first, no replica has the new template yet.
             var current = members.FindAll(member => shard.IsCurrent(member.Pod));

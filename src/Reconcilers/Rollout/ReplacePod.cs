@@ -110,7 +110,7 @@ public sealed record ReplacePod(
         if (!server.Slots.IsEmpty)
         {
             // A master without a replica restarts from its volume, with its slots.
-            cluster.RunStatefulSets(pace: null);
+            cluster.RunStatefulSets(timings: null);
             server.HandOverTo(cluster.Find(Name)!);
         }
     });

@@ -83,7 +83,7 @@ public sealed record RestoreTemplate(
             select template).FirstOrDefault();
 
         // A revision stores the template as a patch. This marker is not a field of a pod template.
-        found?.Whole?.Remove("$patch");
+        found?.RawJson?.Remove("$patch");
         return found;
     }
 

@@ -86,7 +86,7 @@ public sealed class RolloutState
             isCurrent = stamps.Of(live.Metadata) == stamps.Of(shared.Metadata) && !TemplateDrift.WasEdited(view, set);
         }
 
-        var wanted = view.Spec.NodesPerShard;
+        var wanted = view.Spec.ServersPerShard;
         var pods = view.Observation.PodsOf(shard).Where(pod => pod.Ordinal < wanted).ToList();
         var lacksPods = pods.Count < Math.Min(wanted, set.Spec.Replicas ?? 1);
         List<VolumeReplacement> replacements =

@@ -114,7 +114,7 @@ public static class RolloutSteps
             DisruptionBudget = member is not null
                 && pod.IsReady
                 && view.Spec.ReplicasPerShard > 0
-                && shard.Set.Spec?.Replicas <= view.Spec.NodesPerShard
+                && shard.Set.Spec?.Replicas <= view.Spec.ServersPerShard
                     ? shard.Set.Metadata.Name
                     : null,
         };

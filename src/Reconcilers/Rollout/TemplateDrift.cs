@@ -42,7 +42,7 @@ public static class TemplateDrift
             Containers = [.. spec.Containers.Select(one => one with { ResizePolicy = null })],
             InitContainers = spec.InitContainers?.Select(one => one with { ResizePolicy = null }).ToList(),
         };
-        var known = set.Spec.Template with { Whole = null, Spec = pod };
+        var known = set.Spec.Template with { RawJson = null, Spec = pod };
         return ContentHash.Of(JsonSerializer.SerializeToNode(known, KubernetesJson.Default.V1PodTemplateSpec)!);
     }
 }

@@ -29,7 +29,7 @@ public static class FreeCapacityForPods
 
         var missing = (
             from shard in Enumerable.Range(0, view.Spec.Shards)
-            from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+            from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
             let pod = view.Observation.Pod(shard, ordinal)
             where pod?.Server is null
             select pod).ToList();
@@ -53,7 +53,7 @@ public static class FreeCapacityForPods
     /// other shards keep theirs, because that pod may stay unschedulable.
     /// </summary>
     static bool HasSurplus(ClusterView view, int shard) =>
-        view.StatefulSet(shard)?.Spec?.Replicas > view.Spec.NodesPerShard;
+        view.StatefulSet(shard)?.Spec?.Replicas > view.Spec.ServersPerShard;
 
     /// <summary>
     /// Whether the scheduler's message says that other pods keep this one from being scheduled. A message that mentions

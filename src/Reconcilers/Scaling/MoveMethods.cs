@@ -32,10 +32,10 @@ public static class MoveMethods
     /// </summary>
     static bool LacksMemoryForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
     {
-        var forks = view.Observation.Memory;
+        var memory = view.Observation.Memory;
         return ForkHeadroom.Of(source) is { CanFork: false }
-            || forks.Of(source.Shard)?.Cause >= ThrottleCause.CopyAborted
-            || (job == SlotMoveMethod.RedisTask && (forks.Of(source.Shard) ?? forks.Of(target.Shard)) is not null);
+            || memory.Of(source.Shard)?.Cause >= ThrottleCause.CopyAborted
+            || (job == SlotMoveMethod.RedisTask && (memory.Of(source.Shard) ?? memory.Of(target.Shard)) is not null);
     }
 
     /// <summary>Whether the source has the bug that mixes client writes into a job's snapshot (valkey #4104).</summary>

@@ -44,7 +44,7 @@ public static class MovePreconditions
     /// </summary>
     static string? FindMissingPod(ClusterView view) => (
         from shard in Enumerable.Range(0, view.Spec.Shards)
-        from ordinal in Enumerable.Range(0, view.Spec.NodesPerShard)
+        from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
         where view.Observation.Pod(shard, ordinal) is not { Server: not null, IsTerminating: false }
         select $"{ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal)} is not a member yet").FirstOrDefault();
 

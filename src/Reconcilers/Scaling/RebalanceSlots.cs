@@ -187,8 +187,8 @@ public static class RebalanceSlots
             Senders = method == SlotMoveMethod.SetSlot ? CountSenders(view, target) : 1,
             MissingIndexRefusal = ModuleMoves.ExplainMissingIndex(source, target, SlotMoveMethod.SetSlot),
             Search = FragileKeySearch.For(view, source, method, FindOutgoingSlots(view, source)),
-            JobSize = JobSizeOf(view, source),
-            BrokenTransfers = OpenSlots.BrokenTransfersOf(view, source),
+            JobSizer = JobSizeOf(view, source),
+            Interrupted = OpenSlots.InterruptedTransfersOf(view, source),
             Reason = correctsSkew ? $"spec.rebalance.by is {view.Spec.Rebalance.Measure}"
                 : SlotPlan.Of(view)?.Kind == SlotOperationKind.Rebalancing ? "the slots are spread unevenly"
                 : ForecastText.ShardsReason(view),

@@ -29,7 +29,7 @@ public static class RemoveReplicas
                 continue;
             }
 
-            if (set.Spec?.Replicas > view.Spec.NodesPerShard)
+            if (set.Spec?.Replicas > view.Spec.ServersPerShard)
             {
                 oversized.Add(set);
             }
@@ -67,7 +67,7 @@ public static class RemoveReplicas
     /// </summary>
     public static RuleResult Remove(ClusterView view, V1StatefulSet set, Member master)
     {
-        var podCount = view.Spec.NodesPerShard;
+        var podCount = view.Spec.ServersPerShard;
         var leaving = view.MembersOf(master.Shard).Where(member => IsSurplus(view, member.Pod)).ToList();
         var staying = view.MembersOf(master.Shard).Except(leaving).ToList();
 
@@ -101,7 +101,7 @@ public static class RemoveReplicas
             [new RetirePods(change, [.. leaving.Select(member => member.MemberRef)], MustBeEmpty: false)]);
     }
 
-    static bool IsSurplus(ClusterView view, PodObservation pod) => pod.Ordinal >= view.Spec.NodesPerShard;
+    static bool IsSurplus(ClusterView view, PodObservation pod) => pod.Ordinal >= view.Spec.ServersPerShard;
 
     /// <summary>Deletes the volumes of removed replicas if <c>whenScaled</c> was and still is Delete.</summary>
     static IReadOnlyList<IStep> RemoveClaims(ClusterView view, V1StatefulSet set, int shard)
@@ -135,7 +135,7 @@ public static class RemoveReplicas
         }
 
         // Ordinals alone decide which pods stay, so all of those must be in sync before any other is removed.
-        var lagging = Enumerable.Range(0, view.Spec.NodesPerShard)
+        var lagging = Enumerable.Range(0, view.Spec.ServersPerShard)
             .Where(ordinal => !HasCopy(view, master, ordinal))
             .Select(ordinal => ClusterNames.Pod(view.Observation.Key.Name, shard, ordinal))
             .FirstOrDefault();

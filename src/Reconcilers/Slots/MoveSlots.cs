@@ -54,12 +54,12 @@ public sealed record MoveSlots(
     public FragileKeySearch? Search { get; init; }
 
     /// <summary>The job size learned from the source's earlier migration jobs; null for an interrupted move.</summary>
-    public JobSizer? JobSize { get; init; }
+    public JobSizer? JobSizer { get; init; }
 
     /// <summary>Whether the memory guard has recently throttled the writes of either shard.</summary>
     public bool IsThrottled { get; init; }
 
-    public InterruptedTransfers BrokenTransfers { get; init; } = new();
+    public InterruptedTransfers Interrupted { get; init; } = new();
 
     public string Reason { get; init; } = "an earlier move was interrupted";
 
@@ -182,7 +182,7 @@ public sealed record MoveSlots(
             Credentials = context.Replication,
             MaxStall = nodeTimeout / RaisedTimeout.StallFactor,
             AllowEviction = AllowEviction,
-            Interrupted = BrokenTransfers,
+            Interrupted = Interrupted,
         };
         if (Shared is not { } shared)
         {
@@ -207,7 +207,7 @@ public sealed record MoveSlots(
     {
         ISlotMover mover = Method == SlotMoveMethod.SetSlot
             ? new SetSlotMover(context.Time)
-            : new NativeSlotMover(Method, context.Time) { Size = JobSize ?? new() };
+            : new NativeSlotMover(Method, context.Time) { Size = JobSizer ?? new() };
         var result = await mover.MoveAsync(move, cancellationToken);
 
         // Large keys are a risk, so they move only when nothing else can.

@@ -47,7 +47,7 @@ public static class OpenSlots
                    orderby !item.Key.IsOwner
                    select new RedirectMove(master.Reference, item.Slots, item.Key.Peer.MemberRef, item.Key.IsOwner)
                    {
-                       BrokenTransfers = BrokenTransfersOf(view, master),
+                       Interrupted = InterruptedTransfersOf(view, master),
                    },
                 .. closed.Build().Select(group => new CloseSlots(group.Key.Reference, group.Slots)),
             ],
@@ -85,7 +85,7 @@ public static class OpenSlots
                 {
                     NodeTimeout = RedisConfig.NodeTimeout(view.Spec),
                     AllowEviction = view.AllowsEviction,
-                    BrokenTransfers = BrokenTransfersOf(view, source),
+                    Interrupted = InterruptedTransfersOf(view, source),
                     IsThrottled = view.Observation.Memory.Throttles(source.Shard, target.Shard),
                 });
             }
@@ -98,7 +98,7 @@ public static class OpenSlots
     public static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> FindMoves(ClusterView view) =>
         view.GetOrCompute(nameof(OpenSlots), GroupMoves);
 
-    public static InterruptedTransfers BrokenTransfersOf(ClusterView view, Member source) =>
+    public static InterruptedTransfers InterruptedTransfersOf(ClusterView view, Member source) =>
         view.Cache.GetOrCompute($"broken transfers {source.Shard}", source: "", () => new InterruptedTransfers());
 
     static IReadOnlyList<((Member Source, Member Target) Key, SlotSet Slots)> GroupMoves(ClusterView view)

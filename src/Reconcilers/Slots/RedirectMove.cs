@@ -22,7 +22,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
     static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
 
     /// <summary>The interrupted key transfers of the server's shard.</summary>
-    public required InterruptedTransfers BrokenTransfers { get; init; }
+    public required InterruptedTransfers Interrupted { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Server];
 
@@ -71,7 +71,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
         }
         finally
         {
-            BrokenTransfers.Forget(exposed);
+            Interrupted.Forget(exposed);
         }
 
         string? Check(ClusterNodesTable nodes)

@@ -162,11 +162,11 @@ sealed class SuccessorGuard
 
     async Task FindMarksAsync()
     {
-        var (server, _, moves, broken, context) = Successor;
+        var (server, _, moves, interrupted, context) = Successor;
         var marks = await Task.WhenAll(moves.Select(async move =>
-            new RedirectMove(server, await move.FindStartedSlotsAsync(broken, context), move.Target, IsOwner: true)
+            new RedirectMove(server, await move.FindStartedSlotsAsync(interrupted, context), move.Target, IsOwner: true)
             {
-                BrokenTransfers = broken,
+                Interrupted = interrupted,
             }));
         _marks = Array.FindAll(marks, mark => !mark.Slots.IsEmpty);
     }
@@ -177,5 +177,5 @@ sealed record Successor(
     ServerReference Server,
     NodeId Source,
     IReadOnlyList<OpenMove> Moves,
-    InterruptedTransfers Broken,
+    InterruptedTransfers Interrupted,
     StepContext Context);

@@ -48,7 +48,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         from replica in view.Members
         where replica.Server.Myself.MasterId == leaving.Key
         select new Successor(
-            replica.Reference, leaving.Key, [.. leaving], OpenSlots.BrokenTransfersOf(view, replica), context);
+            replica.Reference, leaving.Key, [.. leaving], OpenSlots.InterruptedTransfersOf(view, replica), context);
 
     /// <returns>The cluster's previous moves and guards.</returns>
     Watched Replace(NamespacedName key, Watched watched)

@@ -148,7 +148,7 @@ public sealed class ClusterView
             }
 
             var names = from shard in Enumerable.Range(0, Spec.Shards)
-                        from ordinal in Enumerable.Range(0, Spec.NodesPerShard)
+                        from ordinal in Enumerable.Range(0, Spec.ServersPerShard)
                         select ClusterNames.Claim(Observation.Key.Name, shard, ordinal);
             var claims = Observation.Objects.Claims.IntersectBy(names, claim => claim.Metadata.Name);
             var sets = Observation.Objects.StatefulSets.Where(IsOurs);

@@ -107,11 +107,11 @@ public static class ArchiveStatus
 
     static string DescribeRequestedBases(ClusterView view)
     {
-        var (cluster, order) = (view.Observation.Cluster, RedisClusterAnnotations.BasesAfter);
+        var (cluster, annotation) = (view.Observation.Cluster, RedisClusterAnnotations.BasesAfter);
         var oldest = view.Observation.Archiver!.Reply!.Report!.OldestBaseAt;
-        return order.Read(cluster) switch
+        return annotation.Read(cluster) switch
         {
-            null when order.IsOn(cluster) => $"; {order} is no time: write it as 2027-01-12T09:41:07Z",
+            null when annotation.IsOn(cluster) => $"; {annotation} is no time: write it as 2027-01-12T09:41:07Z",
             null => "",
             var after when oldest?.ToUnixTimeSeconds() >= after.Value.ToUnixTimeSeconds() =>
                 "; the ordered bases are stored",
@@ -141,7 +141,7 @@ public static class ArchiveStatus
             .Append(archiver.Deployment!.Metadata.CreationTimestamp)
             .Max();
         var events = $"see the events of Deployment {archiver.Deployment.Metadata.Name} and of its pod";
-        return archiver.Problem is { } trouble ? new("ArchiverSilent", $"the archiver does not run: {trouble}", events)
+        return archiver.Problem is { } failure ? new("ArchiverSilent", $"the archiver does not run: {failure}", events)
             : now - since < StartTimeout ? new(Starting, "the archiver has not reported yet", $"if this lasts, {logs}")
             : archiver.ReportingPod is null ? new("ArchiverSilent", "the archiver does not run", events)
             : new(
@@ -156,7 +156,7 @@ public static class ArchiveStatus
         var flush = history.Flushes is [.., { Before: { } before }]
             ? $"; the second before the last flush is {HistoryTime.Format(before)}"
             : "";
-        var successor = archiver.Problem is { } trouble ? $"; the next archiver does not run: {trouble}" : "";
+        var successor = archiver.Problem is { } failure ? $"; the next archiver does not run: {failure}" : "";
         return $"every second since {HistoryTime.Format(history.Ranges[^1].From)} is archived{flush}{successor}";
     }
 

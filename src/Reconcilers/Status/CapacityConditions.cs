@@ -72,10 +72,10 @@ static class CapacityConditions
 
     static Condition? BuildLoadSkew(ClusterView view)
     {
-        var figures = view.Observation.Usage.Metrics;
+        var metrics = view.Observation.Usage.Metrics;
         var wasSkewed = HasReason(view, "HotSlot") || HasReason(view, "LoadSkew");
-        return !Skew.IsStillNotable(wasSkewed, part => Skew.OfLoad(view.Masters, figures, part)) ? null
-            : FormatSlots(figures!.Load!.FindOversized(view.Spec.Shards, Skew.MinLoad)) is { } slots
+        return !Skew.IsStillNotable(wasSkewed, part => Skew.OfLoad(view.Masters, metrics, part)) ? null
+            : FormatSlots(metrics!.Load!.FindOversized(view.Spec.Shards, Skew.MinLoad)) is { } slots
                 ? new(Skewed, true, "HotSlot", $"too busy for any shard's share: slot {slots}; {SeeDoctor}")
             : new(Skewed, true, "LoadSkew", $"loads are unequal, and slots move only into free memory; {SeeDoctor}");
     }

@@ -22,7 +22,7 @@ public sealed record Progress(string Reason, string Message)
             return null;
         }
 
-        if (view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && pod.Ordinal >= view.Spec.NodesPerShard))
+        if (view.Observation.Pods.Any(pod => pod.Shard < view.Spec.Shards && pod.Ordinal >= view.Spec.ServersPerShard))
         {
             var replicas = Plural.Of(view.Spec.ReplicasPerShard, "replica", "replicas");
             return new Progress("FewerReplicas", $"scaling to {replicas} of each master");

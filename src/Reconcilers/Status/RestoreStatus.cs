@@ -11,13 +11,13 @@ public static class RestoreStatus
 
     /// <param name="run">The state of the restore; null before it has begun.</param>
     public static RedisRestoreStatus Of(
-        RequestedRestore order, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
+        RequestedRestore request, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
     {
-        var restore = order.Resource;
+        var restore = request.Resource;
         var needsApproval = run is { Stage: RestoreStage.AwaitingApproval } && !run.IsApprovedBy(restore);
         var verdict = run switch
         {
-            null => new Summary("Pending", DescribeWait(order, cluster))
+            null => new Summary("Pending", DescribeWait(request, cluster))
             {
                 StallReason = now - restore.Metadata.CreationTimestamp > StartTimeout ? "Pending" : null,
             },
@@ -59,9 +59,9 @@ public static class RestoreStatus
         };
     }
 
-    static string DescribeWait(RequestedRestore order, RedisCluster? cluster) =>
-        cluster is null ? $"spec.cluster: there is no RedisCluster {order.Spec.Cluster} in this namespace"
-        : order.AwaitsBackup ? $"RedisBackup {order.Spec.From.Backup} is not complete yet"
+    static string DescribeWait(RequestedRestore request, RedisCluster? cluster) =>
+        cluster is null ? $"spec.cluster: there is no RedisCluster {request.Spec.Cluster} in this namespace"
+        : request.AwaitsBackup ? $"RedisBackup {request.Spec.From.Backup} is not complete yet"
         : FindBlockingCondition(cluster)?.Message
             ?? (Find(cluster, Conditions.Ready) is { Status: "False" } unready
                 ? $"waiting for the cluster ({unready.Reason})"

@@ -20,25 +20,25 @@ public sealed record StartPhase(IReadOnlyList<string> Causes, string? Phase)
         var isNew = !seen.WasFormed && NormalStartup.IsRecent(seen.At - seen.Cluster.Metadata.CreationTimestamp);
         var isJoining = (isNew || seen.Pods.Any(pod => StartsNormally(view, pod)))
             && seen.Pods.All(pod => pod.Server is { Cluster.IsOk: true } || StartsNormally(view, pod));
-        var byUsual = waits.ToLookup(wait => IsNormal(wait.Cause ?? wait));
+        var byNormal = waits.ToLookup(wait => IsNormal(wait.Cause ?? wait));
         var phase = isNew && seen.Pods.Count == 0 && !waits.Any(wait => wait.Pod is not null)
             ? "creating objects"
-            : DescribePhase(view, [.. byUsual[true].Select(wait => wait.Cause ?? wait)]);
-        return new([.. byUsual[false].Select(wait => wait.Message)], phase);
+            : DescribePhase(view, [.. byNormal[true].Select(wait => wait.Cause ?? wait)]);
+        return new([.. byNormal[false].Select(wait => wait.Message)], phase);
 
         bool IsNormal(Wait wait) => wait.Pod is { } pod
             ? StartsNormally(view, pod.Shard, pod.Ordinal)
             : isJoining && wait.Reason is "Meeting" or "Agreeing" or "Starting" or "AwaitingService";
     }
 
-    static string? DescribePhase(ClusterView view, List<Wait> usual)
+    static string? DescribePhase(ClusterView view, List<Wait> normal)
     {
-        var unresponsive = usual.Select(wait => wait.Pod).Distinct().Count(place =>
+        var unresponsive = normal.Select(wait => wait.Pod).Distinct().Count(place =>
             place is { } pod && view.Observation.Pod(pod.Shard, pod.Ordinal)?.Server is null);
         return unresponsive > 0 ? $"starting {Plural.Of(unresponsive, "pod")}"
-            : usual.Exists(wait => wait.Pod is null) ? "joining the cluster"
-            : usual.Exists(wait => wait.Reason == "Synchronizing") ? "copying to replicas"
-            : usual.Count > 0 ? "checking readiness"
+            : normal.Exists(wait => wait.Pod is null) ? "joining the cluster"
+            : normal.Exists(wait => wait.Reason == "Synchronizing") ? "copying to replicas"
+            : normal.Count > 0 ? "checking readiness"
             : null;
     }
 

@@ -26,10 +26,10 @@ public static class StatusBuilder
         outcomes = [.. outcomes.Where(tried => !tried.Outcome.IsEventOnly)];
 
         var cluster = view.Observation.Cluster;
-        var wanted = cluster.Spec.Shards * cluster.Spec.NodesPerShard;
+        var wanted = cluster.Spec.Shards * cluster.Spec.ServersPerShard;
         var ready = view.Members.Count(member =>
             member.Shard < cluster.Spec.Shards
-            && member.Ordinal < cluster.Spec.NodesPerShard
+            && member.Ordinal < cluster.Spec.ServersPerShard
             && ServerHealth.IsReady(view, member));
         var shards = view.Observation.Pods.Select(pod => pod.Shard).Distinct().Order();
         return new RedisClusterStatus

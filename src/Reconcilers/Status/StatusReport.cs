@@ -45,16 +45,16 @@ public static class StatusReport
             yield return (EventType.Warning, "NotReady", $"The cluster is no longer ready: {ready.Message}");
         }
 
-        string[] troubles =
+        string[] warningTypes =
         [
             Conditions.Stalled, Conditions.SpecWarning, Conditions.BackupOverdue, Conditions.BackupHeld,
             Conditions.WritesSlowed, Conditions.MemoryPressure,
         ];
-        foreach (var type in troubles)
+        foreach (var type in warningTypes)
         {
-            if (Find(after, type) is { Status: "True" } trouble && Find(before, type)?.Message != trouble.Message)
+            if (Find(after, type) is { Status: "True" } warning && Find(before, type)?.Message != warning.Message)
             {
-                yield return (EventType.Warning, trouble.Reason ?? type, trouble.Message ?? "");
+                yield return (EventType.Warning, warning.Reason ?? type, warning.Message ?? "");
             }
         }
 
@@ -74,7 +74,7 @@ public static class StatusReport
 
         if (IsPromoted(follows) && record.WritableSourceWarning is not null && followed?.Message != follows!.Message)
         {
-            var found = record.WritableSourceWarning + ReportFollower.DescribeTrouble(view);
+            var found = record.WritableSourceWarning + ReportFollower.DescribeProblem(view);
             yield return (EventType.Warning, "SourceWasOpen", $"{found}; check that no client still writes there");
         }
 

@@ -30,7 +30,7 @@ static class TopologyConditions
         var wanted = view.Spec.Shards * view.Spec.ReplicasPerShard;
         var inSync = view.Members.Count(member =>
             member.Shard < view.Spec.Shards
-            && member.Ordinal < view.Spec.NodesPerShard
+            && member.Ordinal < view.Spec.ServersPerShard
             && !member.Server.IsMaster
             && ServerHealth.IsInSyncWithItsShard(view, member));
         var counts = $"{inSync} of {Plural.Of(wanted, "replica is", "replicas are")} in sync";

@@ -74,7 +74,7 @@ public sealed record ClusterMetricValues
         var cluster = view.Observation.Cluster;
         before = before?.Uid == cluster.Metadata.Uid ? before : null;
         var earlier = before?.Shards ?? [];
-        var desiredServers = view.Spec.Shards * view.Spec.NodesPerShard;
+        var desiredServers = view.Spec.Shards * view.Spec.ServersPerShard;
         var isHealthy = view.ServedSlots.IsFull && status.ReadyNodes == desiredServers;
         var changes = earlier.Select(shard => shard.Master?.ChangeIn(view, shard.Index)).ToList();
         var writes = WriteState.Of(view) is { Current.Stage: FollowStage.Following } state ? state : null;
@@ -86,8 +86,8 @@ public sealed record ClusterMetricValues
             ShardCount = status.ShardCount,
             DesiredShards = view.Spec.Shards,
             MemorySkew = (int)(Skew.OfMemory(view.Masters)?.Percent ?? 0),
-            LoadSkew = view.Observation.Usage.Metrics is { Load: not null } figures
-                ? (int)(Skew.OfLoad(view.Masters, figures)?.Percent ?? 0)
+            LoadSkew = view.Observation.Usage.Metrics is { Load: not null } metrics
+                ? (int)(Skew.OfLoad(view.Masters, metrics)?.Percent ?? 0)
                 : null,
             ReadyServers = status.ReadyNodes,
             DesiredServers = desiredServers,

@@ -5,7 +5,7 @@ public interface IMetricsStore
 {
     ClusterMetricValues? Find(NamespacedName cluster);
 
-    void Set(NamespacedName cluster, ClusterMetricValues figures);
+    void Set(NamespacedName cluster, ClusterMetricValues metrics);
 
     void Forget(NamespacedName cluster);
 }

@@ -63,8 +63,8 @@ public static class ClosedModules
     public static async Task<IReadOnlyList<CommandInfo>> ListCommandsAsync(
         IRedisSession server, CancellationToken cancellationToken)
     {
-        var borrow = TemporaryPermissions.Grant("+module|list +command|list");
-        await server.ExecuteAsync([borrow], StepContext.ReplyTimeout, cancellationToken);
+        var grant = TemporaryPermissions.Grant("+module|list +command|list");
+        await server.ExecuteAsync([grant], StepContext.ReplyTimeout, cancellationToken);
         var modules = await server.QueryAsync(ModuleCommands.List, cancellationToken);
         var names = await ListNamesAsync(server, modules.Select(module => module.Name), cancellationToken);
         await server.ExecuteAsync([TemporaryPermissions.Revoke], StepContext.ReplyTimeout, cancellationToken);

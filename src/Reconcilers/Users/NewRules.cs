@@ -34,15 +34,15 @@ public static class NewRules
                 + "write %R~, %W~ or ~ before the pattern")
         : null;
 
-    internal static NewValue Describe(ClusterView view, AclUser user, ReportedRules readings, bool isRecorded)
+    internal static NewValue Describe(ClusterView view, AclUser user, ReportedRules reported, bool isRecorded)
     {
         List<Member> servers = [.. view.Members.Where(member => member.Server.Users is not null)];
         return new NewValue(
             FieldOf(user),
             user.RulesHash,
             isRecorded ? servers : [],
-            servers.FindAll(server => !readings.AreAmong(user, server.Server.Users!)),
-            first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), readings)
+            servers.FindAll(server => !reported.AreAmong(user, server.Server.Users!)),
+            first => new SetUsers([new(user, [first.Reference])], [], [], SecretOf(view), reported)
             {
                 Denied = ClosedModules.Of(view),
             })

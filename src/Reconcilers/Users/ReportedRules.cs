@@ -58,13 +58,13 @@ public sealed record ReportedRules(IReadOnlyDictionary<string, string> ByUser)
 
     ReportedRules With(IEnumerable<KeyValuePair<string, JsonNode?>> entries)
     {
-        var readings = new SortedDictionary<string, string>(ByUser.ToDictionary(), StringComparer.Ordinal);
+        var byUser = new SortedDictionary<string, string>(ByUser.ToDictionary(), StringComparer.Ordinal);
         foreach (var (name, hashes) in entries)
         {
-            readings[name] = hashes?.GetValue<string>() ?? "";
+            byUser[name] = hashes?.GetValue<string>() ?? "";
         }
 
-        return new ReportedRules(readings);
+        return new ReportedRules(byUser);
     }
 
     string[] HashesOf(string user) => ByUser.GetValueOrDefault(user)?.Split(' ') ?? [];

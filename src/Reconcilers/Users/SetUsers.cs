@@ -56,7 +56,7 @@ public sealed record SetUsers(
     {
         var users = Changes.Select(change => change.User).ToList();
         var gone = users.Select(user => user.Name).Concat(Surplus).ToList();
-        var readings = Reported;
+        var recorded = Reported;
         foreach (var server in cluster.Servers)
         {
             List<string> denied = [.. Denied.Where(on => on.Server.Pod == server.Name).Select(on => on.File)];
@@ -65,10 +65,10 @@ public sealed record SetUsers(
             server.Users = server.Users is null
                 ? null
                 : [.. server.Users.Where(user => !gone.Contains(user.Name)), .. given];
-            readings = users.Zip(given).Aggregate(readings, (known, user) => known.With(user.First, user.Second));
+            recorded = users.Zip(given).Aggregate(recorded, (known, user) => known.With(user.First, user.Second));
         }
 
-        cluster.Objects.Annotate<V1Secret>(Secret.Name, ReportedRules.Annotation.To(readings));
+        cluster.Objects.Annotate<V1Secret>(Secret.Name, ReportedRules.Annotation.To(recorded));
     }
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
@@ -80,7 +80,7 @@ public sealed record SetUsers(
     ];
 
     /// <summary>The state of one execution of the step.</summary>
-    sealed class Run(StepContext context, ReportedRules readings, CancellationToken cancellationToken)
+    sealed class Run(StepContext context, ReportedRules recorded, CancellationToken cancellationToken)
     {
         /// <summary>
         /// The servers that failed to answer, and are skipped from then on: each user would cost a timeout, and a
@@ -88,7 +88,7 @@ public sealed record SetUsers(
         /// </summary>
         readonly List<ServerReference> _unresponsive = [];
 
-        public ReportedRules Reported { get; private set; } = readings;
+        public ReportedRules Reported { get; private set; } = recorded;
 
         public SortedSet<string> Refusals { get; } = new(StringComparer.Ordinal);
 

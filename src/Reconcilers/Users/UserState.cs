@@ -102,7 +102,7 @@ public sealed class UserState
     public IReadOnlyList<ServerReference> ServersLacking(AclUser admitted, AclUser wanted) =>
     [
         .. from server in ServersLacking(admitted)
-           where FindNewRules(wanted)?.FindCanary(_view)?.Run?.PodUid != server.PodUid
+           where FindNewRules(wanted)?.FindTest(_view)?.Run?.PodUid != server.PodUid
            select server,
     ];
 

@@ -107,7 +107,7 @@ public static class GrowVolumes
     /// of this name, whose data must not be deleted with this one.
     /// </summary>
     static ILookup<string, PodObservation> FindPodsByClaim(ClusterView view) => view.Observation.Pods
-        .Where(pod => pod.Shard < view.Spec.Shards && pod.Ordinal < view.Spec.NodesPerShard)
+        .Where(pod => pod.Shard < view.Spec.Shards && pod.Ordinal < view.Spec.ServersPerShard)
         .ToLookup(pod => ClusterNames.Claim(view.Observation.Key.Name, pod.Shard, pod.Ordinal));
 
     /// <summary>

@@ -83,16 +83,16 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         // partial restore.
         (_, not { HasBegun: true }) when facts.HasRestoreMarker == true => record with
         {
-            PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, choice: "", undoBackup: null))
+            PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, keyOptions: "", undoBackup: null))
                 with { HasBegun = true },
         },
         ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
             record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
 
         // Missing markers count only after the Job is locked out, as a second pod may have started over.
-        ({ Stage: Ending } run, { } half)
+        ({ Stage: Ending } run, { } partialRestore)
             when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
-            && (IsReplaced(run) || !half.HasBegun) => record with { PartialRestore = null },
+            && (IsReplaced(run) || !partialRestore.HasBegun) => record with { PartialRestore = null },
         (null or { Stage: Ended }, _) when facts is { IsAccepted: true, HasRestoreMarker: false } =>
             record with { PartialRestore = null },
         _ => null,
@@ -117,7 +117,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
 
     static Event? FindWhileSuspended(RestoreRun run, RestoreFacts facts) => facts switch
     {
-        { Cancellation: { } end } => new(Trigger.Failed, end),
+        { Cancellation: { } cancellation } => new(Trigger.Failed, cancellation),
         { IsApproved: true, CanCheck: true, IsJobLockedOut: true } => new(Trigger.ApprovedLate),
         _ when facts.Now - run.Since <= Hour => null,
         { IsApproved: true } => new(Trigger.Failed, new("TimedOut", "the cluster was not ready for it within an hour")),
@@ -126,7 +126,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             new("NotApproved", "no approval came within an hour: to restore, delete it and apply it again")),
     };
 
-    static Event? FindWhileEnding(RestoreRun run, PartialRestore? half, RestoreFacts facts) => half switch
+    static Event? FindWhileEnding(RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts) => partialRestore switch
     {
         _ when !facts.IsJobLockedOut || !facts.HasServers => null,
         null when facts.RefusesClients => null,
@@ -136,7 +136,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         _ => new(Trigger.Done),
     };
 
-    static Trigger? FindProgress(RestoreRun run, PartialRestore? half, RestoreFacts facts) =>
+    static Trigger? FindProgress(RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts) =>
         (run.Stage, facts.Signal) switch
         {
             _ when facts is not { Order: not null, Obstacle: null } => null,
@@ -145,7 +145,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
                 run.IsExact || facts.ApprovalReason is not null ? Trigger.NeedsApproval : Trigger.NeedsNoApproval,
             (AwaitingApproval, not null) when facts.IsApproved =>
                 run.IsExact ? Trigger.ApprovedExact : Trigger.ApprovedMissing,
-            (ClosingWrites, _) => half?.UndoBackup is null ? Trigger.Done : Trigger.HasEarlierBackup,
+            (ClosingWrites, _) => partialRestore?.UndoBackup is null ? Trigger.Done : Trigger.HasEarlierBackup,
             (Preparing or ClosingReads, not null) or (BackingUp, { UndoBackup: not null }) => Trigger.Done,
             _ => null,
         };
@@ -153,7 +153,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     /// <summary>
     /// Returns why the run has failed, or null. An exact restore that may have changed keys never fails on its own.
     /// </summary>
-    static JobReport? FindFailure(RestoreRun run, PartialRestore? half, RestoreFacts facts)
+    static JobReport? FindFailure(RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts)
     {
         var limit = run.Stage switch
         {
@@ -165,7 +165,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         return facts switch
         {
             _ when run is { IsExact: true, Stage: Writing }
-                && (half is { HasBegun: true } || facts.HasRestoreMarker != false) =>
+                && (partialRestore is { HasBegun: true } || facts.HasRestoreMarker != false) =>
                 null,
             { JobReport: { IsTransient: false } report } => report,
             { HasJobFinished: true } when run.Stage < Writing => facts.JobReport ?? new("JobFailed", facts.JobProblem!),
@@ -231,8 +231,8 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
 
     static bool IsReplaced(RestoreRun run) => run is { IsExact: true, Result.Reason: JobReport.Restored };
 
-    static PartialRestore NewPartialRestore(RestoreFacts facts, string choice, string? undoBackup) =>
-        PartialRestore.Begin(facts.ClusterUid, facts.Now, choice, undoBackup);
+    static PartialRestore NewPartialRestore(RestoreFacts facts, string keyOptions, string? undoBackup) =>
+        PartialRestore.Begin(facts.ClusterUid, facts.Now, keyOptions, undoBackup);
 
     /// <param name="Result">The run's final result, if the event ends the run.</param>
     sealed record Event(Trigger Trigger, JobReport? Result = null);

@@ -257,7 +257,7 @@ public sealed class RedisInfo
     internal static RedisInfo Read(RespValue reply) => new(Replies.Bytes(reply));
 
     static double ParseDouble(string? text) =>
-        double.TryParse(text, CultureInfo.InvariantCulture, out var all) ? all : 0;
+        double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }
 
 /// <summary>A connected replica. State is online or a stage of the full sync; Offset is in bytes.</summary>

@@ -245,19 +245,19 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     {
         ArrayBufferWriter<byte>? changed = null;
         var used = 0;
-        while (Scan(scanner, replies.Span[used..]) is { Length: > 0 } piece)
+        while (Scan(scanner, replies.Span[used..]) is { Length: > 0 } segment)
         {
-            var bytes = replies.Slice(used, piece.Length);
-            used += piece.Length;
-            if (piece.IsRedirection || piece.Topology != RequestKind.Ordinary)
+            var bytes = replies.Slice(used, segment.Length);
+            used += segment.Length;
+            if (segment.IsRedirection || segment.Topology != RequestKind.Ordinary)
             {
                 if (changed is null)
                 {
                     changed = new ArrayBufferWriter<byte>(replies.Length);
-                    changed.Write(replies.Span[..(used - piece.Length)]);
+                    changed.Write(replies.Span[..(used - segment.Length)]);
                 }
 
-                await (piece.IsRedirection ? WriteRedirectionAsync(changed, bytes, stop) : WriteTopologyAsync(changed, bytes, piece, stop));
+                await (segment.IsRedirection ? WriteRedirectionAsync(changed, bytes, stop) : WriteTopologyAsync(changed, bytes, segment, stop));
             }
             else
             {
@@ -295,17 +295,17 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     }
 
     async ValueTask WriteTopologyAsync(
-        ArrayBufferWriter<byte> output, ReadOnlyMemory<byte> part, ReplySegment piece, CancellationToken stop)
+        ArrayBufferWriter<byte> output, ReadOnlyMemory<byte> part, ReplySegment segment, CancellationToken stop)
     {
         var topology = _topology ?? new ArrayBufferWriter<byte>(part.Length);
         topology.Write(part.Span);
-        _topology = piece.EndsTopology ? null : topology;
-        if (!piece.EndsTopology)
+        _topology = segment.EndsTopology ? null : topology;
+        if (!segment.EndsTopology)
         {
             return;
         }
 
-        if (Parse(topology.WrittenMemory) is { } reply && await new AddressRewriter(addresses, stop).RewriteTopologyAsync(piece.Topology, reply) is { } rewritten)
+        if (Parse(topology.WrittenMemory) is { } reply && await new AddressRewriter(addresses, stop).RewriteTopologyAsync(segment.Topology, reply) is { } rewritten)
         {
             RespWriter.WriteReply(output, rewritten, _tracker.IsResp3);
         }

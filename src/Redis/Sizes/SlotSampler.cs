@@ -23,8 +23,8 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
     {
         get
         {
-            var usual = TypicalKeySize;
-            return _slots.Sum(slot => slot.Estimate(usual));
+            var typicalKeySize = TypicalKeySize;
+            return _slots.Sum(slot => slot.Estimate(typicalKeySize));
         }
     }
 
@@ -56,11 +56,11 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
     {
         await ReadKeysAsync(_slots.Where(slot => suspects.Contains(slot.Stats.Slot)), BatchSize);
         await ReadKeysAsync(_slots, maxKeys: 1);
-        var (usual, notable) = (TypicalKeySize, 4 * Bytes / Math.Max(1, _slots.Count));
+        var (typicalKeySize, notable) = (TypicalKeySize, 4 * Bytes / Math.Max(1, _slots.Count));
         var largest = _slots.Where(slot => Guess(slot) > notable).OrderByDescending(Guess).ToList();
         await ReadKeysAsync(largest, Math.Clamp(4 * _slots.Count / Math.Max(1, largest.Count), 16, BatchSize));
 
-        double Guess(SlotSize slot) => slot.Stats.Bytes ?? (Math.Max(slot.MeanKeySize, usual) * slot.Stats.Keys);
+        double Guess(SlotSize slot) => slot.Stats.Bytes ?? (Math.Max(slot.MeanKeySize, typicalKeySize) * slot.Stats.Keys);
     }
 
     /// <summary>Searches for large keys that the sampling missed, until time runs out.</summary>

@@ -48,13 +48,13 @@ sealed class ArchiveReportListener : IAsyncDisposable
     /// <summary>Accepts connections. At the limit it closes the oldest, so leaks never lock out the operator.</summary>
     async Task ServeAsync()
     {
-        List<(Socket Socket, Task Talking)> open = [];
+        List<(Socket Socket, Task Handler)> open = [];
         while (!_shutdown.IsCancellationRequested)
         {
             try
             {
                 var socket = await _listener.AcceptSocketAsync(_shutdown.Token);
-                open.RemoveAll(one => one.Talking.IsCompleted);
+                open.RemoveAll(one => one.Handler.IsCompleted);
                 open.Add((socket, Task.Run(() => HandleAsync(socket))));
             }
             catch (Exception error) when (error is SocketException or OperationCanceledException)
@@ -65,11 +65,11 @@ sealed class ArchiveReportListener : IAsyncDisposable
             if (open.Count > MaxConnections)
             {
                 open[0].Socket.Dispose();
-                await open[0].Talking;
+                await open[0].Handler;
             }
         }
 
-        await Task.WhenAll(open.Select(one => one.Talking));
+        await Task.WhenAll(open.Select(one => one.Handler));
     }
 
     async Task HandleAsync(Socket socket)

@@ -68,9 +68,9 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     {
         var key = StoreSecrets.ReadKey();
         var archiver = CreateArchiver(store, stop);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+        using var runStop = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
         await using var reports = Open(ClusterPorts.ArchiveReport, archiver);
-        var running = archiver.RunAsync(end.Token);
+        var running = archiver.RunAsync(runStop.Token);
         await AwaitProgressAsync(archiver, running);
         await using var ready = running.IsCompleted ? null : Open(ClusterPorts.ArchiverReady, archiver);
         await WaitUntilAsync(() => (StoreSecrets.ReadKey() ?? key) != key, running);
@@ -78,7 +78,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         // An archiver that stops before its uploads have caught up discards its spool.
         await AwaitProgressAsync(archiver, running);
         await WaitUntilAsync(() => ArchiveStatus.KeepsUp(new(archiver.Report)), running);
-        await end.CancelAsync();
+        await runStop.CancelAsync();
         await running;
     }
 

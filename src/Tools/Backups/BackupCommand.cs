@@ -157,5 +157,5 @@ sealed class BackupCommand
 [JsonSerializable(typeof(HistoryListing[]))]
 [JsonSerializable(typeof(DeleteResult))]
 [JsonSerializable(typeof(VerifiedSecond))]
-[JsonSerializable(typeof(OrderedResult))]
+[JsonSerializable(typeof(CreatedBackupResult))]
 sealed partial class BackupJson : JsonSerializerContext;

@@ -55,16 +55,16 @@ sealed record BackupUses(
 
     public ProtectionOrders OrdersOf(string ns, DateTimeOffset? lostAt)
     {
-        var spare = BackupJob.ExemptionsOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
+        var exemptions = BackupJob.ExemptionsOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
 
         // A pinned RedisBackup is reported as a separate objection, with a different remedy.
         string[] named =
             [.. Referrers.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
         return new()
         {
-            Pinned = [.. spare.Pinned.Except(named)],
-            Unpinned = [.. spare.Unpinned, .. named],
-            Released = spare.Released,
+            Pinned = [.. exemptions.Pinned.Except(named)],
+            Unpinned = [.. exemptions.Unpinned, .. named],
+            Released = exemptions.Released,
             LostAt = lostAt,
         };
     }
@@ -79,10 +79,10 @@ sealed record BackupUses(
         {
             var report = JobReport.Of(backup);
             var kept = report?.Kept;
-            var saysHeld = hasOwner && kept?.Held?.Any(held => held.Id == $"{Id}") == true;
-            kept = saysHeld ? kept! with { Held = [.. kept.Held!.Where(held => held.Id != $"{Id}")] } : kept;
+            var listsAsHeld = hasOwner && kept?.Held?.Any(held => held.Id == $"{Id}") == true;
+            kept = listsAsHeld ? kept! with { Held = [.. kept.Held!.Where(held => held.Id != $"{Id}")] } : kept;
             var refers = referrers.Contains(backup);
-            if (refers || saysHeld)
+            if (refers || listsAsHeld)
             {
                 report = !refers ? report! : new(JobReport.Expired, $"slotwise backup delete has deleted {Id}")
                 {

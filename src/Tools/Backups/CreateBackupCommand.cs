@@ -62,9 +62,9 @@ sealed class CreateBackupCommand
         await using var source = new BackupSource(result, _options, _cluster.Where);
         var report = await RedisBackupRun.RunAsync(source, _cluster.NameIn(result), token);
         var made = report.Backup!;
-        var ordered = new OrderedResult(
+        var created = new CreatedBackupResult(
             report.Resource!, made.Id, made.TakenAt, made.Consistent, made.Keys, made.Bytes, made.Verified);
-        _options.Print(result, ordered, BackupJson.Default.OrderedResult, _ => report.Message);
+        _options.Print(result, created, BackupJson.Default.CreatedBackupResult, _ => report.Message);
     }
 
     IStore Open(ParseResult result, string place)

@@ -14,7 +14,7 @@ namespace Slotwise.Tools.Backups;
 /// <summary>Runs an in-place restore in the pod of a RedisRestore's Job.</summary>
 static class InPlaceRestoreJob
 {
-    const string WhereToGiveKey =
+    const string EncryptionKeyAdvice =
         "put it into a Secret, and add --encryption-secret NAME/KEY, or set spec.from.encryptionSecret";
 
     const string RetryAdvice =
@@ -23,24 +23,24 @@ static class InPlaceRestoreJob
     public static async Task<JobReport> RunAsync(
         JobTask task, RestoreSource source, Loader? loader, CancellationToken token)
     {
-        var order = task.InPlace!;
+        var inPlace = task.InPlace!;
         var servers = JobCommand.ServersOf(new(task.Namespace, task.Cluster), RestoreGrant.User);
-        using var undoStore = order.UndoStore is null ? null : OpenUndoStore(task);
-        var restore = new InPlaceRestore(servers, source, order.Run)
+        using var undoStore = inPlace.UndoStore is null ? null : OpenUndoStore(task);
+        var restore = new InPlaceRestore(servers, source, inPlace.Run)
         {
-            IsExact = order.IsExact,
-            IsDryRun = order.IsDryRun == true,
+            IsExact = inPlace.IsExact,
+            IsDryRun = inPlace.IsDryRun == true,
             Undo = undoStore is null ? null : PrepareUndo(task, servers, undoStore),
             Choice = new KeyChoice(task.Source!.Database, task.Source.Keys)
             {
-                Slots = order.Slots is null ? null : SlotSet.Parse(order.Slots),
-                Except = order.Except ?? [],
+                Slots = inPlace.Slots is null ? null : SlotSet.Parse(inPlace.Slots),
+                Except = inPlace.Except ?? [],
             },
             AllowsEviction = task.AllowsEviction,
             Loader = loader,
-            Namespace = order.IsOwnBackup ? task.Namespace : null,
-            Owner = order.IsOwnBackup ? OwnerOf(task) : null,
-            LostAt = order.LostAt,
+            Namespace = inPlace.IsOwnBackup ? task.Namespace : null,
+            Owner = inPlace.IsOwnBackup ? OwnerOf(task) : null,
+            LostAt = inPlace.LostAt,
             LogAsync = warnings => KeyWarningLog.WriteAsync(warnings, token),
         };
         try
@@ -52,19 +52,19 @@ static class InPlaceRestoreJob
         catch (TransferException error)
         {
             await KeyWarningLog.WriteAsync([error.Message], token);
-            throw new TransferException(error.Reason, Reword(error, order), error);
+            throw new TransferException(error.Reason, Reword(error, inPlace), error);
         }
     }
 
     /// <summary>Rewrites an error's advice about <c>spec.restoreFrom</c> to apply to a RedisRestore.</summary>
-    public static string Reword(TransferException error, InPlaceTask order)
+    public static string Reword(TransferException error, InPlaceTask inPlace)
     {
         const string Job = "spec.restoreFrom.job";
-        var field = order.UsesBackupJob ? "the RedisCluster's spec.backup.job" : "spec.from.job";
+        var field = inPlace.UsesBackupJob ? "the RedisCluster's spec.backup.job" : "spec.from.job";
         var again = error.Reason is Failure.NoScratchSpace or Failure.ReplayFailed ? RetryAdvice : "";
         return RedisRestoreRules.Rename(error.Message.Replace(Job, field, StringComparison.Ordinal) + again)
             .Replace("--allow-eviction, or the", "by the RedisCluster's", StringComparison.Ordinal)
-            .Replace(EncryptionKey.WhereToGive, WhereToGiveKey, StringComparison.Ordinal);
+            .Replace(EncryptionKey.KeyOptionsHint, EncryptionKeyAdvice, StringComparison.Ordinal);
     }
 
     static IStore OpenUndoStore(JobTask task) => JobStores.AddressOf(

@@ -87,13 +87,13 @@ static class JobCommand
         var took = Stopwatch.StartNew();
         var servers = ServersOf(new(task.Namespace, task.Cluster), Credentials.BackupUser);
         var owner = BackupOwner.Of(task.Cluster, identity, task.ClusterCreatedAt);
-        var orders = task.Exemptions is { } spare
+        var orders = task.Exemptions is { } exemptions
             ? new ProtectionOrders
             {
-                Pinned = spare.Pinned,
-                Unpinned = spare.Unpinned,
-                Released = spare.Released,
-                LostAt = spare.LostAt,
+                Pinned = exemptions.Pinned,
+                Unpinned = exemptions.Unpinned,
+                Released = exemptions.Released,
+                LostAt = exemptions.LostAt,
             }
             : new ProtectionOrders();
         var backup = new Backup(servers, store, task.Namespace, owner)

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Status;
 namespace Slotwise.Tools.Backups;
 
 /// <param name="Resource">The name of the RedisBackup.</param>
-sealed record OrderedResult(
+sealed record CreatedBackupResult(
     string Resource, string Id, DateTimeOffset TakenAt, bool Consistent, long Keys, long Bytes, string? Verified);
 
 /// <summary>Creates a RedisBackup and waits until the operator has written it to the cluster's store.</summary>

@@ -34,10 +34,10 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
     public async Task<V1ContainerState?> CheckAsync(bool mayTakeLong, CancellationToken token)
     {
         var state = await PollAsync(token);
-        if (state?.Terminated is { } end)
+        if (state?.Terminated is { } exit)
         {
-            return mayTakeLong && end.ExitCode == 0 ? state : throw new UserErrorException(
-                $"pod {Name} has ended with exit code {end.ExitCode} ({Latest!.Status!.Message ?? end.Reason}): check "
+            return mayTakeLong && exit.ExitCode == 0 ? state : throw new UserErrorException(
+                $"pod {Name} has ended with exit code {exit.ExitCode} ({Latest!.Status!.Message ?? exit.Reason}): check "
                 + $"job.resources, and that its image {_image} is not older than this program");
         }
 

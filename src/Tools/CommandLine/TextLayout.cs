@@ -19,8 +19,8 @@ static partial class TextLayout
     public static string Fit(string text) => Wrap(text, TerminalWidth);
 
     /// <summary>Wraps long lines. Continuation lines are indented past any leading label or number.</summary>
-    public static string Wrap(string text, int? width) => width is { } most
-        ? string.Join('\n', text.Split('\n').Select(line => line.Length > most ? WrapLine(line, most) : line))
+    public static string Wrap(string text, int? width) => width is { } max
+        ? string.Join('\n', text.Split('\n').Select(line => line.Length > max ? WrapLine(line, max) : line))
         : text;
 
     /// <summary>Aligns rows with equally many cells. To fit, it wraps the columns that can shrink most.</summary>
@@ -28,15 +28,15 @@ static partial class TextLayout
     {
         var columns = Enumerable.Range(0, rows[0].Count).ToList();
         var widths = columns.ConvertAll(column => rows.Max(row => row[column].Length));
-        var least = columns.ConvertAll(column => rows.SelectMany(row => Lines(row[column], 0)).Max(one => one.Length));
-        if (least.Sum() + (Gap.Length * (columns.Count - 1)) > width && columns.Count > 1)
+        var minWidths = columns.ConvertAll(column => rows.SelectMany(row => Lines(row[column], 0)).Max(one => one.Length));
+        if (minWidths.Sum() + (Gap.Length * (columns.Count - 1)) > width && columns.Count > 1)
         {
             return TableBelowNames(rows, width);
         }
 
-        while (widths.Sum() + (Gap.Length * (columns.Count - 1)) > width && !widths.SequenceEqual(least))
+        while (widths.Sum() + (Gap.Length * (columns.Count - 1)) > width && !widths.SequenceEqual(minWidths))
         {
-            widths[columns.MaxBy(column => widths[column] - least[column])]--;
+            widths[columns.MaxBy(column => widths[column] - minWidths[column])]--;
         }
 
         var broken = rows.Select(row => columns.ConvertAll(column => Lines(row[column], widths[column]))).ToList();

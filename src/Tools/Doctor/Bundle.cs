@@ -210,12 +210,12 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
     }
 
     /// <summary>Sends a request. On failure, records it in missing.txt and returns null.</summary>
-    async Task<T?> TryAsync<T>(string what, Func<KubernetesApi, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    async Task<T?> TryAsync<T>(string what, Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
         where T : class
     {
         try
         {
-            return await api.RequestAsync(ask, cancellationToken);
+            return await api.RequestAsync(request, cancellationToken);
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is { } line)
         {

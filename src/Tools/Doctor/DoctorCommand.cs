@@ -33,9 +33,9 @@ static class DoctorCommand
             // Print the findings even if they are incomplete, which is when they are needed most.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
             await output.WriteAsync(TextLayout.Fit(text));
-            if (readings.WhyIncomplete is { } obstacle)
+            if (readings.WhyIncomplete is { } reason)
             {
-                await errors.WriteLineAsync(TextLayout.Wrap($"slotwise: {obstacle}", TextLayout.ErrorWidth));
+                await errors.WriteLineAsync(TextLayout.Wrap($"slotwise: {reason}", TextLayout.ErrorWidth));
             }
 
             if (file is not null)

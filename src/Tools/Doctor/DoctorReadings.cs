@@ -27,20 +27,20 @@ sealed record DoctorReadings(
         var workload = Workload.ReadAsync(live, view, monitor, cancellationToken);
 
         // A hung server has already used up the time that a user will wait, so skip the second reading.
-        var obstacle = live.FindUnreachableError(view) ?? LiveCluster.FindHungServer(view);
+        var whyIncomplete = live.FindUnreachableError(view) ?? LiveCluster.FindHungServer(view);
         var hasOperator = true;
-        if (obstacle is null)
+        if (whyIncomplete is null)
         {
             var window = Task.Delay(answers.Count > 0 ? Window : TimeSpan.Zero, cancellationToken);
-            obstacle = await live.FindMissingOperatorAsync(view, cancellationToken);
-            hasOperator = obstacle is null;
+            whyIncomplete = await live.FindMissingOperatorAsync(view, cancellationToken);
+            hasOperator = whyIncomplete is null;
             await window;
             answers = await servers.QueryAgainAsync(answers, cancellationToken);
         }
 
         if (view.Members.FirstOrDefault(member => !answers.ContainsKey(member.Pod.Name)) is { } late)
         {
-            obstacle ??= $"the server in pod {late} answered and then stopped answering: try again";
+            whyIncomplete ??= $"the server in pod {late} answered and then stopped answering: try again";
         }
 
         var examination = new Examination(await WithAllNodesAsync(live, view, cancellationToken))
@@ -54,7 +54,7 @@ sealed record DoctorReadings(
             Budgets = (await budgets).Items,
             Policies = (await policies).Items,
         };
-        return new DoctorReadings(examination, answers, obstacle);
+        return new DoctorReadings(examination, answers, whyIncomplete);
 
         Task<KubernetesList<T>> ListAsync<T>()
             where T : class, IKubernetesObject<T> => live.Api.RequestAsync(

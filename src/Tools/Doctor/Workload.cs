@@ -59,11 +59,11 @@ sealed record Workload(ClusterTraffic Traffic)
 
     static KeySurvey PlanSurvey(ClusterView view, DataGaps gaps)
     {
-        var figures = view.Observation.Usage.Metrics;
-        var largest = (figures?.Notable ?? []).OrderByDescending(slot => slot.LargestKey).Take(10);
+        var metrics = view.Observation.Usage.Metrics;
+        var largest = (metrics?.Notable ?? []).OrderByDescending(slot => slot.LargestKey).Take(10);
         return new(gaps)
         {
-            Budget = figures?.Unexplained.Any() == true ? SearchTime : SampleTime,
+            Budget = metrics?.Unexplained.Any() == true ? SearchTime : SampleTime,
             LargeKeySlots = SlotSet.Of([.. largest.Select(slot => slot.Stats.Slot)]),
         };
     }

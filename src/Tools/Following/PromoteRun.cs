@@ -58,14 +58,14 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         catch (Exception error) when (error is UserErrorException or OperationCanceledException
             or KubernetesUnreachableException || (isRequested && error is KubernetesApiException))
         {
-            var (end, outcome) = await WithdrawAsync(before, request);
-            if (end is null && token.IsCancellationRequested)
+            var (promoted, outcome) = await WithdrawAsync(before, request);
+            if (promoted is null && token.IsCancellationRequested)
             {
                 await ReportAsync($"Interrupted: {outcome}.");
                 throw;
             }
 
-            return end ?? throw new UserErrorException($"{outcome}. The command gave up after: {error.Message}", error);
+            return promoted ?? throw new UserErrorException($"{outcome}. The command gave up after: {error.Message}", error);
         }
     }
 
@@ -73,8 +73,8 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         .FirstOrDefault(one => one.Type == type && one.ObservedGeneration == cluster.Metadata.Generation);
 
     static V1Condition? FindPromoted(RedisCluster cluster) =>
-        Find(cluster, Conditions.Following) is { Reason: "Promoted" or "PromotedByForce" or "HalfRestored" } end
-            ? end
+        Find(cluster, Conditions.Following) is { Reason: "Promoted" or "PromotedByForce" or "HalfRestored" } promoted
+            ? promoted
             : null;
 
     static JsonObject Patch(Promotion? promote, bool? readOnly, string? accepted) => new()
@@ -140,9 +140,9 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         for (var since = time.GetTimestamp(); ; await Task.Delay(Interval, time, token))
         {
             var cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, token);
-            if (FindPromoted(cluster) is { } end)
+            if (FindPromoted(cluster) is { } promoted)
             {
-                return end;
+                return promoted;
             }
 
             var state = Find(cluster, Conditions.Following);
@@ -159,19 +159,19 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     }
 
     /// <summary>Withdraws the request, so that the source does not become read-only unexpectedly later.</summary>
-    async Task<(V1Condition? End, string Outcome)> WithdrawAsync(RedisCluster before, JsonObject request)
+    async Task<(V1Condition? Promoted, string Outcome)> WithdrawAsync(RedisCluster before, JsonObject request)
     {
         await ReportAsync(
             $"Withdrawing the request, and waiting up to {OutcomeTimeout.TotalSeconds} s for the outcome.");
         using var limit = new CancellationTokenSource(OutcomeTimeout, time);
         var earlier = before.Spec.Follow!.Promote;
         var uncertainty = "spec.follow.promote may still be set";
-        V1Condition? end = null;
+        V1Condition? promoted = null;
         try
         {
             // Restore spec.readOnly only once it is certain that the source still accepts writes.
             var cluster = await ApplyAsync(Patch(earlier, readOnly: null, Preflight.AcceptedBy(before)), limit.Token);
-            while ((end = FindPromoted(cluster)) is null)
+            while ((promoted = FindPromoted(cluster)) is null)
             {
                 var preflight = Find(cluster, Conditions.Promotable);
                 if (preflight is { Reason: not Preflight.Checking })
@@ -197,7 +197,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
             await ReportAsync(error is OperationCanceledException ? null : error.Message);
         }
 
-        return (end, $"it is unknown whether {_key.Name} will be promoted, as {uncertainty}: {SeeStatus}");
+        return (promoted, $"it is unknown whether {_key.Name} will be promoted, as {uncertainty}: {SeeStatus}");
     }
 
     Task<RedisCluster> ApplyAsync(JsonObject patch, CancellationToken token) =>

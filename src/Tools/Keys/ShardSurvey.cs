@@ -37,8 +37,8 @@ sealed class ShardSurvey(ServerClient server, CancellationToken token)
         && (Info.IsReplica || Info.KeyCount > Info.Number("db0", "expires") || Info.Number("db0", "avg_ttl") > 60_000);
 
     /// <param name="budget">Null measures all keys, however long that takes.</param>
-    /// <param name="suspects">Slots that are known to have a large key.</param>
-    public async Task<ShardSurvey> RunAsync(TimeSpan? budget, SlotSet suspects, Action<int> onKeys)
+    /// <param name="largeKeySlots">Slots that are known to have a large key.</param>
+    public async Task<ShardSurvey> RunAsync(TimeSpan? budget, SlotSet largeKeySlots, Action<int> onKeys)
     {
         Info = await server.QueryAsync(ServerCommands.Info("memory", "keyspace", "replication"), token);
         var keys = Info.Number("db0", "keys");
@@ -48,7 +48,7 @@ sealed class ShardSurvey(ServerClient server, CancellationToken token)
             IsUnbiased = CanSample;
             await (IsUnbiased ? SampleAsync(budget!.Value, onKeys) : Task.CompletedTask);
             Weight = keys / Math.Max(1, Tally.Total.Keys);
-            await OfferSuspectsAsync(suspects);
+            await MeasureLikelyLargeKeysAsync(largeKeySlots);
         }
 
         var details = await server.QueryAsync(
@@ -119,11 +119,11 @@ sealed class ShardSurvey(ServerClient server, CancellationToken token)
     /// Measures the keys of the largest slots, if known, and those in the slow log, because a random sample misses rare
     /// large keys.
     /// </summary>
-    async Task OfferSuspectsAsync(SlotSet suspects)
+    async Task MeasureLikelyLargeKeysAsync(SlotSet largeKeySlots)
     {
         var stats = await server.QueryAsync(
             [new("CLUSTER", "SLOT-STATS", "ORDERBY", "memory-bytes", "LIMIT", 5)], token);
-        var slots = stats[0].Items.ToArray().Select(slot => (int)slot.Items[0].Number()).Union(suspects.Take(10));
+        var slots = stats[0].Items.ToArray().Select(slot => (int)slot.Items[0].Number()).Union(largeKeySlots.Take(10));
         var lists = await server.QueryAsync(
             slots.Select(slot => ClusterCommands.GetKeysInSlot(slot, MaxKeysPerSlot)), token);
         var keys = lists.Where(list => !list.IsError).SelectMany(list => list.ByteStrings());

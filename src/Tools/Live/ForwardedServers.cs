@@ -129,7 +129,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         {
             // Close the tunnel with its connection, as one direction may still be reading.
             using var forward = await api.RequestAsync(
-                (_, end) => _tunnels.ConnectNewAsync(pod, port, end), _shutdown.Token);
+                (_, token) => _tunnels.ConnectNewAsync(pod, port, token), _shutdown.Token);
             isOpen = true;
             await await Task.WhenAny(
                 local.CopyToAsync(forward, _shutdown.Token), forward.CopyToAsync(local, _shutdown.Token));

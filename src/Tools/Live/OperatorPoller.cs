@@ -33,7 +33,7 @@ sealed partial class OperatorPoller(
     public bool ReportProgress(ClusterView view, bool isRequestOpen)
     {
         var message = FindMessage(view);
-        if (message is not null && Elapsed > QuietFor && _reported.Add(Figures().Replace(message, "")))
+        if (message is not null && Elapsed > QuietFor && _reported.Add(Numbers().Replace(message, "")))
         {
             report($"Waiting: {message}");
         }
@@ -52,5 +52,5 @@ sealed partial class OperatorPoller(
 
     /// <summary>Matches countdowns and amounts, but not the numbers in a pod's name.</summary>
     [GeneratedRegex(@"(?<![\w-])\d+")]
-    private static partial Regex Figures();
+    private static partial Regex Numbers();
 }

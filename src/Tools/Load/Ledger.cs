@@ -96,7 +96,7 @@ sealed class Ledger
     async Task WriteAsync(IReadOnlyList<LedgerCell> cells, int writer, CancellationToken stop)
     {
         // Stagger the writers, so that the rate is even.
-        var pace = new RatePacer(
+        var pacer = new RatePacer(
             _options.Rate is { } rate ? TimeSpan.FromSeconds((double)_options.Writers / rate) : TimeSpan.Zero,
             (double)writer / _options.Writers,
             _time);
@@ -107,7 +107,7 @@ sealed class Ledger
             var written = 0L;
             for (var turn = 0L; !stop.IsCancellationRequested; turn++)
             {
-                await pace.WaitAsync(stop);
+                await pacer.WaitAsync(stop);
                 if (turn % ReadEvery == ReadEvery - 1)
                 {
                     var cell = cells[(int)random.NextInt64(Math.Min(written, cells.Count))];
@@ -183,7 +183,7 @@ sealed class Ledger
             return false;
         }
 
-        async Task<RespValue> ReadAsync(RedisCommand command, ReadFrom whom) =>
-            (await _client.ExecuteAsync(command, isRead: true, whom, deadline)).Value;
+        async Task<RespValue> ReadAsync(RedisCommand command, ReadFrom source) =>
+            (await _client.ExecuteAsync(command, isRead: true, source, deadline)).Value;
     }
 }

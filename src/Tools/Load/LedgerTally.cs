@@ -85,11 +85,11 @@ sealed class LedgerTally(TimeProvider time)
                 _findings.Add($"{finding.Verdict} after {time.GetElapsedTime(_start).TotalSeconds:0.0} s: {cell.Key} (slot {cell.Slot}, shard {shard ?? "unknown"}): {finding.Text}");
             }
 
-            foreach (var broken in finding.LostWrites ?? [])
+            foreach (var lost in finding.LostWrites ?? [])
             {
                 if (_lostWrites.Count < LostWritesKept)
                 {
-                    _lostWrites.Add(new LostWrite(cell.Key, cell.Slot, broken));
+                    _lostWrites.Add(new LostWrite(cell.Key, cell.Slot, lost));
                 }
             }
         }

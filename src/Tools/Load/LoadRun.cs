@@ -39,8 +39,8 @@ sealed class LoadRun(
 
         using var timer = length is { } duration ? new CancellationTokenSource(duration, time) : new CancellationTokenSource();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, interrupted);
-        using var end = new CancellationTokenSource();
-        var following = shards.WatchAsync(client, RefreshAsync, time, end.Token);
+        using var stopWatching = new CancellationTokenSource();
+        var following = shards.WatchAsync(client, RefreshAsync, time, stopWatching.Token);
         await ShowWhileAsync(Task.WhenAll(ledger.WriteAsync(stop.Token), messages.RunAsync(stop.Token)), () => show(new LoadProgress("writing", Report())));
 
         using var deadline = new CancellationTokenSource(CheckTimeout, time);
@@ -50,11 +50,11 @@ sealed class LoadRun(
         // After a failure, keep the keys for investigation.
         if (report.IsClean)
         {
-            using var enough = new CancellationTokenSource(CleanupTimeout, time);
-            await ShowWhileAsync(ledger.RemoveAsync(enough.Token), () => show(new LoadProgress("removing the keys", report)));
+            using var cleanup = new CancellationTokenSource(CleanupTimeout, time);
+            await ShowWhileAsync(ledger.RemoveAsync(cleanup.Token), () => show(new LoadProgress("removing the keys", report)));
         }
 
-        await end.CancelAsync();
+        await stopWatching.CancelAsync();
         await following;
         return report;
     }

@@ -22,14 +22,14 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
 
     // The last acknowledged number. It is 0 initially, and after the value was found missing.
     long _acknowledged;
-    long _sent;
-    long _kept;
+    long _sentAt;
+    long _acknowledgedSentAt;
 
     public override bool IsWritten => _acknowledged > 0;
 
     public override RedisCommand BuildWrite(TimeProvider time)
     {
-        _sent = time.GetTimestamp();
+        _sentAt = time.GetTimestamp();
         var value = LedgerValue.Build(_place, ++_issued, size);
         return field is not null ? new RedisCommand("HSET", Key, field, value)
             : expiry is { } after ? new RedisCommand("SET", Key, value, "PX", (long)after.TotalMilliseconds)
@@ -38,7 +38,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
 
     public override void Acknowledge(DateTimeOffset at, RedisEndpoint? server)
     {
-        _kept = _sent;
+        _acknowledgedSentAt = _sentAt;
         _acknowledged = _issued;
         EnqueueBounded(_remembered, new Acknowledgement(_issued, at, server), MaxRemembered);
     }
@@ -48,12 +48,12 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
     public override async Task<CellResult> CheckAsync(
         Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal)
     {
-        var age = time.GetElapsedTime(_kept);
+        var age = time.GetElapsedTime(_acknowledgedSentAt);
         var reply = await queryAsync(
             field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
 
         // Unanswered writes may never have run, so the TTL counts from the last acknowledged one.
-        if (reply.IsNull && time.GetElapsedTime(_kept) >= expiry)
+        if (reply.IsNull && time.GetElapsedTime(_acknowledgedSentAt) >= expiry)
         {
             return CellResult.Fine;
         }
@@ -76,9 +76,9 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         age = seen == _acknowledged ? age : TimeSpan.Zero;
         var verdict = Classify(seen);
         if (verdict == Verdict.Fine && seen is not null && expiry is { } after
-            && await FindExpiryTroubleAsync(queryAsync, age, after) is { } trouble)
+            && await FindTtlProblemAsync(queryAsync, age, after) is { } problem)
         {
-            return Settle(Verdict.Wrong, seen, trouble);
+            return Settle(Verdict.Wrong, seen, problem);
         }
 
         return verdict == Verdict.Fine ? CellResult.Fine : Settle(verdict, seen, seen is null ? "nothing" : $"number {seen}");
@@ -88,7 +88,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         CellResult Settle(Verdict what, long? found, string text)
         {
             var expected = _acknowledged;
-            Acknowledgement[]? broken = what == Verdict.Lost ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))] : null;
+            Acknowledgement[]? lost = what == Verdict.Lost ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))] : null;
             if (isFinal)
             {
                 // Accept the found value as the new baseline, so that each loss is reported once.
@@ -99,9 +99,9 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
             return new CellResult(
                 what,
                 1,
-                $"{(broken is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}")
+                $"{(lost is [.., var last] ? last : $"number {expected} was acknowledged")}, and there was {text}")
             {
-                LostWrites = broken,
+                LostWrites = lost,
             };
         }
     }
@@ -115,7 +115,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         { } number => number < _acknowledged ? Verdict.Lost : Verdict.Wrong,
     };
 
-    async Task<string?> FindExpiryTroubleAsync(
+    async Task<string?> FindTtlProblemAsync(
         Func<RedisCommand, Task<RespValue>> queryAsync, TimeSpan age, TimeSpan expiry)
     {
         if (age > expiry + TtlTolerance)

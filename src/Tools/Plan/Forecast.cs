@@ -36,7 +36,7 @@ public sealed record Forecast
 
     public MovePace? MovePace { get; init; }
 
-    public PodTimings? PodPace { get; init; }
+    public PodTimings? PodTimings { get; init; }
 
     public bool HasWork => Actions.Count + CurrentWaits.Count + RemainingWaits.Count > 0 || !IsComplete;
 }

@@ -134,11 +134,11 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
 
     Forecast Simulate(ClusterObservation observation, Func<IStep, Refusal?> refuse, CancellationToken cancellationToken)
     {
-        var end = Environment.CpuUsage.TotalTime + PlanSimulation.CpuTimeLimit;
+        var deadline = Environment.CpuUsage.TotalTime + PlanSimulation.CpuTimeLimit;
         return PlanSimulation.Run(observation, present, refuse, mayContinue: () =>
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return Environment.CpuUsage.TotalTime < end;
+            return Environment.CpuUsage.TotalTime < deadline;
         });
     }
 
@@ -163,10 +163,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
     async Task<ClusterObservation> ObserveAsync(RedisCluster wanted, CancellationToken cancellationToken)
     {
         var view = await live.ObserveAsync(wanted, cancellationToken);
-        var trouble = LiveCluster.FindHungServer(view)
+        var problem = LiveCluster.FindHungServer(view)
             ?? await live.FindMissingOperatorAsync(
                 new ClusterView(view.Observation.WithResource(present)), cancellationToken);
-        return trouble is null ? view.Observation : throw new UserErrorException(trouble);
+        return problem is null ? view.Observation : throw new UserErrorException(problem);
     }
 
     /// <summary>Uses the client without the short timeout, as an admission webhook may take 30 s.</summary>

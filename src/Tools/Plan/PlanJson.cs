@@ -39,7 +39,7 @@ static class PlanJson
             ["seconds"] = Seconds(forecast.Duration),
             ["pace"] = new JsonObject
             {
-                ["pods"] = forecast.PodPace is { } pods
+                ["pods"] = forecast.PodTimings is { } pods
                     ? new JsonObject { ["startSeconds"] = Seconds(pods.Start), ["endSeconds"] = Seconds(pods.Stop) }
                     : null,
                 ["moves"] = forecast.MovePace is { } moves

@@ -26,7 +26,7 @@ public sealed class PlanSimulation
 
     readonly Func<IStep, Refusal?> _refuse;
     readonly ClusterView _first;
-    readonly PodTimings? _podPace;
+    readonly PodTimings? _podTimings;
     readonly MovePace? _movePace;
     readonly List<ForecastAction> _actions = [];
     readonly SortedSet<string> _reported = new(StringComparer.Ordinal);
@@ -35,7 +35,7 @@ public sealed class PlanSimulation
     {
         _refuse = refuse;
         _first = new ClusterView(observation);
-        _podPace = PodTimings.Of(observation);
+        _podTimings = PodTimings.Of(observation);
         _movePace = MovePace.Of(_first);
     }
 
@@ -55,10 +55,10 @@ public sealed class PlanSimulation
         }
 
         var waits = Rules.Plan(new ClusterView(observation.WithResource(present))).Waits;
-        var shortcut = new SlotMoveFastPath();
-        var forecast = simulation.Run(shortcut.Plan, () => !shortcut.HasMissed && mayContinue());
-        shortcut.EndSeries();
-        if (shortcut.HasMissed)
+        var fastPath = new SlotMoveFastPath();
+        var forecast = simulation.Run(fastPath.Plan, () => !fastPath.HasMissed && mayContinue());
+        fastPath.EndSeries();
+        if (fastPath.HasMissed)
         {
             forecast = new PlanSimulation(observation, refuse).Run(Rules.Plan, mayContinue);
         }
@@ -70,7 +70,7 @@ public sealed class PlanSimulation
             Remarks = [.. forecast.Remarks, .. ForecastRemarks.OfStall(present, refusals)],
             CurrentWaits = observation.Cluster.Spec.Paused ? [] : waits,
             MovePace = simulation._movePace,
-            PodPace = simulation._podPace,
+            PodTimings = simulation._podTimings,
         };
     }
 
@@ -114,7 +114,7 @@ public sealed class PlanSimulation
             else
             {
                 var isTimed = _actions.TrueForAll(action =>
-                    action.Move is null ? action.Pods.Count == 0 || _podPace is not null : _movePace is not null);
+                    action.Move is null ? action.Pods.Count == 0 || _podTimings is not null : _movePace is not null);
                 return Conclude(view, plan, whyIncomplete: null) with
                 {
                     RemainingWaits = plan.Waits,
@@ -141,7 +141,7 @@ public sealed class PlanSimulation
         var moved = MoveSize.Sum(actions.Select(action => action.Move?.Size ?? default));
         var replaced = steps.OfType<ReplacePod>().ToList();
         cluster.Wait(_movePace?.Estimate(moved) ?? TimeSpan.Zero);
-        cluster.Wait(replaced.Count > 0 && _podPace is { } pace ? pace.Stop : TimeSpan.Zero);
+        cluster.Wait(replaced.Count > 0 && _podTimings is { } pace ? pace.Stop : TimeSpan.Zero);
 
         // As in the operator, steps see the objects that this reconcile observed, not those of the first one.
         cluster.Change(cluster.Seen with { Objects = view.Observation.Objects });
@@ -153,10 +153,10 @@ public sealed class PlanSimulation
         }
 
         var hasChanged = cluster.Changes > before;
-        if (!cluster.RunStatefulSets(_podPace) && replaced.Count > 0)
+        if (!cluster.RunStatefulSets(_podTimings) && replaced.Count > 0)
         {
             // The pod of a master without a replica is already back, so add its startup time here.
-            cluster.Wait(_podPace?.Start ?? TimeSpan.Zero);
+            cluster.Wait(_podTimings?.Start ?? TimeSpan.Zero);
         }
 
         return hasChanged || view == _first;
@@ -226,8 +226,8 @@ public sealed class PlanSimulation
             {
                 var (source, target) = (plan.Holders[from], plan.Holders[to]);
                 var taken = moves.Where(move => move.To == target.Shard).Sum(move => move.Size.Bytes);
-                long? room = MemoryHeadroom.OfShard(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
-                moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(view, source.Master, slots), room));
+                long? headroom = MemoryHeadroom.OfShard(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
+                moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(view, source.Master, slots), headroom));
             }
         }
 

@@ -70,7 +70,7 @@ static class PlanText
         var paces = new List<string>();
         if (forecast.Actions.Any(action => action.Pods.Count > 0))
         {
-            paces.Add(forecast.PodPace is { } pods
+            paces.Add(forecast.PodTimings is { } pods
                 ? $"a pod took {Describe(pods.Start + pods.Stop)}"
                 : "no pod start was timed yet");
         }

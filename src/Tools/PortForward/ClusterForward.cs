@@ -25,15 +25,15 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
             cluster,
             tls,
             await api.RequestAsync((_, token) => secrets.GetEndpointsAsync(token), cancellationToken));
-        var members = new AnyServerDialer(cluster, pods, dialer);
-        var trouble = await ProbeAsync(members, cancellationToken);
+        var anyServer = new AnyServerDialer(cluster, pods, dialer);
+        var problem = await ProbeAsync(anyServer, cancellationToken);
 
         var addresses = new LocalAddresses(cluster, pods, ports);
         text.WriteInstructions(ports.First, secrets.Password);
         ports.Start(ServeAsync, text);
-        if (trouble is not null)
+        if (problem is not null)
         {
-            text.Warn(trouble);
+            text.Warn(problem);
         }
 
         await pods.FollowAsync(pod => ports.Of(pod), cancellationToken);
@@ -42,7 +42,7 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
         {
             try
             {
-                await using var server = await (pod is null ? members.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
+                await using var server = await (pod is null ? anyServer.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
                 await new Relay(client, server, addresses).RunAsync(CancellationToken.None, stop);
             }
             catch (Exception error)
@@ -55,11 +55,11 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
     }
 
     // Returns why no server answers yet. A cluster that is just starting is no error.
-    static async Task<string?> ProbeAsync(AnyServerDialer members, CancellationToken cancellationToken)
+    static async Task<string?> ProbeAsync(AnyServerDialer anyServer, CancellationToken cancellationToken)
     {
         try
         {
-            await using var server = await members.ConnectAsync(cancellationToken);
+            await using var server = await anyServer.ConnectAsync(cancellationToken);
             return null;
         }
         catch (PodUnreachableException error)

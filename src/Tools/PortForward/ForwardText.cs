@@ -18,8 +18,8 @@ sealed class ForwardText(NamespacedName cluster, TextWriter output, TextWriter e
         if (password is not null)
         {
             var key = password.Key.Replace(".", @"\.", StringComparison.Ordinal);
-            string[] words = ["kubectl", .. kubectlOptions, "get", "secret", password.Name, "-n", cluster.Namespace, "-o", $"jsonpath={{.data.{key}}}"];
-            output.WriteLine($"  export REDISCLI_AUTH=\"$({string.Join(' ', words.Select(Quoted))} | base64 -d)\"");
+            string[] command = ["kubectl", .. kubectlOptions, "get", "secret", password.Name, "-n", cluster.Namespace, "-o", $"jsonpath={{.data.{key}}}"];
+            output.WriteLine($"  export REDISCLI_AUTH=\"$({string.Join(' ', command.Select(Quoted))} | base64 -d)\"");
         }
 
         output.WriteLine($"  redis-cli -c -p {first.Port}");

@@ -83,11 +83,11 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
     /// Lists running pods, ready ones first. Among equally ready pods, the given one comes first and the rest are
     /// shuffled.
     /// </summary>
-    public IReadOnlyList<string> MostReadyFirst(string? favourite)
+    public IReadOnlyList<string> MostReadyFirst(string? preferred)
     {
         lock (_lock)
         {
-            return [.. _pods.Where(pod => pod.Value != Readiness.NotRunning).Shuffle().OrderBy(pod => (pod.Value, pod.Key != favourite)).Select(pod => pod.Key)];
+            return [.. _pods.Where(pod => pod.Value != Readiness.NotRunning).Shuffle().OrderBy(pod => (pod.Value, pod.Key != preferred)).Select(pod => pod.Key)];
         }
     }
 

@@ -17,7 +17,7 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
                 $"{key.Name} has no pod \"{podName}\": name one that slotwise status {cluster} lists");
         var claim = view.HasVolume(pod) ? view.Observation.ClaimOf(pod.Name) : null;
         var replacement = new VolumeReplacement(pod, claim, DeletionCause.Request);
-        var isScaledAway = pod.Ordinal >= view.Spec.NodesPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady);
+        var isScaledAway = pod.Ordinal >= view.Spec.ServersPerShard || (pod.Shard >= view.Spec.Shards && pod.IsReady);
         var objection = view.Spec switch
         {
             { Paused: true } => $"{key.Name} is paused: set spec.paused to false first",

@@ -22,7 +22,7 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
         ],
         Skew.MinBytes);
 
-    public int WantedPods => Spec.Shards * Spec.NodesPerShard;
+    public int WantedPods => Spec.Shards * Spec.ServersPerShard;
 
     public int WantedReplicas => Spec.Shards * Spec.ReplicasPerShard;
 
@@ -103,7 +103,7 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
 
     public bool IsDeleting => Resource.Metadata.DeletionTimestamp is not null;
 
-    IEnumerable<PodSnapshot> Wanted => Pods.Where(pod => pod.Shard < Spec.Shards && pod.Ordinal < Spec.NodesPerShard);
+    IEnumerable<PodSnapshot> Wanted => Pods.Where(pod => pod.Shard < Spec.Shards && pod.Ordinal < Spec.ServersPerShard);
 
     /// <summary>Returns the condition of that type, even if it is about an earlier generation of the spec.</summary>
     public V1Condition? Condition(string type) => Resource.Status?.Conditions.FirstOrDefault(condition => condition.Type == type);

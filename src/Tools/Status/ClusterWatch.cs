@@ -61,14 +61,14 @@ sealed class ClusterWatch(
                     var isWaiting = readyTimeout is not null && !snapshot.IsReady;
                     screen.UpdateTarget(isWaiting ? new Rows(view, new Text($"Waited {Elapsed().Trim()}")) : view);
                 },
-                trouble => screen.UpdateTarget(new Text(trouble)),
+                message => screen.UpdateTarget(new Text(message)),
                 cancellationToken));
         await FinishAsync(isReady, last, Console.Out);
     }
 
     /// <returns>Whether the cluster became ready. Always false for an indefinite watch.</returns>
     async Task<bool> PollAsync(
-        Action<ClusterSnapshot> show, Action<string> showTrouble, CancellationToken cancellationToken)
+        Action<ClusterSnapshot> show, Action<string> showError, CancellationToken cancellationToken)
     {
         var wasRead = false;
         try
@@ -88,7 +88,7 @@ sealed class ClusterWatch(
                 catch (KubernetesUnreachableException error) when (wasRead)
                 {
                     // Keep watching through an API server restart.
-                    showTrouble(error.Message);
+                    showError(error.Message);
                 }
 
                 await Task.Delay(Interval, time, cancellationToken);

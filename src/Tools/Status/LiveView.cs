@@ -20,7 +20,7 @@ static class LiveView
         rows.Add(new Markup(
             snapshot.IsReady ? "[green]ready[/]" : $"[yellow]{Markup.Escape(ClusterText.State(snapshot))}[/]"));
         rows.AddRange(
-            ClusterText.Problems(snapshot).Select(trouble => new Markup($"[red]{Markup.Escape(trouble)}[/]")));
+            ClusterText.Problems(snapshot).Select(problem => new Markup($"[red]{Markup.Escape(problem)}[/]")));
         rows.AddRange([Text.Empty, Table(snapshot)]);
         if (snapshot.IsReadyButUnreachable)
         {

@@ -39,17 +39,17 @@ static partial class MonitorSample
     {
         await using var connection = await server.ConnectAsync(token);
         await using var stream = connection.TakeStream();
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
-        end.CancelAfter(time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(token);
+        deadline.CancelAfter(time);
         var buffer = new byte[16 << 10];
         var lines = 0;
         var text = new StringBuilder();
         try
         {
-            await stream.WriteAsync("MONITOR\r\n"u8.ToArray(), end.Token);
+            await stream.WriteAsync("MONITOR\r\n"u8.ToArray(), deadline.Token);
             while (lines < MaxCommands
                 && text.Length < MaxBytes
-                && await stream.ReadAsync(buffer, end.Token) is > 0 and var count)
+                && await stream.ReadAsync(buffer, deadline.Token) is > 0 and var count)
             {
                 lines += buffer.AsSpan(0, count).Count((byte)'\n');
                 text.Append(Encoding.ASCII.GetString(buffer, 0, count));

@@ -18,7 +18,7 @@ sealed class CopiesWaitForEachOther() : Law("1", "no copy is ended while another
     {
         for (var shard = 0; shard < World.WantedShards; shard++)
         {
-            for (var ordinal = 0; ordinal < World.Cluster!.Spec.NodesPerShard; ordinal++)
+            for (var ordinal = 0; ordinal < World.Cluster!.Spec.ServersPerShard; ordinal++)
             {
                 var name = ClusterNames.Pod(RunWorld.Key.Name, shard, ordinal);
                 if (World.ServerOf(name) is { } server && (server.View.IsMaster || server.View.IsInSync))

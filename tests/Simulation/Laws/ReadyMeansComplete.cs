@@ -51,7 +51,7 @@ sealed class ReadyMeansComplete() : Law("24", "Ready names a generation only whe
         var pod = World.Kubernetes.Caches.Pods.Get(RunWorld.Key with { Name = server.Name })!;
         var container = pod.Spec!.Containers.Single(one => one.Name == ClusterNames.RedisContainer);
         var (limit, wanted) = (container.Resources?.Limits, spec.Resources.Limits);
-        return RunWorld.PlaceOf(server.Name)!.Value.Ordinal >= spec.NodesPerShard ? "is not wanted any more"
+        return RunWorld.PlaceOf(server.Name)!.Value.Ordinal >= spec.ServersPerShard ? "is not wanted any more"
             : container.Image != spec.Image ? $"still runs {container.Image}"
             : limit?.GetValueOrDefault("memory") != wanted?.GetValueOrDefault("memory") ? "has another memory limit"
             : pod.Spec.TerminationGracePeriodSeconds != spec.TerminationGracePeriodSeconds ? "has another grace period"

@@ -89,8 +89,8 @@ static class PlanMutants
 
     static IEnumerable<ChangeStatefulSet> Shrink(ClusterObservation observation) =>
         from set in observation.Objects.StatefulSets
-        where observation.WasFormed && set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid) && set.Spec?.Replicas > observation.Cluster.Spec.NodesPerShard
-        select new ChangeStatefulSet(ObjectReference.Of(set), [], $"fewer pods of {set.Metadata.Name}") { Replicas = observation.Cluster.Spec.NodesPerShard };
+        where observation.WasFormed && set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid) && set.Spec?.Replicas > observation.Cluster.Spec.ServersPerShard
+        select new ChangeStatefulSet(ObjectReference.Of(set), [], $"fewer pods of {set.Metadata.Name}") { Replicas = observation.Cluster.Spec.ServersPerShard };
 
     static ClusterObservation WithoutSilent(ClusterObservation observation)
     {

@@ -27,7 +27,7 @@ public sealed partial class RunWorld
 
         for (var shard = 0; shard < WantedShards; shard++)
         {
-            for (var ordinal = 0; ordinal < cluster.Spec.NodesPerShard; ordinal++)
+            for (var ordinal = 0; ordinal < cluster.Spec.ServersPerShard; ordinal++)
             {
                 var name = ClusterNames.Pod(Key.Name, shard, ordinal);
                 if (ServerOf(name) is not { } server)

@@ -22,5 +22,5 @@ public sealed partial class RunWorld
     public bool IsMadeFrom(int shard, string? stamp) => WantedPods(shard).All(pod => pod is not null && PodTemplates.StampOf(pod.Metadata) == stamp);
 
     IEnumerable<V1Pod?> WantedPods(int shard) =>
-        Enumerable.Range(0, Cluster?.Spec.NodesPerShard ?? 0).Select(ordinal => PodOf(ClusterNames.Pod(Key.Name, shard, ordinal)));
+        Enumerable.Range(0, Cluster?.Spec.ServersPerShard ?? 0).Select(ordinal => PodOf(ClusterNames.Pod(Key.Name, shard, ordinal)));
 }

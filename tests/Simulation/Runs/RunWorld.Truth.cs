@@ -105,7 +105,7 @@ public sealed partial class RunWorld
 
     /// <summary>Whether the resource asks for the pod of a place.</summary>
     public bool IsWanted((int Shard, int Ordinal) place) =>
-        Cluster is { } cluster && place.Shard < WantedShards && place.Ordinal < cluster.Spec.NodesPerShard;
+        Cluster is { } cluster && place.Shard < WantedShards && place.Ordinal < cluster.Spec.ServersPerShard;
 
     /// <summary>Whether the shard was wanted in all the last time.</summary>
     public bool IsShardWantedForLong(int shard) => ApiHasBeenCalm && RecentWishes().Select(wish => wish.Shards).DefaultIfEmpty(0).Min() > shard;
@@ -150,7 +150,7 @@ public sealed partial class RunWorld
 
     void NoteWish()
     {
-        var (shards, nodes) = Cluster is { } cluster ? (WantedShards, cluster.Spec.NodesPerShard) : (0, 0);
+        var (shards, nodes) = Cluster is { } cluster ? (WantedShards, cluster.Spec.ServersPerShard) : (0, 0);
         if (_wishes.Count == 0 || (_wishes[^1].Shards, _wishes[^1].NodesPerShard) != (shards, nodes))
         {
             _wishes.Add((Simulator.Now, shards, nodes));

@@ -53,7 +53,7 @@ static class ApplyScript
     {
         if (change is Change.Popped popped)
         {
-            arguments.AddRange("hand on", 0, 0, 1, popped.LongestElement);
+            arguments.AddRange("hand on", 0, 0, 1, popped.MaxElementBytes);
         }
 
         var (flags, command) = Encode(change);

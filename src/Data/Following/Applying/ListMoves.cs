@@ -18,7 +18,7 @@ sealed class ListMoves
     /// <summary>The offsets of the pops that are not applied yet.</summary>
     readonly HashSet<long> _awaited;
     readonly Dictionary<long, RedisArgument> _elements = [];
-    readonly int _longestElement;
+    readonly int _maxElementBytes;
 
     public ListMoves(SlotMarks marks, IEnumerable<IEnumerable<Change>> slots, SlotMark end)
     {
@@ -26,7 +26,7 @@ sealed class ListMoves
         _end = end;
         _slots = [.. slots.Select(changes => new Queue<Change>(changes))];
         _awaited = [.. _slots.SelectMany(changes => changes).OfType<Change.Popped>().Select(pop => pop.Offset)];
-        _longestElement = MaxBufferedBytes / Math.Max(1, _awaited.Count);
+        _maxElementBytes = MaxBufferedBytes / Math.Max(1, _awaited.Count);
     }
 
     public void Apply()
@@ -65,7 +65,7 @@ sealed class ListMoves
 
     Change Complete(Change change) => change switch
     {
-        Change.Popped pop => pop with { LongestElement = _longestElement },
+        Change.Popped pop => pop with { MaxElementBytes = _maxElementBytes },
         Change.Pushed push when _elements.Remove(push.Offset, out var element) =>
             new Change.Replayed(push.Offset, push.Keys, [push.Command, push.Key, element], Effects.None),
         Change.Pushed push => new Change.Reread(push.Offset, push.Key),

@@ -79,16 +79,16 @@ sealed class StreamReplay : IDisposable
     bool Step()
     {
         var hasLateTtls = _context.Now - _syncedAt > Second && KeyReader.IsRedis6(_master.Info);
-        var place = new LogContext(_log.Offset, _applier.Position.Database, _master.IsInCluster, hasLateTtls);
+        var position = new LogContext(_log.Offset, _applier.Position.Database, _master.IsInCluster, hasLateTtls);
         var entries = _log.Read();
-        var translation = Translator.Translate(entries, place, _master.Choice);
+        var translation = Translator.Translate(entries, position, _master.Choice);
         if (!TryRuleOutMove(translation))
         {
             return false;
         }
 
         Apply(translation);
-        if (_log.Lost is not null)
+        if (_log.LossError is not null)
         {
             return true;
         }
@@ -198,8 +198,8 @@ sealed class StreamReplay : IDisposable
 
         // The unread part of the stream may select another database, except in a Redis (not Valkey) cluster.
         var hasOnlyZero = _master.IsInCluster && _master.Info["valkey_version"] is null;
-        var place = _applier.Position;
-        var database = hasOnlyZero ? 0 : listing.Offset == place.Offset ? place.Database : SlotMark.UnknownDatabase;
+        var position = _applier.Position;
+        var database = hasOnlyZero ? 0 : listing.Offset == position.Offset ? position.Database : SlotMark.UnknownDatabase;
         _applier.AddSlots(listing.Offset, database, listing.Keys);
         Status.RecordRecopy($"slots of {_master.Server}", "they have moved there or have lost their stream offset");
         return true;

@@ -28,7 +28,7 @@ sealed class RecreatedSource(SourceFinder finder, IPlatform platform, Cancellati
     public SourceCluster? Evaluated { get; private set; }
 
     /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>.</summary>
-    public string? FoundOpen { get; private set; }
+    public string? WritableWarning { get; private set; }
 
     public void Watch(SourceCluster former, int markerToken, SlotRouter target)
     {
@@ -53,7 +53,7 @@ sealed class RecreatedSource(SourceFinder finder, IPlatform platform, Cancellati
         }
         catch (TransferException error) when (error.Reason == Failure.SourceRefused)
         {
-            FoundOpen ??= $"the source refused the follower at {platform.Now:yyyy-MM-dd HH:mm:ss} UTC, so it is "
+            WritableWarning ??= $"the source refused the follower at {platform.Now:yyyy-MM-dd HH:mm:ss} UTC, so it is "
                 + "unknown whether it was recreated and takes writes";
         }
     }
@@ -93,11 +93,11 @@ sealed class RecreatedSource(SourceFinder finder, IPlatform platform, Cancellati
         if (isRival && gate.Servers.All(server => server.Info.Uptime < MaxUptimeToClose))
         {
             gate.ClosePermanently(markerToken, wasClosed: _ => false, found.Uid);
-            FoundOpen = $"the source was recreated and was writable, until the follower blocked its writes at {at}";
+            WritableWarning = $"the source was recreated and was writable, until the follower blocked its writes at {at}";
         }
         else if (isRival)
         {
-            FoundOpen = $"the source was recreated, and was found writable only at {at}, when clients may have moved "
+            WritableWarning = $"the source was recreated, and was found writable only at {at}, when clients may have moved "
                 + "there: set spec.readOnly on the cluster that is not your primary";
         }
 

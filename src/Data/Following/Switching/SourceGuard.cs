@@ -29,7 +29,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
     public WriteCounters Counters { get; } = new(platform, token);
 
     /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>.</summary>
-    public string? FoundOpen { get; private set; }
+    public string? WritableWarning { get; private set; }
 
     /// <param name="sourceUid">The UID of the RedisCluster that this process made read-only, if known.</param>
     public void KeepClosed(SourceFinder finder, int? markerToken, string? sourceUid)
@@ -63,7 +63,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
     /// <summary>Polls a source that could not be made read-only, and records the first write to it.</summary>
     public void WatchOpen(SourceFinder finder, SlotRouter target)
     {
-        if (FoundOpen is not null || platform.Now < _nextCount)
+        if (WritableWarning is not null || platform.Now < _nextCount)
         {
             return;
         }
@@ -77,7 +77,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
             // The source's address may point to the promoted cluster by now, whose writes do not count.
             target.Refresh();
             var what = _isShared ? "had new values in chosen keys" : "counted new writes";
-            FoundOpen = Counters.HasSeenAny(target.Masters.Select(master => master.Info.RunId))
+            WritableWarning = Counters.HasSeenAny(target.Masters.Select(master => master.Info.RunId))
                 ? null
                 : $"the source {what} at {platform.Now:yyyy-MM-dd HH:mm:ss} UTC";
         }
@@ -118,9 +118,9 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
         }
         finally
         {
-            if (gate.FoundOpen is { } found)
+            if (gate.WritableWarning is { } found)
             {
-                FoundOpen = found;
+                WritableWarning = found;
             }
         }
     }

@@ -116,7 +116,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     }
 
     static TransferException? FindWithdrawal(Stage stage, SwitchoverFacts facts) =>
-        stage is Stage.Recording or Stage.Verifying && !facts.IsOrdered ? Withdrawn : null;
+        stage is Stage.Recording or Stage.Verifying && !facts.IsRequested ? Withdrawn : null;
 
     static Trigger? TriggerOf(SwitchoverState state, SwitchoverFacts facts) => (state.Stage, facts.Report) switch
     {

@@ -36,6 +36,6 @@ sealed record SwitchoverState
 sealed record StageResult(TransferException? Failure = null, bool MayClose = false, SourceWrites? Writes = null);
 
 /// <summary>The inputs of the switchover state machine, observed right after a step.</summary>
-/// <param name="IsOrdered">Whether the operator's latest orders still ask for a switchover.</param>
+/// <param name="IsRequested">Whether the operator's latest orders still ask for a switchover.</param>
 /// <param name="KeepsUp">Whether the feeds have confirmed recent writes.</param>
-sealed record SwitchoverFacts(DateTimeOffset Now, FollowReport Report, bool IsOrdered, bool KeepsUp);
+sealed record SwitchoverFacts(DateTimeOffset Now, FollowReport Report, bool IsRequested, bool KeepsUp);

@@ -290,7 +290,7 @@ sealed class SwitchoverSteps(
     void Promote()
     {
         PromotedDigest = _writers?.Digest;
-        reporter.SaveOn(Current.Lineup, report => report with { Phase = FollowPhase.Promoted });
+        reporter.SaveOn(Current.MastersId, report => report with { Phase = FollowPhase.Promoted });
     }
 
     /// <summary>Makes the source permanently read-only, once the target's replicas have the decision.</summary>

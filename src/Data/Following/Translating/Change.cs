@@ -16,7 +16,7 @@ abstract record Change(long Offset, byte[][] Keys)
     public sealed record Popped(long Offset, byte[] Key, string Command) : Change(Offset, [Key])
     {
         /// <summary>The size limit in bytes. For a longer element, the destination list is re-read instead.</summary>
-        public int LongestElement { get; init; }
+        public int MaxElementBytes { get; init; }
     }
 
     /// <summary>The push of a cross-slot list move. The element is not in the stream, but comes from the pop.</summary>

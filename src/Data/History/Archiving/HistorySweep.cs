@@ -15,7 +15,7 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
     /// The file count (three days of segments) at which deletions are no longer throttled. So many expire only after a
     /// retention change.
     /// </summary>
-    const int Backlog = 50_000;
+    const int UnthrottledCount = 50_000;
     const int MaxDeletionsPerSweep = 5000;
 
     /// <summary>
@@ -122,12 +122,12 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
         var unneeded = throttled.List(HistoryNames.OfData(context.Owner), token)
             .TakeWhile(file => !context.Store.ListsByName || string.CompareOrdinal(file.Name, kept) < 0)
             .Where(file => IsUnneeded(file.Name))
-            .Take(Backlog)
+            .Take(UnthrottledCount)
             .OrderByDescending(file => file.Size)
             .ToList();
-        var isThrottled = unneeded.Count < Backlog;
+        var isThrottled = unneeded.Count < UnthrottledCount;
         var store = isThrottled ? throttled : context.Store;
-        foreach (var files in unneeded.Take(isThrottled ? MaxDeletionsPerSweep : Backlog).Chunk(DeletionsPerCheck))
+        foreach (var files in unneeded.Take(isThrottled ? MaxDeletionsPerSweep : UnthrottledCount).Chunk(DeletionsPerCheck))
         {
             Array.ForEach(files, file => store.Delete(file.Name, token));
             if (isThrottled)

@@ -16,9 +16,9 @@ enum StreamEvent
 sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey, Action<StreamEvent> onEvent)
 {
     /// <summary>Only this many bytes of an argument are examined.</summary>
-    const int LongestKey = 4096;
+    const int MaxKeyLength = 4096;
 
-    readonly byte[] _word = new byte[LongestKey];
+    readonly byte[] _word = new byte[MaxKeyLength];
     readonly char[] _name = new char[32];
     bool _isInTransaction;
 
@@ -37,7 +37,7 @@ sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey,
         var isTimeNext = false;
         for (var index = 0; index < possibleKeys; index++)
         {
-            var word = ReadWord(LongestKey);
+            var word = ReadWord(MaxKeyLength);
             lacksTime &= !isTimeNext || word is [(byte)'*'];
             isTimeNext = lacksTime && index > 1 && AofCommands.Is(word, "TIMESTAMP");
             multiKey.Add(Offset, SlotHash.Of(word));
@@ -49,7 +49,7 @@ sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey,
 
         for (var index = possibleKeys; index < arguments; index++)
         {
-            ReadWord(longest: 0);
+            ReadWord(maxLength: 0);
         }
 
         if (name is "FLUSHALL" or "FLUSHDB")
@@ -70,10 +70,10 @@ sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey,
         or "ZADD" or "ZREM" or "ZINCRBY" or "ZPOPMIN" or "ZREMRANGEBYSCORE" or "XADD" or "XACK" or "XCLAIM" or "XTRIM"
         or "JSON.SET" or "RESTORE" or "RESTORE-ASKING";
 
-    ReadOnlySpan<byte> ReadWord(int longest)
+    ReadOnlySpan<byte> ReadWord(int maxLength)
     {
         var length = ReadCount(RespType.BulkString);
-        var word = _word.AsSpan(0, (int)Math.Min(length, longest));
+        var word = _word.AsSpan(0, (int)Math.Min(length, maxLength));
         input.ReadBlob(length, word);
         return word;
     }

@@ -8,12 +8,12 @@ namespace Slotwise.Data.History.Reading;
 sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken token)
 {
     /// <summary>The number of parallel readers. Each holds up to 5 MiB.</summary>
-    public const int Readers = 12;
+    public const int MaxReaders = 12;
 
     /// <summary>The limit for listing hour by hour. After a long outage, most hours are empty.</summary>
     const int MaxHours = 72;
 
-    public int ParallelListings { get; init; } = Readers;
+    public int ParallelListings { get; init; } = MaxReaders;
 
     /// <summary>Lists the files whose timestamps are in the given inclusive range.</summary>
     public List<StoredFile> List(long first, long last)

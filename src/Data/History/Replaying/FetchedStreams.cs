@@ -19,7 +19,7 @@ sealed class FetchedStreams(IReadOnlyList<ShardRecipe> shards, EncryptionKey? ke
     {
         _maxLength = Math.Min(shards.Sum(shard => shard.MeasureStream()), segments.Sum(segment => segment.Size));
         progress.Begin("reading the history", segments.Sum(segment => segment.Size));
-        Workers.RunAsync(segments, HistoryFiles.Readers, FetchOne, token).Await();
+        Workers.RunAsync(segments, HistoryFiles.MaxReaders, FetchOne, token).Await();
 
         bool FetchOne(StoredFile segment, CancellationToken stop)
         {

@@ -66,9 +66,9 @@ sealed class SampledServer(IPlatform platform, CancellationToken token) : IDispo
     async Task<ServerSample> SampleAsync(Server server, ServerAddress address, bool isStandby)
     {
         // State that is equal before and after INFO is valid at its offset. MULTI would be refused at maxmemory.
-        var figures = Last is { MayDropKeysSilently: false } ? Info : InfoWithCalls;
+        var infoCommand = Last is { MayDropKeysSilently: false } ? Info : InfoWithCalls;
         RedisCommand[] needed =
-            [ListMarkers, ClusterCommands.Nodes, figures, ClusterCommands.Nodes, ListMarkers, ClusterCommands.Info];
+            [ListMarkers, ClusterCommands.Nodes, infoCommand, ClusterCommands.Nodes, ListMarkers, ClusterCommands.Info];
         var hasReport = isStandby && Last?.Node.Slots.Contains(FollowKeys.ReportSlot) == true;
         var hasSettings = Last?.Node.IsMaster != false;
         RedisCommand[] commands = hasSettings ? [.. needed, ReplaySettings.Query] : needed;

@@ -215,7 +215,7 @@ public sealed record RedisClusterSpec
 
     /// <summary>Pods of each shard: the master and its replicas.</summary>
     [JsonIgnore]
-    public int NodesPerShard => 1 + ReplicasPerShard;
+    public int ServersPerShard => 1 + ReplicasPerShard;
 
     static IReadOnlyDictionary<string, IntOrString> EmptyConfig { get; } = new SortedDictionary<string, IntOrString>(StringComparer.Ordinal);
 }

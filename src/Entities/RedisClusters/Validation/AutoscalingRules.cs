@@ -23,7 +23,7 @@ static class AutoscalingRules
                 $"is above maxShards, which is {range.MaxShards}: correct one of them");
         }
 
-        if ((long)range.MaxShards * spec.NodesPerShard > RedisClusterRules.MaxServers)
+        if ((long)range.MaxShards * spec.ServersPerShard > RedisClusterRules.MaxServers)
         {
             yield return new(
                 "spec.autoscaling.maxShards",

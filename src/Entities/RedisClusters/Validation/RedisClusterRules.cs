@@ -59,7 +59,7 @@ public static partial class RedisClusterRules
                 + "the size up to which the gossip of Redis Cluster is sound: ask for fewer shards or replicas",
             FieldPath = ".shards",
             Check = cluster => When(
-                (long)cluster.Spec.Shards * cluster.Spec.NodesPerShard > MaxServers,
+                (long)cluster.Spec.Shards * cluster.Spec.ServersPerShard > MaxServers,
                 "spec.shards",
                 $"{cluster.Spec.Shards}"),
         },

@@ -27,7 +27,7 @@ public static class SpecSizeLimits
 
     internal static IEnumerable<FieldError> Check(RedisClusterSpec spec)
     {
-        var (pods, template) = ((long)spec.Shards * spec.NodesPerShard, spec.PodTemplate);
+        var (pods, template) = ((long)spec.Shards * spec.ServersPerShard, spec.PodTemplate);
         var scheduling = SchedulingOf(spec);
         var (inTemplate, inScheduling) = (CountValues(template), CountValues(scheduling));
         if (inTemplate + inScheduling > MaxValues)

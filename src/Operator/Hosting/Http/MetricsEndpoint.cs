@@ -15,8 +15,8 @@ static class MetricsEndpoint
 
     static void Configure(IApplicationBuilder app, bool authenticates)
     {
-        var check = authenticates ? app.ApplicationServices.GetRequiredService<ScraperAuthorizer>() : null;
-        app.Use((context, next) => AdmitAsync(context, check, next));
+        var authorizer = authenticates ? app.ApplicationServices.GetRequiredService<ScraperAuthorizer>() : null;
+        app.Use((context, next) => AdmitAsync(context, authorizer, next));
         app.UseOpenTelemetryPrometheusScrapingEndpoint(
             app.ApplicationServices.GetRequiredService<OperatorTelemetry>().Metrics,
             predicate: _ => true,
@@ -25,17 +25,17 @@ static class MetricsEndpoint
             optionsName: null);
     }
 
-    static async Task AdmitAsync(HttpContext context, ScraperAuthorizer? check, RequestDelegate next)
+    static async Task AdmitAsync(HttpContext context, ScraperAuthorizer? authorizer, RequestDelegate next)
     {
         if (context.Request.Path != ScraperAuthorizer.Path)
         {
             await context.RespondAsync(HttpStatusCode.NotFound, $"there is {ScraperAuthorizer.Path}");
         }
-        else if (check is not null
-            && await check.FindRejectionAsync(context.Request.Headers.Authorization, context.RequestAborted)
-                is { } refusal)
+        else if (authorizer is not null
+            && await authorizer.FindRejectionAsync(context.Request.Headers.Authorization, context.RequestAborted)
+                is { } rejection)
         {
-            await context.RespondAsync(refusal.Code, refusal.Text);
+            await context.RespondAsync(rejection.Code, rejection.Text);
         }
         else
         {

@@ -30,11 +30,11 @@ public sealed record CompletedRestores(string Hashes)
     /// </summary>
     public CompletedRestores Add(RestoreRun run)
     {
-        string[] released =
-            run.LegacySpecHash is { } order ? [HashOf(run.Name, order), $"-{HashOf(run.Name, order)}"] : [];
+        string[] legacy =
+            run.LegacySpecHash is { } specHash ? [HashOf(run.Name, specHash), $"-{HashOf(run.Name, specHash)}"] : [];
         return new(
-            string.Join(' ', Entries.Concat(released).Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
+            string.Join(' ', Entries.Concat(legacy).Append(HashOf(run.Name, run.SpecHash)).TakeLast(Capacity)));
     }
 
-    static string HashOf(string name, string order) => ContentHash.Of($"{name} {order}");
+    static string HashOf(string name, string specHash) => ContentHash.Of($"{name} {specHash}");
 }

@@ -76,8 +76,8 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// </summary>
     public bool HaveAmbiguousRoots(string id, string other) =>
         OwnRootsOf(id).Find(root => root.IsRoot) is { } own
-        && OwnRootsOf(other).Find(own.IsIssuedBy) is { } namesake
-        && namesake != own;
+        && OwnRootsOf(other).Find(own.IsIssuedBy) is { } sameSubject
+        && sameSubject != own;
 
     public ClientCertificate? Find(string id) =>
         Read(CredentialKeys.Certificate.For(id)) is { } text && Read(CredentialKeys.PrivateKey.For(id)) is { } key

@@ -216,7 +216,7 @@ public sealed class ClusterInformers
     /// compared by their known fields and by their stamp annotation.
     /// </summary>
     static V1StatefulSet Trim(V1StatefulSet set) => set.Spec is { } spec
-        ? set with { Spec = spec with { Template = spec.Template with { Whole = null } } }
+        ? set with { Spec = spec with { Template = spec.Template with { RawJson = null } } }
         : set;
 
     /// <summary>

@@ -14,18 +14,18 @@ public static class MemoryHeadroom
 
     public static Member? FindTightest(ClusterView view, Member? master) => view.Members
         .Where(member => master is not null && (member.Id == master.Id || member.Server.Myself.MasterId == master.Id))
-        .MinBy(server => OfServer(view, server));
+        .MinBy(member => OfServer(view, member));
 
     /// <summary>Returns how many more bytes of keys a server can receive.</summary>
-    public static long OfServer(ClusterView view, Member server) => CapacityOf(view, server) is { } capacity
-        ? Math.Max(0, (long)(capacity * (100.0 - ReservedPercent) / 100) - server.Server.Info.UsedMemory)
+    public static long OfServer(ClusterView view, Member member) => CapacityOf(view, member) is { } capacity
+        ? Math.Max(0, (long)(capacity * (100.0 - ReservedPercent) / 100) - member.Server.Info.UsedMemory)
         : long.MaxValue;
 
     /// <summary>Returns how many bytes a server may use in total; null without a limit.</summary>
-    public static long? CapacityOf(ClusterView view, Member server)
+    public static long? CapacityOf(ClusterView view, Member member)
     {
         var limit = RedisConfig.MaxMemory(view.Spec, RedisConfig.MemoryLimit(view.Spec.Resources));
-        return server.Server.Info.MaxMemory is > 0 and var maxMemory
+        return member.Server.Info.MaxMemory is > 0 and var maxMemory
             ? Math.Min(maxMemory, limit ?? long.MaxValue)
             : limit;
     }

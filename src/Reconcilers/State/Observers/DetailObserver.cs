@@ -196,10 +196,10 @@ sealed class DetailObserver(
     {
         try
         {
-            var marks = await Task.WhenAll(_members.Where(member => member.Server.IsMaster)
+            var markers = await Task.WhenAll(_members.Where(member => member.Server.IsMaster)
                 .Select(master =>
                     ConnectionTo(master).ExecuteAsync(RestoreProgressMarker.Read, CountTimeout, cancellationToken)));
-            return [.. marks.OfType<RestoreProgressMarker>()];
+            return [.. markers.OfType<RestoreProgressMarker>()];
         }
         catch (RedisException)
         {
@@ -215,10 +215,10 @@ sealed class DetailObserver(
         {
             var masters =
                 _members.FindAll(one => one.Server.IsMaster && (queriesAll || one.Server.Info.FunctionLibraries > 0));
-            var marks = await Task.WhenAll(
+            var markers = await Task.WhenAll(
                 masters.Select(master =>
                     ConnectionTo(master).ExecuteAsync(PartialRestoreMarker.Read, CountTimeout, cancellationToken)));
-            return [.. masters.Where((_, index) => marks[index]).Select(master => master.Id)];
+            return [.. masters.Where((_, index) => markers[index]).Select(master => master.Id)];
         }
         catch (RedisException)
         {

@@ -19,15 +19,15 @@ public static class Preflight
     /// <summary>Describes the hazards that the user has not accepted, and how to; null if there are none.</summary>
     public static string? DescribeHazards(FollowReport? report, RedisCluster cluster)
     {
-        if (report?.UnacceptedHazards(AcceptedBy(cluster), MakesSourceReadOnly(cluster)) is not [_, ..] open)
+        if (report?.UnacceptedHazards(AcceptedBy(cluster), MakesSourceReadOnly(cluster)) is not [_, ..] unaccepted)
         {
             return null;
         }
 
-        var texts = open.Select(hazard => report.At - hazard.SeenAt < Recent
+        var texts = unaccepted.Select(hazard => report.At - hazard.SeenAt < Recent
             ? hazard.Text
             : $"{hazard.Text} (last seen at {hazard.SeenAt:yyyy-MM-dd HH:mm} UTC)");
-        return string.Join("; ", texts.Append(Hazard.HowToAccept(open, report.Run)));
+        return string.Join("; ", texts.Append(Hazard.HowToAccept(unaccepted, report.Run)));
     }
 
     public static string? AcceptedBy(RedisCluster cluster) => Accepted.Read(cluster);
@@ -37,8 +37,8 @@ public static class Preflight
         isShared && !MakesSourceReadOnly(cluster) ? Hazard.SharedSource.Text : null;
 
     /// <summary>Says how many keys are not copied. They are counted once, to keep the status stable.</summary>
-    public static string? DescribeSkippedKeys(FollowReport? report) => report?.ExcludedKeys is { } left
-        ? $"{Plural.WithSeparators(left, "key stays", "keys stay")} behind (counted when the key selection was set)"
+    public static string? DescribeSkippedKeys(FollowReport? report) => report?.ExcludedKeys is { } skipped
+        ? $"{Plural.WithSeparators(skipped, "key stays", "keys stay")} behind (counted when the key selection was set)"
         : null;
 
     public static IEnumerable<string> FindRemarks(SourceTraits? source, RedisCluster cluster) =>

@@ -8,25 +8,25 @@ public sealed class LoadRates
     public const int Readings = 5;
 
     readonly List<SlotWeights> _rates = [];
-    (DateTimeOffset At, (string? Process, long Microseconds)[] Counters)? _last;
+    (DateTimeOffset At, (string? RunId, long Microseconds)[] Counters)? _last;
 
     /// <summary>Adds a reading. A slot whose counter was reset, by a move or on request, keeps its rate.</summary>
-    public void Add(DateTimeOffset at, IEnumerable<(string Process, IEnumerable<SlotStats> Slots)> masters)
+    public void Add(DateTimeOffset at, IEnumerable<(string RunId, IEnumerable<SlotStats> Slots)> masters)
     {
-        var counters = new (string? Process, long Microseconds)[SlotSet.SlotCount];
-        foreach (var (process, slots) in masters)
+        var counters = new (string? RunId, long Microseconds)[SlotSet.SlotCount];
+        foreach (var (runId, slots) in masters)
         {
             foreach (var slot in slots)
             {
-                counters[slot.Slot] = slot.Microseconds is { } spent ? (process, spent) : default;
+                counters[slot.Slot] = slot.Microseconds is { } spent ? (runId, spent) : default;
             }
         }
 
-        var isComplete = Array.TrueForAll(counters, counter => counter.Process is not null);
+        var isComplete = Array.TrueForAll(counters, counter => counter.RunId is not null);
         if (isComplete && _last is var (then, before) && at > then)
         {
             _rates.Add(new(slot =>
-                counters[slot].Process == before[slot].Process
+                counters[slot].RunId == before[slot].RunId
                 && counters[slot].Microseconds - before[slot].Microseconds is >= 0 and var spent
                     ? spent / (at - then).TotalSeconds
                     : _rates.LastOrDefault()?[slot] ?? 0));

@@ -33,8 +33,8 @@ public sealed record Skew(int Shard, double Weight, double Mean)
     public static Skew? OfMemory(IEnumerable<Member> masters, double factor = 1) =>
         Find(masters, one => one.Info.KeyMemory, factor * MinBytes);
 
-    public static Skew? OfLoad(IEnumerable<Member> masters, SlotMetrics? figures, double factor = 1) =>
-        figures?.Load is { } load ? Find(masters, one => load.Of(one.Slots), factor * MinLoad) : null;
+    public static Skew? OfLoad(IEnumerable<Member> masters, SlotMetrics? metrics, double factor = 1) =>
+        metrics?.Load is { } load ? Find(masters, one => load.Of(one.Slots), factor * MinLoad) : null;
 
     /// <summary>Whether there is a skew to report, with hysteresis so that the status does not flap.</summary>
     public static bool IsStillNotable(bool wasNotable, Func<double, Skew?> find) =>

@@ -11,7 +11,7 @@ public sealed class UsageTracker(TimeProvider time)
     SlotSurvey? _survey;
     DateTimeOffset _surveyedAt;
     int _surveyedShards;
-    (string Processes, List<RedisInfo> Infos, long Evicted) _counters;
+    (string RunIds, List<RedisInfo> Infos, long Evicted) _counters;
     Quantity? _fullVolume;
 
     /// <summary>Returns the requeue interval that the measurements need; null for the default.</summary>
@@ -118,7 +118,7 @@ public sealed class UsageTracker(TimeProvider time)
             isChanging ? "" : string.Concat(infos.Select(info => info.RunId)),
             infos,
             infos.Sum(info => info.EvictedKeys));
-        var isComparable = !isChanging && _counters.Processes == before.Processes && _usage.Samples.Count > 0;
+        var isComparable = !isChanging && _counters.RunIds == before.RunIds && _usage.Samples.Count > 0;
         var seconds = isComparable
             ? infos.Zip(before.Infos, (info, earlier) => info.CpuSecondsSince(earlier)).Sum()
             : (double?)null;

@@ -52,7 +52,7 @@ public sealed record DiskRequest(string Container, long Bytes)
         var plain =
             current with { Limits = WithoutStorage(current.Limits), Requests = WithoutStorage(current.Requests) };
         var containers = live.Spec!.Containers.Select(one => one == redis ? one with { Resources = plain } : one);
-        return live with { Spec = live.Spec with { Containers = [.. containers] }, Whole = null };
+        return live with { Spec = live.Spec with { Containers = [.. containers] }, RawJson = null };
     }
 
     /// <summary>Adds the request to a StatefulSet or a Deployment, unless the user has set an amount.</summary>

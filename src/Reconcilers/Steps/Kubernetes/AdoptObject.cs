@@ -21,9 +21,9 @@ public sealed record AdoptObject<T>(
         var orphan = ObjectReference.Of(Observed);
         var metadata = new ChangeOwners<T>(Observed, [Owner], Description).Metadata();
         var managers = await api.GetFieldManagersAsync<T>(orphan.Namespace, orphan.Name, cancellationToken);
-        if (FieldManagers.TransferToOperator(managers, Annotations) is { } passed)
+        if (FieldManagers.TransferToOperator(managers, Annotations) is { } transferred)
         {
-            metadata["managedFields"] = passed;
+            metadata["managedFields"] = transferred;
         }
 
         await orphan.PatchAsync<T>(api, metadata, spec: null, cancellationToken);

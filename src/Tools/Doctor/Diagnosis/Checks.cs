@@ -14,7 +14,7 @@ public static class Checks
         (OperatorCheck.FindPendingWork, true),
         (MeshCheck.Find, false),
         (PodCheck.FindAbsent, true),
-        (PodCheck.FindPastTrouble, false),
+        (PodCheck.FindNodeFailuresAndExits, false),
         (PersistenceCheck.Find, false),
         (VolumeCheck.Find, false),
         (BackupAgeCheck.Find, false),

@@ -76,10 +76,10 @@ public sealed class Examination
     /// <summary>Joins the first few names, followed by the count of the rest.</summary>
     internal static string Names<T>(IEnumerable<T> items)
     {
-        const int Most = 4;
+        const int MaxNames = 4;
         var names = items.Select(item => $"{item}").Distinct().ToList();
-        var first = string.Join(", ", names.Take(Most));
-        return names.Count > Most ? $"{first} and {names.Count - Most} more" : first;
+        var first = string.Join(", ", names.Take(MaxNames));
+        return names.Count > MaxNames ? $"{first} and {names.Count - MaxNames} more" : first;
     }
 
     internal static string Ranges(SlotSet slots) => $"{(slots.Count == 1 ? "slot" : "slots")} {Names(slots.Ranges)}";

@@ -73,7 +73,7 @@ sealed class WatchedApi(IKubernetesApi inner, Func<ObjectWrite, bool> before, Fu
         var first = TemplateVersions.ToFirstVersion(DiskRequest.Without(set.Spec!.Template, wanted: new()));
         var annotations = first.Metadata!.Annotations!.Where(annotation => annotation.Key != PodAnnotations.TemplateStamp.Name).ToDictionary();
         var words = JsonSerializer.SerializeToNode(
-            PodTemplates.ForShard(first with { Metadata = first.Metadata with { Annotations = annotations.Count == 0 ? null : annotations } }, shard: 0) with { Whole = null },
+            PodTemplates.ForShard(first with { Metadata = first.Metadata with { Annotations = annotations.Count == 0 ? null : annotations } }, shard: 0) with { RawJson = null },
             KubernetesJson.Default.V1PodTemplateSpec)!;
         annotations[PodAnnotations.TemplateStamp.Name] = ContentHash.Of(words);
         return set with { Spec = set.Spec with { Template = first with { Metadata = first.Metadata with { Annotations = annotations } } } };

@@ -53,7 +53,7 @@ static class VolumeCheck
             else if (claim is { Metadata.DeletionTimestamp: not null }
                 && !pod.IsTerminating
                 && pod.Shard < view.Spec.Shards
-                && pod.Ordinal < view.Spec.NodesPerShard)
+                && pod.Ordinal < view.Spec.ServersPerShard)
             {
                 yield return new(
                     Urgency.Warning,

@@ -95,14 +95,14 @@ static class ClientCheck
 
     static IEnumerable<Finding> FindNearMaxClients(Examination exam) =>
         from server in exam.Servers
-        let most = server.Facts.Number("maxclients")
+        let max = server.Facts.Number("maxclients")
         let used = server.Facts.Number("connected_clients") + server.Facts.Number("cluster_connections")
         let isRefusing = server.Facts.Increase("rejected_connections") > 0
-        where isRefusing || (most > 0 && used * 100 >= most * ManyClientsPercent)
+        where isRefusing || (max > 0 && used * 100 >= max * ManyClientsPercent)
         select new Finding(
             isRefusing ? Urgency.Critical : Urgency.Warning,
             Name,
-            $"{server.Member} has {used} of at most {most} connections" + (isRefusing ? ", and refuses more" : ""),
+            $"{server.Member} has {used} of at most {max} connections" + (isRefusing ? ", and refuses more" : ""),
             "find the client that does not close its connections, or raise spec.config.maxclients")
         {
             Command = $"slotwise top {exam.Target}",

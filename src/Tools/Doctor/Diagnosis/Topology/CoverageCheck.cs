@@ -67,9 +67,9 @@ static class CoverageCheck
         }
 
         if (failover.Steps is []
-            && masterless.Find(pod => pod is { IsUnresponsive: true, IsRunning: true }) is { } mute)
+            && masterless.Find(pod => pod is { IsUnresponsive: true, IsRunning: true }) is { } hung)
         {
-            return $"{mute.Name} runs, and may be in a long command or script: run slotwise top {exam.Target}, and "
+            return $"{hung.Name} runs, and may be in a long command or script: run slotwise top {exam.Target}, and "
                 + "run slotwise doctor again; delete no pod, as it may hold the last copy of the keys";
         }
 

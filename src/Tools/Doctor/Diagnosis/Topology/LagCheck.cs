@@ -21,7 +21,7 @@ static class LagCheck
             }
 
             var others = shard.Where(member => member != master).ToList();
-            foreach (var replica in others.Where(member => member.Ordinal < view.Spec.NodesPerShard))
+            foreach (var replica in others.Where(member => member.Ordinal < view.Spec.ServersPerShard))
             {
                 if (Evaluate(exam, master, replica) is { } finding)
                 {

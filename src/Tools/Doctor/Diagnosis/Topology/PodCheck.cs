@@ -18,7 +18,7 @@ static class PodCheck
             absent.Wait.Message,
             $"if this lasts, see kubectl describe pod {absent.Pod} -n {exam.Namespace}, and its log");
 
-    public static IEnumerable<Finding> FindPastTrouble(Examination exam)
+    public static IEnumerable<Finding> FindNodeFailuresAndExits(Examination exam)
     {
         var seen = exam.View.Observation;
         foreach (var pods in seen.Pods.GroupBy(pod => pod.NodeName))

@@ -12,28 +12,28 @@ static class SkewCheck
 
     public static IEnumerable<Finding> Find(Examination exam)
     {
-        var (view, figures) = (exam.View, exam.View.Observation.Usage.Metrics);
+        var (view, metrics) = (exam.View, exam.View.Observation.Usage.Metrics);
         if (!exam.IsChanging && Skew.OfMemory(view.Masters) is { IsNotable: true } memory)
         {
             var urgency = UsageBalancing.MeasureOf(view) == RebalanceMeasure.Load ? Urgency.Note : Urgency.Warning;
             yield return new(urgency, Name, memory.MemoryText, Remedy(exam, RebalanceMeasure.Memory));
         }
 
-        if (!exam.IsChanging && Skew.OfLoad(view.Masters, figures) is { IsNotable: true } load)
+        if (!exam.IsChanging && Skew.OfLoad(view.Masters, metrics) is { IsNotable: true } load)
         {
             var problem = $"for a second, the load of shard {load.Shard} was {load.DeviationText}";
             yield return new(Urgency.Note, Name, problem, Remedy(exam, RebalanceMeasure.Load));
         }
 
-        foreach (var slot in figures?.Bytes.FindOversized(view.Spec.Shards, Skew.MinBytes) ?? [])
+        foreach (var slot in metrics?.Bytes.FindOversized(view.Spec.Shards, Skew.MinBytes) ?? [])
         {
-            yield return Describe(figures!, slot, $"holds {ByteText.Of((long)figures!.Bytes[slot])}");
+            yield return Describe(metrics!, slot, $"holds {ByteText.Of((long)metrics!.Bytes[slot])}");
         }
 
-        foreach (var slot in figures?.Load?.FindOversized(view.Spec.Shards, Skew.MinLoad) ?? [])
+        foreach (var slot in metrics?.Load?.FindOversized(view.Spec.Shards, Skew.MinLoad) ?? [])
         {
             yield return Describe(
-                figures!, slot, $"has {100 * figures!.Load![slot] / figures.Load.Total:0} % of the load");
+                metrics!, slot, $"has {100 * metrics!.Load![slot] / metrics.Load.Total:0} % of the load");
         }
 
         foreach (var problem in WarnOfLargeKeys(view, SlotSet.Full))
@@ -48,15 +48,15 @@ static class SkewCheck
     /// <summary>Lists the large keys that would block clients if these slots were migrated.</summary>
     public static IEnumerable<string> WarnOfLargeKeys(ClusterView view, SlotSet slots)
     {
-        var figures = view.Observation.Usage.Metrics;
+        var metrics = view.Observation.Usage.Metrics;
         var found =
-            from slot in figures?.Notable ?? []
+            from slot in metrics?.Notable ?? []
             where slot.LargestKey > SlotMove.BytesPerStallSecond && slots.Contains(slot.Stats.Slot)
             orderby slot.LargestKey descending
             select $"slot {slot.Stats.Slot} has a key of {ByteText.Of(slot.LargestKey)}: when it moves, the clients "
                 + $"of two shards may wait for {(double)slot.LargestKey / SlotMove.BytesPerStallSecond:0} s";
         var suspected =
-            from shard in figures?.Unexplained ?? []
+            from shard in metrics?.Unexplained ?? []
             where shard.Bytes > SlotMove.BytesPerStallSecond
                 && view.MasterOf(shard.Shard)?.Server.Slots.Overlaps(slots) == true
             select $"shard {shard.Shard} holds {ByteText.Of(shard.Bytes)} more than its sampled keys explain: if that "
@@ -68,9 +68,9 @@ static class SkewCheck
         ? exam.OperatorWill("move slots", "look for large slots and keys, or raise spec.resources.limits.memory")
         : $"set spec.rebalance.by to {by}";
 
-    static Finding Describe(SlotMetrics figures, int slot, string what)
+    static Finding Describe(SlotMetrics metrics, int slot, string what)
     {
-        var sample = figures.Notable.FirstOrDefault(one => one.Stats.Slot == slot && one.Sampled > 0);
+        var sample = metrics.Notable.FirstOrDefault(one => one.Stats.Slot == slot && one.Sampled > 0);
         var keys = sample is null ? "" : $"; its largest sampled keys have {string.Join(", ", Sizes())}";
         return new(Urgency.Warning, Name, $"slot {slot} {what}, more than a shard's share{keys}", SplitTag)
         {

@@ -10,7 +10,7 @@ namespace Slotwise.Reconcilers.Following;
 /// Keeps the <see cref="SwitchoverMarker"/> up to date. The operator may not delete ConfigMaps, so one that no longer
 /// has a marker gets the cluster as its owner, and is garbage-collected with it.
 /// </summary>
-public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
+public sealed record RecordSwitchover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
 {
     public StepLabel Label => new("record-switchover");
 
@@ -31,7 +31,7 @@ public sealed record MarkHandover(V1ConfigMap Desired) : IObjectStep, IQuietRepa
         var owned = ClusterMetadata.Owned(seen.Cluster, ClusterNames.SwitchoverMap(seen.Key.Name));
         var kept = owned with { OwnerReferences = null, Labels = ClusterMetadata.RetainedLabels(seen.Cluster, null) };
         var metadata = mark is null ? owned : kept.WithCommon(view.Spec).With(SwitchoverMarker.Annotation.To(mark));
-        return RuleResult.Of([new MarkHandover(new V1ConfigMap { Metadata = metadata })]);
+        return RuleResult.Of([new RecordSwitchover(new V1ConfigMap { Metadata = metadata })]);
     }
 
     public async Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken)

@@ -6,7 +6,7 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>Updates the PVC annotations from which an <see cref="InheritedReadOnly"/> is derived.</summary>
-public static class RecordInheritedFence
+public static class RecordInheritedReadOnly
 {
     public static RuleResult Plan(ClusterView view)
     {
