@@ -69,7 +69,8 @@ sealed class LoadedTls
     /// <summary>Validates a server's certificate. The cluster's own is trusted even after it has expired.</summary>
     bool IsTrustedServer(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors) =>
         TrustedRoots.Accepts(presented, chain, errors)
-        || (errors == SslPolicyErrors.RemoteCertificateChainErrors && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(presented!.GetRawCertData())));
+        || (errors == SslPolicyErrors.RemoteCertificateChainErrors
+            && _pinned.Any(known => known.RawDataMemory.Span.SequenceEqual(presented!.GetRawCertData())));
 
     /// <summary>A certificate with its key, both as text and parsed.</summary>
     public sealed record Identity(ClientCertificate Texts, SslStreamCertificateContext Context);

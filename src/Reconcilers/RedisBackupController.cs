@@ -43,7 +43,8 @@ public sealed class RedisBackupController(
                 secrets.Any(secret => WriteRecord.Read(secret) is { IsRestoring: true } or { CatchUp: not null }),
             KeysLostAt = secrets.Max(secret => KeyLossAnnotation.Of(secret)?.At),
         };
-        var plan = new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, environment.IsOpenShift);
+        var plan =
+            new BackupPlan(key.Name, cluster, JobSecret.Find(key.Name, secrets), seen, now, environment.IsOpenShift);
         string? refusal = null;
         foreach (var step in plan.Steps)
         {

@@ -22,7 +22,9 @@ sealed class V1PodTemplateSpecConverter : JsonConverter<V1PodTemplateSpec>
         var raw = JsonElement.ParseValue(ref reader);
         return raw.ValueKind is not JsonValueKind.Object ? null : new V1PodTemplateSpec
         {
-            Metadata = raw.TryGetProperty("metadata", out var metadata) ? metadata.Deserialize(KubernetesJson.Default.V1ObjectMeta) : null,
+            Metadata = raw.TryGetProperty("metadata", out var metadata)
+                ? metadata.Deserialize(KubernetesJson.Default.V1ObjectMeta)
+                : null,
             Spec = raw.TryGetProperty("spec", out var spec) ? spec.Deserialize(KubernetesJson.Default.V1PodSpec) : null,
             RawJson = JsonObject.Create(raw),
         };

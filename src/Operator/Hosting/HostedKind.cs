@@ -20,8 +20,9 @@ sealed record HostedKind(
 
 /// <summary>What the controllers of all kinds share.</summary>
 sealed record KindServices(
-    OperatorOptions Options, OperatorEnvironment OperatorEnvironment, KubernetesApi Kubernetes, RedisConnectionPool Redis,
-    RouteChecks Routes, EventRecorder Events, OperatorTelemetry? Telemetry, ILoggerFactory Loggers, TimeProvider Time)
+    OperatorOptions Options, OperatorEnvironment OperatorEnvironment, KubernetesApi Kubernetes,
+    RedisConnectionPool Redis, RouteChecks Routes, EventRecorder Events, OperatorTelemetry? Telemetry,
+    ILoggerFactory Loggers, TimeProvider Time)
 {
     public OwnImage Image { get; } = new(Kubernetes, new(Options.Kubernetes.Namespace, Environment.MachineName), Time);
 

@@ -94,5 +94,6 @@ static class ReplicaFitness
     static bool IsFresh(ClusterView view, LostMaster lost, Member replica, TimeSpan downFor) =>
         view.MemberAnnotations.Any(entry => entry.Id == replica.Id && entry.IsInSync)
         || downFor <= Elections.LongestDisconnection(view)
-        || (lost.ExitedAt is { } exitAt && downFor <= view.Observation.At - exitAt + RedisConfig.NodeTimeout(view.Spec));
+        || (lost.ExitedAt is { } exitAt
+            && downFor <= view.Observation.At - exitAt + RedisConfig.NodeTimeout(view.Spec));
 }

@@ -102,7 +102,8 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
                 RedisTimeoutException when await nodeCheck => Reachability.Busy,
                 _ => Reachability.Unresponsive,
             };
-            return last with { Reachability = reachability, WasBusy = last.WasBusy || reachability == Reachability.Busy };
+            var wasBusy = last.WasBusy || reachability == Reachability.Busy;
+            return last with { Reachability = reachability, WasBusy = wasBusy };
         }
     }
 

@@ -86,8 +86,8 @@ public static class RestoreCluster
     /// <summary>Describes the restored keys and bytes and the time left; null before the first key.</summary>
     public static string? DescribeProgress(ClusterView view) =>
         view.Observation.RestoreMarkers?.MaxBy(marker => marker.Bytes) is { } marker
-            ? $"{marker.Keys:N0} of {Plural.WithSeparators(marker.TotalKeys, "key")} and {ByteText.Of(marker.Bytes)} of "
-                + $"{ByteText.Of(marker.TotalBytes)} are restored"
+            ? $"{marker.Keys:N0} of {Plural.WithSeparators(marker.TotalKeys, "key")} and {ByteText.Of(marker.Bytes)} "
+                + $"of {ByteText.Of(marker.TotalBytes)} are restored"
                 + (marker.SecondsLeft > 0 ? $", {marker.SecondsLeft} s left" : "")
             : null;
 

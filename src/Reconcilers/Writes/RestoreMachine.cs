@@ -126,7 +126,8 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             new("NotApproved", "no approval came within an hour: to restore, delete it and apply it again")),
     };
 
-    static Event? FindWhileEnding(RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts) => partialRestore switch
+    static Event? FindWhileEnding(
+        RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts) => partialRestore switch
     {
         _ when !facts.IsJobLockedOut || !facts.HasServers => null,
         null when facts.RefusesClients => null,

@@ -257,7 +257,9 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
                     changed.Write(replies.Span[..(used - segment.Length)]);
                 }
 
-                await (segment.IsRedirection ? WriteRedirectionAsync(changed, bytes, stop) : WriteTopologyAsync(changed, bytes, segment, stop));
+                await (segment.IsRedirection
+                    ? WriteRedirectionAsync(changed, bytes, stop)
+                    : WriteTopologyAsync(changed, bytes, segment, stop));
             }
             else
             {
@@ -305,7 +307,9 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
             return;
         }
 
-        if (Parse(topology.WrittenMemory) is { } reply && await new AddressRewriter(addresses, stop).RewriteTopologyAsync(segment.Topology, reply) is { } rewritten)
+        if (Parse(topology.WrittenMemory) is { } reply
+            && await new AddressRewriter(addresses, stop)
+                .RewriteTopologyAsync(segment.Topology, reply) is { } rewritten)
         {
             RespWriter.WriteReply(output, rewritten, _tracker.IsResp3);
         }

@@ -60,7 +60,8 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
         var largest = _slots.Where(slot => Guess(slot) > notable).OrderByDescending(Guess).ToList();
         await ReadKeysAsync(largest, Math.Clamp(4 * _slots.Count / Math.Max(1, largest.Count), 16, BatchSize));
 
-        double Guess(SlotSize slot) => slot.Stats.Bytes ?? (Math.Max(slot.MeanKeySize, typicalKeySize) * slot.Stats.Keys);
+        double Guess(SlotSize slot) =>
+            slot.Stats.Bytes ?? (Math.Max(slot.MeanKeySize, typicalKeySize) * slot.Stats.Keys);
     }
 
     /// <summary>Searches for large keys that the sampling missed, until time runs out.</summary>

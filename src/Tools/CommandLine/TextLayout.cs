@@ -28,7 +28,8 @@ static partial class TextLayout
     {
         var columns = Enumerable.Range(0, rows[0].Count).ToList();
         var widths = columns.ConvertAll(column => rows.Max(row => row[column].Length));
-        var minWidths = columns.ConvertAll(column => rows.SelectMany(row => Lines(row[column], 0)).Max(one => one.Length));
+        var minWidths =
+            columns.ConvertAll(column => rows.SelectMany(row => Lines(row[column], 0)).Max(one => one.Length));
         if (minWidths.Sum() + (Gap.Length * (columns.Count - 1)) > width && columns.Count > 1)
         {
             return TableBelowNames(rows, width);

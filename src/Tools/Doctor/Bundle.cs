@@ -210,7 +210,8 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
     }
 
     /// <summary>Sends a request. On failure, records it in missing.txt and returns null.</summary>
-    async Task<T?> TryAsync<T>(string what, Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
+    async Task<T?> TryAsync<T>(
+        string what, Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
         where T : class
     {
         try

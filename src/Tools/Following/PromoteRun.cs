@@ -65,7 +65,8 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
                 throw;
             }
 
-            return promoted ?? throw new UserErrorException($"{outcome}. The command gave up after: {error.Message}", error);
+            return promoted
+                ?? throw new UserErrorException($"{outcome}. The command gave up after: {error.Message}", error);
         }
     }
 

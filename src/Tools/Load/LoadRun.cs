@@ -51,7 +51,8 @@ sealed class LoadRun(
         if (report.IsClean)
         {
             using var cleanup = new CancellationTokenSource(CleanupTimeout, time);
-            await ShowWhileAsync(ledger.RemoveAsync(cleanup.Token), () => show(new LoadProgress("removing the keys", report)));
+            await ShowWhileAsync(
+                ledger.RemoveAsync(cleanup.Token), () => show(new LoadProgress("removing the keys", report)));
         }
 
         await stopWatching.CancelAsync();

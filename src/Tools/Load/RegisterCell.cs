@@ -88,7 +88,9 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         CellResult Settle(Verdict what, long? found, string text)
         {
             var expected = _acknowledged;
-            Acknowledgement[]? lost = what == Verdict.Lost ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))] : null;
+            Acknowledgement[]? lost = what == Verdict.Lost
+                ? [.. _remembered.Where(known => known.Number > (found ?? 0) && !HasExpired(known))]
+                : null;
             if (isFinal)
             {
                 // Accept the found value as the new baseline, so that each loss is reported once.

@@ -226,7 +226,8 @@ public sealed class PlanSimulation
             {
                 var (source, target) = (plan.Holders[from], plan.Holders[to]);
                 var taken = moves.Where(move => move.To == target.Shard).Sum(move => move.Size.Bytes);
-                long? headroom = MemoryHeadroom.OfShard(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
+                long? headroom =
+                    MemoryHeadroom.OfShard(view, target.Master) is { } free ? Math.Max(0, free - taken) : null;
                 moves.Add(new(source.Shard, target.Shard, slots, MoveSize.Of(view, source.Master, slots), headroom));
             }
         }

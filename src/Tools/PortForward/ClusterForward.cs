@@ -42,7 +42,8 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
         {
             try
             {
-                await using var server = await (pod is null ? anyServer.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
+                await using var server =
+                    await (pod is null ? anyServer.ConnectAsync(stop) : dialer.DialAsync(pod, stop));
                 await new Relay(client, server, addresses).RunAsync(CancellationToken.None, stop);
             }
             catch (Exception error)

@@ -18,7 +18,11 @@ sealed class ForwardText(NamespacedName cluster, TextWriter output, TextWriter e
         if (password is not null)
         {
             var key = password.Key.Replace(".", @"\.", StringComparison.Ordinal);
-            string[] command = ["kubectl", .. kubectlOptions, "get", "secret", password.Name, "-n", cluster.Namespace, "-o", $"jsonpath={{.data.{key}}}"];
+            string[] command =
+            [
+                "kubectl", .. kubectlOptions, "get", "secret", password.Name, "-n", cluster.Namespace,
+                "-o", $"jsonpath={{.data.{key}}}",
+            ];
             output.WriteLine($"  export REDISCLI_AUTH=\"$({string.Join(' ', command.Select(Quoted))} | base64 -d)\"");
         }
 

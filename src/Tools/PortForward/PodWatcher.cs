@@ -87,7 +87,8 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
     {
         lock (_lock)
         {
-            return [.. _pods.Where(pod => pod.Value != Readiness.NotRunning).Shuffle().OrderBy(pod => (pod.Value, pod.Key != preferred)).Select(pod => pod.Key)];
+            var running = _pods.Where(pod => pod.Value != Readiness.NotRunning).Shuffle();
+            return [.. running.OrderBy(pod => (pod.Value, pod.Key != preferred)).Select(pod => pod.Key)];
         }
     }
 

@@ -199,7 +199,8 @@ sealed class StreamReplay : IDisposable
         // The unread part of the stream may select another database, except in a Redis (not Valkey) cluster.
         var hasOnlyZero = _master.IsInCluster && _master.Info["valkey_version"] is null;
         var position = _applier.Position;
-        var database = hasOnlyZero ? 0 : listing.Offset == position.Offset ? position.Database : SlotMark.UnknownDatabase;
+        var database =
+            hasOnlyZero ? 0 : listing.Offset == position.Offset ? position.Database : SlotMark.UnknownDatabase;
         _applier.AddSlots(listing.Offset, database, listing.Keys);
         Status.RecordRecopy($"slots of {_master.Server}", "they have moved there or have lost their stream offset");
         return true;

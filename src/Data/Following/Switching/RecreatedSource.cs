@@ -93,11 +93,13 @@ sealed class RecreatedSource(SourceFinder finder, IPlatform platform, Cancellati
         if (isRival && gate.Servers.All(server => server.Info.Uptime < MaxUptimeToClose))
         {
             gate.ClosePermanently(markerToken, wasClosed: _ => false, found.Uid);
-            WritableWarning = $"the source was recreated and was writable, until the follower blocked its writes at {at}";
+            WritableWarning =
+                $"the source was recreated and was writable, until the follower blocked its writes at {at}";
         }
         else if (isRival)
         {
-            WritableWarning = $"the source was recreated, and was found writable only at {at}, when clients may have moved "
+            WritableWarning =
+                $"the source was recreated, and was found writable only at {at}, when clients may have moved "
                 + "there: set spec.readOnly on the cluster that is not your primary";
         }
 

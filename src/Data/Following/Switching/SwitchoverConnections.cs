@@ -5,7 +5,8 @@ using Slotwise.Data.Sources;
 namespace Slotwise.Data.Following.Switching;
 
 /// <summary>The connections of one switchover attempt to every server of the source and the target.</summary>
-/// <param name="MastersId">The target's masters. Feeds verify their marks against them before confirming writes.</param>
+/// <param name="MastersId">The target's masters. Feeds verify their marks against them before confirming
+/// writes.</param>
 sealed record SwitchoverConnections(
     IReadOnlyList<SourceShard> Shards, ConnectedCluster Cluster, SourceGate Gate, string MastersId) : IDisposable
 {

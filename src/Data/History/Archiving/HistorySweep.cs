@@ -127,7 +127,8 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
             .ToList();
         var isThrottled = unneeded.Count < UnthrottledCount;
         var store = isThrottled ? throttled : context.Store;
-        foreach (var files in unneeded.Take(isThrottled ? MaxDeletionsPerSweep : UnthrottledCount).Chunk(DeletionsPerCheck))
+        var limit = isThrottled ? MaxDeletionsPerSweep : UnthrottledCount;
+        foreach (var files in unneeded.Take(limit).Chunk(DeletionsPerCheck))
         {
             Array.ForEach(files, file => store.Delete(file.Name, token));
             if (isThrottled)
