@@ -52,17 +52,21 @@ public sealed class ClientParityTests(KubernetesFixture kubernetes) : MemoryTest
         await new ResizingWriter(shard.MasterAddressAsync, expires: false).FillAsync(1000);
         var (master, replica) = (await shard.PodAsync("master"), await shard.PodAsync("replica"));
         var successor = await shard.AddressOfAsync(replica);
-        var pool = Workloads.Connect(await shard.AddressOfAsync(master), 8000);
+        var predecessor = await shard.AddressOfAsync(master);
+        var pool = Workloads.Connect(predecessor, 8000);
 
         await shard.KubectlAsync("delete", "pod", master, "--wait=false");
         await EventuallyAsync("the replica is promoted", () =>
             Task.FromResult(Workloads.Info(successor).IsMaster ? null : "it is not"));
-        var wasHandedOver = await Workloads.TryAsync(() => pool.ForEach(client => client.Ask("PING"))) is null;
+
+        // One request, because the former master exits within seconds.
+        var former = Workloads.Info(predecessor);
         pool.ForEach(client => client.Dispose());
         var storm = Workloads.TryAsync(() => Workloads.Pool(successor, 8000));
         await shard.AssertNoKillAsync(storm);
 
-        Assert.True(wasHandedOver, "the former master has dropped its clients");
+        Assert.InRange(former.Number("connected_clients"), pool.Count, long.MaxValue);
+        Assert.Equal(0, former.Number("evicted_clients"));
         Assert.Null(await storm);
         Assert.Equal(0, Workloads.Info(successor).Number("evicted_clients"));
     }
