@@ -152,7 +152,7 @@ public sealed class DoctorTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         await FailsAsync("carts", () => Kubernetes.SlotwiseAsync("doctor", "carts", "-n", _namespace.Name));
 
         running.Kill();
-        Assert.Contains("WARNING  operator: no operator", await FailsAsync("no operator looks after orders", () => DoctorAsync()));
+        Assert.Contains("WARNING  operator: no operator", await FailsAsync("no operator manages orders", () => DoctorAsync()));
 
         var replica = ClusterNodesTable.Parse(await _cluster.AskAsync((await _cluster.AddressesAsync())[0], "CLUSTER", "NODES")).Nodes.First(node => node.IsReplica);
         var pod = _cluster.PodOf(replica);

@@ -122,7 +122,7 @@ public sealed class PlanTests(KubernetesFixture kubernetes) : EndToEndTest(kuber
         Assert.Equal(settings, await cluster.AskAllAsync("CONFIG", "GET", "maxmemory-policy"));
 
         running.Kill();
-        await EventuallyAsync("it misses the operator", async () => await RunAsync(cluster, "", "orders") is var result && IsOneLine(result, "no operator looks after orders") ? null : $"{result}");
+        await EventuallyAsync("it misses the operator", async () => await RunAsync(cluster, "", "orders") is var result && IsOneLine(result, "no operator manages orders") ? null : $"{result}");
 
         await cluster.AskAsync((await cluster.AddressesAsync())[1], "CLIENT", "PAUSE", "600000", "ALL");
         await EventuallyAsync("it names the server", async () =>

@@ -33,7 +33,7 @@ public sealed class SettledClusterTests(KubernetesFixture kubernetes, SampleClus
         var before = await cluster.VersionsAsync();
 
         var second = await ns.StartOperatorAsync();
-        await EventuallyAsync("the second operator has started", () => Task.FromResult(second.Tail.Contains("looks after", StringComparison.Ordinal) ? null : second.Tail));
+        await EventuallyAsync("the second operator has started", () => Task.FromResult(second.Tail.Contains(" manages ", StringComparison.Ordinal) ? null : second.Tail));
         await Task.Delay(Watched);
 
         Assert.Equal(before, await cluster.VersionsAsync());

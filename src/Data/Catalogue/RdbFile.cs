@@ -52,7 +52,7 @@ public sealed record RdbFile(IStore Store, StoredFile Stored, EncryptionKey? Key
             progress?.AddBytes(count);
             return count > 0 || hash is null || Convert.ToHexStringLower(hash.GetCurrentHash()) == Sha256
                 ? count
-                : throw TransferException.Damaged("has another checksum than its manifest says");
+                : throw TransferException.Damaged("does not match the checksum in its manifest");
         }
     }
 

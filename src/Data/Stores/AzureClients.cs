@@ -67,7 +67,7 @@ static class AzureClients
 
     static Uri? FindUrl(StoreAddress address, string variable) => address.GetVariable(variable) is not { } text ? null
         : Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme == "https" ? url
-        : throw Refuse($"{variable} is no URL with TLS: write it as https://HOST");
+        : throw Refuse($"{variable} is not a URL with TLS: write it as https://HOST");
 
     static TransferException Refuse(string message) => new(Failure.StoreRefused, message);
 }

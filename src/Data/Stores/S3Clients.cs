@@ -110,7 +110,8 @@ sealed class S3Clients
             ?? _profile[$"{service}.endpoint_url"] ?? _profile["endpoint_url"];
         return text is null ? null
             : Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" ? uri
-            : throw Refuse("AWS_ENDPOINT_URL, or the profile's endpoint_url, is no URL: write it as https://HOST:PORT");
+            : throw Refuse(
+                "AWS_ENDPOINT_URL, or the profile's endpoint_url, is not a URL: write it as https://HOST:PORT");
     }
 
     T Configure<T>(T config, Uri? endpoint)

@@ -7,7 +7,7 @@ sealed partial class OperatorLog(ILoggerFactory loggers)
 {
     readonly ILogger _logger = loggers.CreateLogger("Slotwise.Operator");
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "slotwise {Version} looks after {Scope} of {Server}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "slotwise {Version} manages {Scope} of {Server}")]
     public partial void Starting(string version, string scope, Uri server);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}; retrying in {Seconds} s")]

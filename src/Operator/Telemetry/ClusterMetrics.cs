@@ -29,7 +29,8 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
         _time = time;
 
         // Instruments are observed in creation order, so this one runs before those of the clusters.
-        _fleet.CreateObservableGauge("slotwise.clusters", BeginCollection, null, "RedisClusters that this process looks after.");
+        _fleet.CreateObservableGauge(
+            "slotwise.clusters", BeginCollection, null, "RedisClusters that this process manages.");
     }
 
     /// <summary>Returns an instrument's cardinality limit; null if it is not a cluster metric.</summary>

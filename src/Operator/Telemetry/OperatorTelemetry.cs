@@ -33,7 +33,8 @@ sealed class OperatorTelemetry : IDisposable
         var (sendsMetrics, sendsTraces) = ReadExporters();
         Clusters = new ClusterMetrics(time);
         _meter.CreateObservableGauge("slotwise.build.info", () => new Measurement<int>(1, new KeyValuePair<string, object?>("version", ProgramVersion.Text)), null, "Always 1.");
-        _meter.CreateObservableGauge("slotwise.leader", () => Queue is null ? 0 : 1, null, "1 while this process looks after the clusters.");
+        _meter.CreateObservableGauge(
+            "slotwise.leader", () => Queue is null ? 0 : 1, null, "1 while this process manages the clusters.");
         _meter.CreateObservableGauge("slotwise.workqueue.depth", () => Queue?.Depth ?? 0, null, "Clusters that wait for a worker.");
         _meter.CreateObservableGauge(
             "slotwise.workqueue.longest_running",

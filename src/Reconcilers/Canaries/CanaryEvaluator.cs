@@ -73,9 +73,9 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
         if (exit is not null)
         {
             var output = TerminationLog.Of(exit) is { Length: > 0 } text
-                ? $"Its last words: \"{text}\""
-                : "It said nothing";
-            return Fail($"ended ({exit.Reason}, exit code {exit.ExitCode})", $"{output}; {Logs} --previous shows more");
+                ? $"Its last output: \"{text}\""
+                : "It logged nothing";
+            return Fail($"exited ({exit.Reason}, code {exit.ExitCode})", $"{output}; {Logs} --previous shows more");
         }
 
         if (pod.IsLoading)

@@ -44,7 +44,7 @@ public static class RunCanaries
                 "ChangeNotTaken",
                 $"{value.Field}: no server has taken this value within {AcceptTimeout.TotalMinutes} minutes. "
                 + "Servers keep the former value, and the operator keeps trying. The log of the server that tries it "
-                + "says why: correct the value, or take it back")
+                + "says why: correct or revert the value")
             : null;
 
     /// <summary>Returns the wait for a running test. It blocks handovers, which could promote the canary.</summary>

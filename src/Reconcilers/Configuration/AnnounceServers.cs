@@ -18,7 +18,7 @@ public static class AnnounceServers
             return RuleResult.Nothing;
         }
 
-        var message = "servers redirect clients to hostnames once they have all heard each other's";
+        var message = "servers redirect clients to hostnames once they all know each other's";
         var wait = new Wait("AwaitingHostnames", message, view.GossipInterval) { IsLocal = true, BlocksReady = true };
         return new([.. SetHostnames(view)], AreHostnamesAwaited(view) ? [wait] : [], []);
     }

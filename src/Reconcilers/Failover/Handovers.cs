@@ -142,7 +142,7 @@ public static class Handovers
         var connections = master.Server.Info.Replicas.Where(replica => replica.Ip == candidate.Address);
         if (connections.Any(replica => replica.LagSeconds > MaxAckAgeSeconds))
         {
-            return $"{master} has not heard from {candidate} for some seconds";
+            return $"{master} has had no contact with {candidate} for some seconds";
         }
 
         var voters = FindVoters(view, master, candidate);

@@ -8,7 +8,7 @@ static class ReplicaFitness
     /// <summary>Returns why the replica cannot be promoted now; null if it can.</summary>
     public static string? FindObstacle(ClusterView view, LostMaster lost, Member replica) =>
         FindOwnObstacle(view, lost, replica)
-        ?? (IsConnected(lost, replica) && !lost.Fate.RulesOutConnection ? $"{replica} still hears from it" : null);
+        ?? (IsConnected(lost, replica) && !lost.Fate.RulesOutConnection ? $"{replica} is still connected to it" : null);
 
     /// <summary>
     /// Whether the replica's link to an unresponsive master is up, and that master is not marked as failed. A
@@ -36,7 +36,7 @@ static class ReplicaFitness
         }
 
         return FindUnknownOwner(view, lost, replica) is { } owner
-            ? $"{replica} was started a moment ago and has not heard yet which slots {owner} owns"
+            ? $"{replica} was started a moment ago and does not know yet which slots {owner} owns"
             : null;
     }
 

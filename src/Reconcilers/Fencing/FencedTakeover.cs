@@ -136,7 +136,7 @@ sealed class FencedTakeover(
         var slots = nodes.Find(master)?.Slots ?? SlotSet.Empty;
         return slots.IsEmpty ? "it owns no slot"
             : cluster.Masters.Any(other => other.Id != master && other.Slots.Overlaps(slots))
-                ? $"{Candidate} has not heard yet that slots have moved"
+                ? $"{Candidate} does not know yet that slots have moved"
             : others.FindObstacleToTakeover(nodes, cluster.Observation.Cluster.Spec.Recovery.QuorumLoss);
     }
 
@@ -173,7 +173,7 @@ sealed class FencedTakeover(
         return nodes.Myself is not { MasterId: not null } myself ? $"{replica} is a master by now"
             : myself.Flags.HasFlag(ClusterNodeFlags.NoFailover) ? $"{replica} is kept out of elections"
             : info.RunId != replica.Info.RunId ? $"{replica} has restarted"
-            : info.ReplicaOffset != replica.Info.ReplicaOffset ? $"{replica} hears from a master again"
+            : info.ReplicaOffset != replica.Info.ReplicaOffset ? $"{replica} replicates from a master again"
             : null;
     }
 }

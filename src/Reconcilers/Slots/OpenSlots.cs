@@ -31,7 +31,7 @@ public static class OpenSlots
             decision.Redirected.ForEach(redirection => redirected.Add(redirection, slot));
             if (decision.Unresponsive is { } unresponsive)
             {
-                waits.Add($"{unresponsive} did not say whether it holds keys of them", slot);
+                waits.Add($"{unresponsive} did not report whether it holds keys of them", slot);
             }
 
             if (decision.Conflict is { } conflict)

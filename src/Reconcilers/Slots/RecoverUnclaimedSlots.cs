@@ -95,7 +95,7 @@ public static class RecoverUnclaimedSlots
         return KeyHolders.Of(view, slots.First()) switch
         {
             { Unresponsive: { } unresponsive } =>
-                Decision.Wait($"{unresponsive} did not say whether it holds keys of them"),
+                Decision.Wait($"{unresponsive} did not report whether it holds keys of them"),
             { Members: [var holder] } => new Decision { Master = holder },
             { Members: [_, ..] holders } => Decision.Refuse(
                 "SlotConflict",
@@ -125,7 +125,7 @@ public static class RecoverUnclaimedSlots
                 "SlotsLost",
                 $"belong to server {owner}{pod}, which is gone with all its replicas: their keys are lost unless it "
                 + "comes back with its volume. If an earlier cluster of this name had more shards and its volumes were "
-                + "kept, raise spec.shards to that number. To give up the keys and serve the slots empty, set "
+                + "kept, raise spec.shards to that number. To abandon the keys and serve the slots empty, set "
                 + "spec.recovery.lostSlots to Reassign");
         }
 
@@ -191,7 +191,7 @@ public static class RecoverUnclaimedSlots
     static Decision ServeEmpty(ClusterView view, Member master) =>
         view.Members.All(member => member.Server.Cluster.CurrentEpoch <= master.Server.Cluster.CurrentEpoch)
             ? new Decision { Master = master, IsLoss = true }
-            : Decision.Wait($"{master} has not heard of the last election yet");
+            : Decision.Wait($"{master} does not know of the last election yet");
 
     static RuleResult ToResult(ClusterView view, IReadOnlyList<(Decision Decision, SlotSet Slots)> decided) => new(
         [

@@ -25,7 +25,7 @@ public static class SettleContestedSlots
             {
                 if (holders.Unresponsive is { } unresponsive)
                 {
-                    waits.Add(("Asking", $"{unresponsive} did not say whether it holds keys of them"), slot);
+                    waits.Add(("Asking", $"{unresponsive} did not report whether it holds keys of them"), slot);
                 }
                 else if (dispute.IsFailover)
                 {
@@ -38,7 +38,7 @@ public static class SettleContestedSlots
                 else if (dispute.WinnerOf(holders) is var winner && IsOutdated(winner, claimants))
                 {
                     var others = Names([.. claimants.Where(claimant => claimant != winner)]);
-                    var message = $"{winner} has just started and has not heard of the newer claim of {others} yet";
+                    var message = $"{winner} has just started and does not know of the newer claim of {others} yet";
                     waits.Add(("Settling", message), slot);
                 }
                 else
@@ -81,7 +81,7 @@ public static class SettleContestedSlots
 
     static Refusal Refuse(SlotSet slots, string conflict) => new(
         "SlotConflict",
-        $"slots {slots}: {conflict}; decide whose keys are right and have the others give up the slots with "
+        $"slots {slots}: {conflict}; decide whose keys are right and have the others release the slots with "
         + "CLUSTER DELSLOTSRANGE")
     {
         HidesKeys = true,
@@ -119,7 +119,7 @@ public sealed record ReleaseSlots(ServerReference Server, SlotSet Slots) : IRepa
 
     public StepLabel Label => new("release-slots", Server.Pod);
 
-    public string Description => $"have {Server} give up slots {Slots}, which another master owns";
+    public string Description => $"have {Server} release slots {Slots}, which another master owns";
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -127,15 +127,15 @@ public sealed record ReleaseSlots(ServerReference Server, SlotSet Slots) : IRepa
         RedisCommand[] commands = [ClusterCommands.DelSlotsRange(Slots)];
         return StepOutcome.Of(
             await context.ExecuteAsync(Server, counts, Precondition, commands, cancellationToken),
-            $"{Server} did not give up slots {Slots}",
+            $"{Server} did not release slots {Slots}",
             StepOutcome.Done(
                 "SlotsRenounced",
-                $"{Server} gave up slots {Slots}, which another master claims, as it held no keys of them"));
+                $"{Server} released slots {Slots}, which another master claims, as it held no keys of them"));
     }
 
     string? Precondition(ClusterNodesTable nodes, IReadOnlyList<RespValue> counts) =>
         nodes.Myself is not { IsMaster: true } myself || !Slots.IsSubsetOf(myself.Slots)
             ? $"{Server} no longer claims all of the slots {Slots}"
-        : !SlotCounts.WithKeys(Slots, counts).IsEmpty ? $"{Server} now holds keys of the slots that it was to give up"
+        : !SlotCounts.WithKeys(Slots, counts).IsEmpty ? $"{Server} now holds keys of the slots that it was to release"
         : null;
 }

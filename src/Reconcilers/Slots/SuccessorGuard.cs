@@ -156,7 +156,7 @@ sealed class SuccessorGuard
             : myself.IsMaster ? null
             : myself.MasterId != Successor.Source ? "the replica follows another master"
             : info.IsMasterSyncInProgress || (info.IsMasterLinkUp && !isUnresponsive)
-                ? "the replica hears from its master"
+                ? "the replica is connected to its master"
             : null;
     }
 

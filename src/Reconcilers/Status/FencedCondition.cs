@@ -21,7 +21,7 @@ static class FencedCondition
             Fenced,
             false,
             "RefusingWrites",
-            $"{closed} hears from no replica, and refuses writes while a replica may be elected elsewhere: "
+            $"{closed} has no contact with a replica, and refuses writes while a replica may be elected elsewhere: "
             + "repair the network, or delete the Nodes that are off for good")
         : null;
 

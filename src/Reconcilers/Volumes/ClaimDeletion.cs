@@ -1,5 +1,4 @@
 using Slotwise.Reconcilers.Planning;
-using Slotwise.Reconcilers.PodReplacement;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Volumes;

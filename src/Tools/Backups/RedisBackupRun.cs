@@ -29,7 +29,8 @@ static class RedisBackupRun
             Spec = new() { Cluster = cluster, Pinned = true },
         };
         await source.Writer.CreateAsync(backup, token);
-        await Console.Error.WriteLineAsync($"Created the pinned RedisBackup {name}. It goes on if this command ends.");
+        await Console.Error.WriteLineAsync(
+            $"Created the pinned RedisBackup {name}. It continues if this command exits.");
         string? shown = null;
         for (var waited = Stopwatch.StartNew(); ;)
         {

@@ -101,7 +101,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
     static string? DescribeExit(V1Pod pod) => StateOf(pod)?.Terminated switch
     {
         { Reason: "OOMKilled" } => "it ran out of memory: give the cluster more, or put a server on your PATH",
-        { } exit => pod.Status!.Message ?? $"it ended with exit code {exit.ExitCode} {exit.Message}".Trim(),
+        { } exit => pod.Status!.Message ?? $"it exited with code {exit.ExitCode} {exit.Message}".Trim(),
         null => pod.Status?.Phase == "Failed" ? $"it has failed: {pod.Status.Message}" : null,
     };
 

@@ -37,7 +37,7 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
         if (state?.Terminated is { } exit)
         {
             return mayTakeLong && exit.ExitCode == 0 ? state : throw new UserErrorException(
-                $"pod {Name} has ended with exit code {exit.ExitCode} ({Latest!.Status!.Message ?? exit.Reason}): "
+                $"pod {Name} has exited with code {exit.ExitCode} ({Latest!.Status!.Message ?? exit.Reason}): "
                 + $"check job.resources, and that its image {_image} is not older than this program");
         }
 

@@ -81,7 +81,7 @@ public sealed class FailoverRun(
 
             if (poller.Elapsed > HandoverRequest.Lifetime)
             {
-                throw new UserErrorException($"gave up after {HandoverRequest.Lifetime.TotalMinutes} minutes");
+                throw new UserErrorException($"timed out after {HandoverRequest.Lifetime.TotalMinutes} minutes");
             }
 
             if (!poller.ReportProgress(view, isOpen))

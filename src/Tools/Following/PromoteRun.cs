@@ -66,7 +66,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
             }
 
             return promoted
-                ?? throw new UserErrorException($"{outcome}. The command gave up after: {error.Message}", error);
+                ?? throw new UserErrorException($"{outcome}. The command stopped on an error: {error.Message}", error);
         }
     }
 
@@ -189,7 +189,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
                 cluster = await api.GetAsync<RedisCluster>(_key.Namespace, _key.Name, limit.Token);
             }
 
-            await ReportAsync("The switchover had come too far to be taken back.");
+            await ReportAsync("The switchover had come too far to be cancelled.");
             await ApplyAsync(request, limit.Token);
         }
         catch (Exception error)

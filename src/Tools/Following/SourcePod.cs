@@ -45,7 +45,7 @@ static class SourcePod
             var hint = task.Follow is { HasChoiceOrUrl: true, Image: not null }
                 ? $"; {FollowerObjects.NewerImageHint}"
                 : "";
-            return answer ?? throw pod.Error($"has ended without an answer ({lines.FirstOrDefault()}{hint})");
+            return answer ?? throw pod.Error($"has exited without an answer ({lines.FirstOrDefault()}{hint})");
         }
         finally
         {

@@ -42,7 +42,7 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
             {
                 return evidence is null
                     ? null
-                    : $"no operator looks after {key.Name}: {evidence}; start it, or have it watch namespace "
+                    : $"no operator manages {key.Name}: {evidence}; start it, or have it watch namespace "
                         + $"{key.Namespace} (kubectl get pods -A -l app.kubernetes.io/name=slotwise)";
             }
 

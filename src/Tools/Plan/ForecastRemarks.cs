@@ -85,8 +85,8 @@ static class ForecastRemarks
             .MinBy(master => ForkHeadroom.Of(master)?.Headroom);
         if (isForking && fullest is not null && ForkHeadroom.Of(fullest) is { IsTight: true } memory)
         {
-            yield return $"Heavy writes are slowed while keys are copied: a fork of {fullest} has "
-                + $"{ByteText.Of(memory.Headroom)} of room. No write waits for more than 0.5 s.";
+            yield return $"Heavy writes are throttled while keys are copied: a fork of {fullest} has "
+                + $"{ByteText.Of(memory.Headroom)} of headroom. No write waits for more than 0.5 s.";
         }
 
         if (replaced.Count > 0 && spec.Modules is not null

@@ -53,7 +53,7 @@ sealed class PodDialer(
         {
             throw Unreachable(
                 pod,
-                error.IsRefused ? $"nobody listens on port {error.Endpoint.Port}" : error.InnerException!.Message,
+                error.IsRefused ? $"nothing listens on port {error.Endpoint.Port}" : error.InnerException!.Message,
                 error);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)

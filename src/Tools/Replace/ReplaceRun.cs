@@ -82,6 +82,6 @@ public sealed class ReplaceRun(
             }
         }
 
-        throw new UserErrorException($"gave up waiting after {CompletionTimeout.TotalMinutes} minutes");
+        throw new UserErrorException($"timed out after {CompletionTimeout.TotalMinutes} minutes");
     }
 }

@@ -40,7 +40,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
         {
             var when = restore.Spec.Mode == RestoreMode.Exact ? "Once approved, it" : "Once begun, it";
             await progress.WriteLineAsync(
-                $"Created RedisRestore {restore.Metadata.Name}. {when} goes on if this command ends.");
+                $"Created RedisRestore {restore.Metadata.Name}. {when} continues if this command exits.");
         }
 
         try

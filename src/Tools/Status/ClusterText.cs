@@ -68,7 +68,7 @@ static class ClusterText
         {
             return NormalStartup.IsRecent(snapshot.Age)
                 ? "waiting for the operator"
-                : "not looked at by the operator yet (is it running?)";
+                : "not reconciled by the operator yet (is it running?)";
         }
 
         if (snapshot.Resource.Status.ObservedGeneration != snapshot.Resource.Metadata.Generation)

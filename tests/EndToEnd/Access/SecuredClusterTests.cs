@@ -29,7 +29,7 @@ public sealed class SecuredClusterTests(KubernetesFixture kubernetes) : EndToEnd
 
         told += await ns.KubectlAsync("get", "events,configmaps,rdc,statefulsets,pods,services", "-o", "json");
         told += await ns.KubectlAsync("logs", "-l", "app.kubernetes.io/name", "--tail=-1");
-        Assert.All(["redis-cli", "probe.sh", "looks after", "Ready to accept connections"], word => Assert.Contains(word, told, StringComparison.Ordinal));
+        Assert.All(["redis-cli", "probe.sh", " manages ", "Ready to accept connections"], word => Assert.Contains(word, told, StringComparison.Ordinal));
         var own = (await Kubernetes.ReadAsync($"/api/v1/namespaces/{ns.Name}/secrets/vault-credentials"))["data"]!;
         string[] secrets = [cluster.Password!, Decode(own["operator-password"]), Decode(own["replication-password"]), (await File.ReadAllLinesAsync($"{cluster.TlsFolder}/tls.key"))[2]];
         Assert.All(secrets, secret => Assert.DoesNotContain(secret, told, StringComparison.Ordinal));

@@ -9,7 +9,7 @@ using Json = Slotwise.Kubernetes.Json;
 
 namespace Slotwise.EndToEnd.Schema;
 
-/// <summary>Our CustomResourceDefinition under a group that no operator looks after, for what the API server itself says of resources.</summary>
+/// <summary>Our CustomResourceDefinition under a group that no operator manages, for what the API server itself says of resources.</summary>
 public sealed class OwnDefinition : IAsyncLifetime
 {
     const string Namespace = "default";

@@ -33,7 +33,7 @@ public sealed class ApiTroubleTests(KubernetesFixture kubernetes) : EndToEndTest
     {
         var ns = await CreateNamespaceAsync(name, hasOperator: false);
         var program = await ns.StartOperatorAsync();
-        await EventuallyAsync("the operator has started", () => Task.FromResult(program.Tail.Contains("looks after", StringComparison.Ordinal) ? null : program.Tail));
+        await EventuallyAsync("the operator has started", () => Task.FromResult(program.Tail.Contains(" manages ", StringComparison.Ordinal) ? null : program.Tail));
         return ns;
     }
 

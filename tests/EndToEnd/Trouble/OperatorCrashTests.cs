@@ -22,7 +22,7 @@ public sealed class OperatorCrashTests(KubernetesFixture kubernetes) : EndToEndT
         var ns = await CreateNamespaceAsync("unattended", hasOperator: false);
         var cases = Enumerable.Range(firstSeed, lastSeed - firstSeed + 1).Select(seed => new Case(ns, seed)).ToList();
         var first = await ns.StartOperatorAsync();
-        await EventuallyAsync("the operator has started", () => Task.FromResult(first.Tail.Contains("looks after", StringComparison.Ordinal) ? null : first.Tail));
+        await EventuallyAsync("the operator has started", () => Task.FromResult(first.Tail.Contains(" manages ", StringComparison.Ordinal) ? null : first.Tail));
 
         await Task.WhenAll(cases.Select(async one =>
         {

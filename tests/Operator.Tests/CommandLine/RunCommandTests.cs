@@ -38,7 +38,7 @@ public sealed class RunCommandTests
 
         Assert.NotEmpty(lines);
         var messages = lines.Select(line => JsonDocument.Parse(line).RootElement.GetProperty("message").GetString()!).ToList();
-        Assert.Contains(messages, message => message.EndsWith($"looks after all namespaces of {api.Address}/", StringComparison.Ordinal));
+        Assert.Contains(messages, message => message.EndsWith($"manages all namespaces of {api.Address}/", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -27,7 +27,6 @@ public sealed class WireNameTests
         typeof(Reconcilers.State.StartDecision),
         typeof(Reconcilers.Steps.ActionKind),
         typeof(Reconcilers.Steps.StepResult),
-        typeof(Reconcilers.Telemetry.MasterChange),
         typeof(Redis.FollowPhase),
         typeof(Redis.RestoreStage),
         typeof(Tools.Doctor.Diagnosis.Urgency),

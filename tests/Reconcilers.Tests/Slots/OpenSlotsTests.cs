@@ -75,7 +75,7 @@ public sealed class OpenSlotsTests
             "refuses: SlotConflict"
         },
         {
-            "a master did not say whether it holds keys",
+            "a master did not report whether it holds keys",
             Migrating("orders-1-0").Server("orders-2-0", third => third.KeysIn = null),
             "waits: Asking"
         },

@@ -70,7 +70,7 @@ public sealed class RecoverUnclaimedSlotsTests
             "refuses: SlotConflict"
         },
         {
-            "a master did not say whether it holds keys",
+            "a master did not report whether it holds keys",
             Unclaimed().Server("orders-2-0", master => master.KeysIn = null),
             "waits: Uncovered"
         },
@@ -123,7 +123,7 @@ public sealed class RecoverUnclaimedSlotsTests
             "give slots 5461-5999,6001-10922, whose keys are lost, to orders-1-0"
         },
         {
-            "the owner is gone, and the new master has not heard of the last election: nobody would believe it",
+            "the owner is gone, and the new master does not know of the last election: nobody would believe it",
             OwnerGone(storage: null).Server("orders-1-0", heir => heir.CurrentEpoch = 1),
             "waits: Uncovered"
         },

@@ -46,12 +46,12 @@ public sealed class SettleContestedSlotsTests
             "refuses: SlotConflict"
         },
         {
-            "a claimant did not say whether it holds keys",
+            "a claimant did not report whether it holds keys",
             Contested().Server("orders-0-0", owner => owner.KeysIn = null),
             "waits: Asking"
         },
         {
-            "a master that does not claim the slots did not say whether it holds keys",
+            "a master that does not claim the slots did not report whether it holds keys",
             Contested().Server("orders-2-0", third => third.KeysIn = null),
             "waits: Asking"
         },

@@ -31,6 +31,8 @@ public sealed class BypassTests
         RawAnnotations,
         // the declarations' own means
         "V1ObjectMeta Annotation AnnotationChange:5",
+        // lists of changes, which only declarations can make
+        "ChangeStatefulSet:3 ChangeClaim:2 GrowVolumes",
         // annotations of users and of other programs
         "PodTemplateRules:2 ResourcePatch:3 ExporterSidecar:2 ServiceMesh:5 GatewayObjects TemplateVersions:2",
         "RedisPod ExternalServices ChangeTemplate PodOverrides RepeatedRestore",
@@ -57,7 +59,7 @@ public sealed class BypassTests
     public void No_fact_is_taken_from_a_sentence_of_ours() => Assert.Empty(Find(
         ReadMessages,
         // what releases have written
-        "StablePhrases:3",
+        "StablePhrases:4",
         // the words of Kubernetes
         "KubernetesApiException PodDialer LivePlan:2 ServiceRefusals PodAdmissionCheck ReplaceStatefulSet",
         "ApplyExternalService:3 MissingPrograms:2 NormalStartup:2 NodeObservation ReplaceStuckPods ReplacePod",

@@ -28,5 +28,5 @@ sealed class OperatorLife(TestNamespace ns)
         while (!letLive.IsCancellationRequested);
     }
 
-    bool HasStarted => _program!.Tail.Contains("looks after", StringComparison.Ordinal);
+    bool HasStarted => _program!.Tail.Contains(" manages ", StringComparison.Ordinal);
 }

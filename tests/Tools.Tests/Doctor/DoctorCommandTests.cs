@@ -102,7 +102,7 @@ public sealed class DoctorCommandTests : IDisposable
 
         var result = await SlotwiseProcess.RunAsync("doctor", "orders", "--kubeconfig", api.Kubeconfig, "--bundle", bundle);
 
-        AssertOneLine("no operator looks after orders", result);
+        AssertOneLine("no operator manages orders", result);
         Assert.Contains("CRITICAL coverage: ", result.Output);
         var files = PackedBundle.Unpack(bundle);
         Assert.All(files, file => Assert.DoesNotContain(Marker, file.Value));

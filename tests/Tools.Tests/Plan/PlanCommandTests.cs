@@ -90,7 +90,7 @@ public sealed class PlanCommandTests
     {
         await using var api = await StartAsync(seen: 1);
 
-        AssertOneLine(await PlanAsync(api, "orders"), "no operator looks after orders: its status says nothing of generation 2");
+        AssertOneLine(await PlanAsync(api, "orders"), "no operator manages orders: its status says nothing of generation 2");
     }
 
     [Fact]

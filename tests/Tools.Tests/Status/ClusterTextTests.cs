@@ -65,12 +65,12 @@ public sealed class ClusterTextTests
 
     [Fact]
     public void A_cluster_that_no_operator_has_seen_says_so() => Assert.Equal(
-        "pods ready 0/6, slots 0/16384, in sync 0/3: not looked at by the operator yet (is it running?)",
+        "pods ready 0/6, slots 0/16384, in sync 0/3: not reconciled by the operator yet (is it running?)",
         ClusterText.Progress(Pictures.JustApplied));
 
     [Theory]
     [InlineData(1, "waiting for the operator")]
-    [InlineData(31, "not looked at by the operator yet (is it running?)")]
+    [InlineData(31, "not reconciled by the operator yet (is it running?)")]
     public void The_operator_is_doubted_only_after_a_while(int seconds, string state) =>
         Assert.Equal(state, ClusterText.State(Pictures.JustApplied with { Age = TimeSpan.FromSeconds(seconds) }));
 

@@ -25,7 +25,7 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
 
     /// <summary>The text of the annotation; null if there are no canary tests.</summary>
     public string? Text =>
-        Tests.Count == 0 ? null : JsonSerializer.Serialize(Tests, CanaryJson.Default.List);
+        Tests.Count == 0 ? null : JsonSerializer.Serialize(Tests, CanaryJson.Default.IReadOnlyListCanaryTest);
 
     public static string FieldOf(string directive) => DirectivePrefix + directive;
 
@@ -39,7 +39,7 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
     {
         try
         {
-            var tests = JsonSerializer.Deserialize(text, CanaryJson.Default.List) ?? [];
+            var tests = JsonSerializer.Deserialize(text, CanaryJson.Default.IReadOnlyListCanaryTest) ?? [];
             return new CanaryAnnotation([.. tests.OfType<CanaryTest>()]);
         }
         catch (JsonException)
@@ -115,5 +115,5 @@ public sealed record CanaryTestFailure(string Reason, string Message, string? Re
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(IReadOnlyList<CanaryTest>), TypeInfoPropertyName = "List")]
+[JsonSerializable(typeof(IReadOnlyList<CanaryTest>))]
 sealed partial class CanaryJson : JsonSerializerContext;

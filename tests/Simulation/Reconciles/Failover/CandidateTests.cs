@@ -19,7 +19,7 @@ public sealed class CandidateTests
         world.Pass();
 
         Assert.Empty(world.Failovers);
-        Assert.Contains($"{replica.Name} still hears from it", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains($"{replica.Name} is still connected to it", world.Condition("Reconciling").Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class CandidateTests
 
         world.Pass();
         Assert.Empty(world.Failovers);
-        Assert.Contains($"{replica} was started a moment ago and has not heard yet which slots {other.Name} owns", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+        Assert.Contains($"{replica} was started a moment ago and does not know yet which slots {other.Name} owns", world.Condition("Reconciling").Message, StringComparison.Ordinal);
         world.Network.MendAll();
         world.Settle();
 

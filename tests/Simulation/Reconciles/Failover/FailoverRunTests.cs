@@ -47,7 +47,7 @@ public sealed class FailoverRunTests : IDisposable
 
     [Theory]
     [InlineData(false, "no operator reacts")]
-    [InlineData(true, "gave up after 5 minutes")]
+    [InlineData(true, "timed out after 5 minutes")]
     public void It_gives_up_and_leaves_no_request(bool isWaiting, string words)
     {
         if (isWaiting)

@@ -33,7 +33,7 @@ public sealed class ChecksTests
         ["a master does not serve"] = (Healthy().Server("orders-1-0", master => master.IsOk = false), ["Critical coverage: cluster_state is fail on orders-1-0"]),
 
         // ---- operator
-        ["no operator runs"] = (Healthy() with { HasOperator = false }, ["Warning operator: no operator looks after"]),
+        ["no operator runs"] = (Healthy() with { HasOperator = false }, ["Warning operator: no operator manages"]),
         ["a paused cluster has a ghost"] = (
             Healthy().Spec(spec => spec with { Paused = true }).Server("orders-0-0", server => server.AlsoKnows.Add(Given.NodeWithoutPod)),
             ["Warning operator: spec.paused is true", "Warning ghosts: set spec.paused to false, and the operator will have it forgotten"]),

@@ -8,7 +8,7 @@ static class MemoryUseCheck
     public const string Name = "memory";
 
     public const string HeadroomAdvice =
-        "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent to leave more room for buffers and forks";
+        "raise spec.resources.limits.memory, or lower spec.maxMemoryPercent to leave headroom for buffers and forks";
 
     const string CapacityAdvice = "raise spec.resources.limits.memory, or add shards";
     const int NearlyFullPercent = 80;
@@ -61,7 +61,7 @@ static class MemoryUseCheck
             : memory.IsTight && member.Server is { IsMaster: true, HoldsKeys: true } ? new(
                 Urgency.Note,
                 Name,
-                $"a fork of {member} has {ByteText.Of(memory.Headroom)} of room, so heavy writes are slowed "
+                $"a fork of {member} has {ByteText.Of(memory.Headroom)} of headroom, so heavy writes are throttled "
                 + "while one runs",
                 $"for full speed, give the same keys a memory limit of {ByteText.Of(memory.LimitForFullSpeed)}")
             : null;

@@ -63,7 +63,7 @@ static class CoverageCheck
         var masterless = exam.View.Observation.Pods.Where(pod => exam.View.MasterOf(pod.Shard) is null).ToList();
         if (failover.Steps is [] && masterless.Exists(pod => pod.ScriptKillCommand is not null))
         {
-            return "end the script, as the finding about it says; delete no pod";
+            return "kill the script, as the finding about it says; delete no pod";
         }
 
         if (failover.Steps is []

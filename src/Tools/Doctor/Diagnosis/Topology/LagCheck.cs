@@ -35,7 +35,7 @@ static class LagCheck
                 yield return new(
                     Urgency.Warning,
                     Name,
-                    $"shard {shard.Key} has no replica in sync: nobody can take over from {master}",
+                    $"shard {shard.Key} has no replica in sync: no server can take over from {master}",
                     $"do not restart {master} or drain its node until a replica is in sync");
             }
         }

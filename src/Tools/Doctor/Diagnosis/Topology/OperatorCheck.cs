@@ -26,7 +26,7 @@ static class OperatorCheck
             yield return new(
                 Urgency.Warning,
                 Name,
-                "no operator looks after the cluster: nothing is repaired or changed, and its status is stale",
+                "no operator manages the cluster: nothing is repaired or changed, and its status is stale",
                 $"start it, or have it watch namespace {exam.Namespace} "
                 + "(kubectl get pods -A -l app.kubernetes.io/name=slotwise)");
         }

@@ -32,7 +32,7 @@ static class PlacementCheck
             UrgencyOf(spread),
             Name,
             $"all pods of shard {shard.Key} share {kind} {place}: if it fails, no replica is left to take over",
-            AdviseOnMove(exam, $"make room in another {kind}", shard.Key)
+            AdviseOnMove(exam, $"free capacity in another {kind}", shard.Key)
             + $"; spec.scheduling.{(kind == "zone" ? "zones" : "hosts")}: Required keeps them apart");
     }
 
@@ -82,7 +82,7 @@ static class PlacementCheck
             return $"{withoutTarget}, {(isAutomatic ? "so that replicas can move" : "then run slotwise doctor again")}";
         }
 
-        var byHand = $"check that node {best.Target.Metadata.Name} has room, and run "
+        var byHand = $"check that node {best.Target.Metadata.Name} has capacity, and run "
             + $"slotwise replace {exam.View.Observation.Key.Name} {best.Replica} -n {exam.Namespace}";
         return isAutomatic ? exam.OperatorWill($"move {best.Replica} to another node", byHand) : byHand;
     }

@@ -48,7 +48,7 @@ static class PodCheck
                     : new(
                         Urgency.Note,
                         Name,
-                        $"the server of {pod.Name} ended at {when} with exit code {exit.ExitCode} "
+                        $"the server of {pod.Name} exited at {when} with code {exit.ExitCode} "
                         + $"(restarts: {pod.Restarts})",
                         $"kubectl logs {pod.Name} -n {exam.Namespace} -c redis --previous says why");
             }
