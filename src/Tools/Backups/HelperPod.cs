@@ -3,13 +3,14 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>A temporary pod that does work for the CLI, which creates, polls and deletes it.</summary>
+/// <summary>A temporary pod that does work for the CLI. Disposing this object deletes it.</summary>
 /// <param name="role">A part of the pod's name.</param>
-class HelperPod(KubernetesApi api, NamespacedName cluster, string role)
+class HelperPod(KubernetesApi api, NamespacedName cluster, string role) : IAsyncDisposable
 {
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     readonly Stopwatch _age = new();
+    bool _mayExist;
 
     public string Name { get; } = $"{cluster.Name}-{role}-{Random.Shared.GetHexString(5, lowercase: true)}";
 
@@ -23,9 +24,20 @@ class HelperPod(KubernetesApi api, NamespacedName cluster, string role)
 
     protected KubernetesApi Api => api;
 
-    public async Task CreateAsync(V1Pod pod, CancellationToken token)
+    /// <summary>Creates the pod. This cannot be cancelled, or the pod could appear after its deletion.</summary>
+    public async Task CreateAsync(V1Pod pod)
     {
-        await api.CreateAsync(pod with { Metadata = pod.Metadata with { Name = Name } }, token);
+        _mayExist = true;
+        try
+        {
+            await api.CreateAsync(pod with { Metadata = pod.Metadata with { Name = Name } }, CancellationToken.None);
+        }
+        catch (KubernetesApiException error) when (error.IsForbidden)
+        {
+            _mayExist = false;
+            throw;
+        }
+
         _age.Start();
     }
 
@@ -43,6 +55,22 @@ class HelperPod(KubernetesApi api, NamespacedName cluster, string role)
     public Task<string> ReadLogAsync(int lines, CancellationToken token) =>
         api.ReadLogAsync(cluster with { Name = Name }, JobObjects.Container, lines, isPrevious: false, token);
 
-    public Task DeleteAsync() =>
-        api.DeleteAsync<V1Pod>(cluster.Namespace, Name, new DeleteOptions(), CancellationToken.None);
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (_mayExist)
+            {
+                await api.DeleteAsync<V1Pod>(cluster.Namespace, Name, new DeleteOptions(), CancellationToken.None);
+            }
+        }
+        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
+        {
+            if (error is not KubernetesApiException { IsNotFound: true })
+            {
+                await Console.Error.WriteLineAsync(
+                    $"Warning: a pod may be left over: kubectl delete pod {Name} -n {cluster.Namespace}");
+            }
+        }
+    }
 }

@@ -3,12 +3,11 @@ using Slotwise.Tools.Plan;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>A pod that accesses a store for the CLI. Disposing this object deletes it.</summary>
+/// <summary>A pod that accesses a store for the CLI.</summary>
 sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
-    : HelperPod(api, new(named.Namespace, named.Cluster), role), IAsyncDisposable
+    : HelperPod(api, new(named.Namespace, named.Cluster), role)
 {
     string? _image;
-    bool _mayExist;
 
     /// <param name="build">Builds the pod from the settings (with the image set) and whether this is OpenShift.</param>
     public async Task CreateAsync(Func<JobSettings, bool, V1Pod> build, CancellationToken token)
@@ -16,14 +15,12 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
         _image = named.Job.Image ?? await FindImageAsync(token);
         var pod = build(named.Job with { Image = _image }, await Api.HasGroupAsync("security.openshift.io", token));
         pod = pod with { Spec = StoreAffinity.Prefer(pod.Spec!, named.Store, await FindHeldStoresAsync(token)) };
-        _mayExist = true;
         try
         {
-            await CreateAsync(pod, CancellationToken.None);
+            await CreateAsync(pod);
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
-            _mayExist = false;
             throw new UserErrorException($"a pod has to read {named.Place}, and is refused: {error.Message}", error);
         }
     }
@@ -50,25 +47,6 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
 
     public async Task<string[]> ReadLinesAsync(int lines, CancellationToken token) =>
         (await ReadLogAsync(lines, token)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-
-    public async ValueTask DisposeAsync()
-    {
-        try
-        {
-            if (_mayExist)
-            {
-                await DeleteAsync();
-            }
-        }
-        catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
-        {
-            if (error is not KubernetesApiException { IsNotFound: true })
-            {
-                await Console.Error.WriteLineAsync(
-                    $"Warning: a pod may be left over: kubectl delete pod {Name} -n {named.Namespace}");
-            }
-        }
-    }
 
     async Task<IReadOnlyList<string>> FindHeldStoresAsync(CancellationToken token)
     {

@@ -13,43 +13,36 @@ static class SourcePod
         var (ns, name) = NamespacedName.Of(cluster);
         var task = new FollowTask(ns, name, Run: "", cluster.Spec.Follow!);
         var template = FollowerObjects.BuildPod(cluster, task, image, $"redis-{arguments[0]}", arguments);
-        var pod = new HelperPod(api, new(ns, name), role: arguments[0]);
+        await using var pod = new HelperPod(api, new(ns, name), role: arguments[0]);
         var manifest = new V1Pod
         {
             Metadata = template.Metadata! with { NamespaceProperty = ns },
             Spec = template.Spec! with { RestartPolicy = "Never", ActiveDeadlineSeconds = TimeSpan.SecondsPerDay },
         };
-        await pod.CreateAsync(manifest, token);
-        try
+        await pod.CreateAsync(manifest);
+        await Console.Error.WriteLineAsync($"Pod {pod.Name} is reading {task.Follow.SourceName}.");
+        for (V1ContainerState? state = null; state?.Terminated is null;)
         {
-            await Console.Error.WriteLineAsync($"Pod {pod.Name} is reading {task.Follow.SourceName}.");
-            for (V1ContainerState? state = null; state?.Terminated is null;)
+            await Task.Delay(pod.Backoff, token);
+            state = await pod.PollAsync(token);
+            if (state is null or { Waiting: not null } && pod.IsPastStartTimeout)
             {
-                await Task.Delay(pod.Backoff, token);
-                state = await pod.PollAsync(token);
-                if (state is null or { Waiting: not null } && pod.IsPastStartTimeout)
-                {
-                    throw pod.Error("has not started");
-                }
+                throw pod.Error("has not started");
             }
-
-            var lines = (await pod.ReadLogAsync(lines: 200, token)).Split('\n');
-            var answer = lines.LastOrDefault(line => line.StartsWith('{')) is { } last
-                ? JsonSerializer.Deserialize(last, AnswerJson.Default.PodAnswer)
-                : null;
-            if (task.Follow.HasChoiceOrUrl && answer is { KnowsChoice: false })
-            {
-                throw new UserErrorException($"{image}: {FollowerObjects.NewerImageHint}, or upgrade the operator");
-            }
-
-            var hint = task.Follow is { HasChoiceOrUrl: true, Image: not null }
-                ? $"; {FollowerObjects.NewerImageHint}"
-                : "";
-            return answer ?? throw pod.Error($"has exited without an answer ({lines.FirstOrDefault()}{hint})");
         }
-        finally
+
+        var lines = (await pod.ReadLogAsync(lines: 200, token)).Split('\n');
+        var answer = lines.LastOrDefault(line => line.StartsWith('{')) is { } last
+            ? JsonSerializer.Deserialize(last, AnswerJson.Default.PodAnswer)
+            : null;
+        if (task.Follow.HasChoiceOrUrl && answer is { KnowsChoice: false })
         {
-            await pod.DeleteAsync();
+            throw new UserErrorException($"{image}: {FollowerObjects.NewerImageHint}, or upgrade the operator");
         }
+
+        var hint = task.Follow is { HasChoiceOrUrl: true, Image: not null }
+            ? $"; {FollowerObjects.NewerImageHint}"
+            : "";
+        return answer ?? throw pod.Error($"has exited without an answer ({lines.FirstOrDefault()}{hint})");
     }
 }
