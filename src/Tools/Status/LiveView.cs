@@ -78,10 +78,11 @@ static class LiveView
         return table;
     }
 
-    static string Color(Kubernetes.Models.V1Condition condition)
+    internal static string Color(Kubernetes.Models.V1Condition condition)
     {
         var wanted = condition.Type is "Reconciling" or "Stalled" or "Meshed" or "VolumeNearlyFull"
-            or "CertificateExpiring" or "BackupOverdue" ? "False" : "True";
+            or "CertificateExpiring" or "BackupOverdue" or "BackupHeld" or "Skewed" or "SpecWarning" or "WritesSlowed"
+            or "MemoryPressure" or "Restoring" ? "False" : "True";
         return condition.Status == wanted ? "dim" : condition.Type is "Ready" or "Stalled" ? "red" : "yellow";
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Slotwise.Entities.Tests;
 using Slotwise.Tools.Status;
 using Spectre.Console;
 
@@ -43,6 +45,18 @@ public sealed class LiveViewTests
         {
             Assert.Contains("SHARD", Render(picture));
         }
+    }
+
+    [Fact]
+    public void A_condition_is_highlighted_if_the_manual_calls_its_value_unhealthy()
+    {
+        var rows = Regex.Matches(
+            Repository.Read("docs/conditions.md"), @"(?m)^\| \[`(\w+)`\]\(#\w+\) \|[^|]+\| (True|False|absent) \|");
+
+        Assert.NotEmpty(rows);
+        Assert.All(rows, row => Assert.Equal(
+            row.Groups[2].Value == "True",
+            LiveView.Color(new() { Type = row.Groups[1].Value, Status = "True", Reason = "", Message = "" }) == "dim"));
     }
 
     static string Head(string text, string upTo) => text[..(text.IndexOf("\n" + upTo, StringComparison.Ordinal) + upTo.Length)];
