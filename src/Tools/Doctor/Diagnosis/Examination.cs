@@ -60,7 +60,10 @@ public sealed class Examination
     internal string Context { get; init; } = "";
 
     /// <summary>The command-line arguments that select this cluster.</summary>
-    internal string Target => $"{View.Observation.Key.Name} -n {Namespace}{Context}";
+    internal string Target => $"{View.Observation.Key.Name} {Scope}";
+
+    /// <summary>The command-line options that select this cluster's namespace, in the user's context.</summary>
+    internal string Scope => $"-n {Namespace}{Context}";
 
     internal string Namespace => View.Observation.Key.Namespace;
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Slotwise.Entities;
 using Slotwise.Entities.Tests;
 using Slotwise.Kubernetes.Models;
@@ -261,6 +262,19 @@ public sealed class ChecksTests
         }).ToList();
 
         Assert.True(expected.SequenceEqual(found), string.Join('\n', found));
+    }
+
+    [Fact]
+    public void A_suggested_command_keeps_the_context_of_the_doctor()
+    {
+        var options = (
+            from row in Table.Values
+            from finding in Checks.Run(row.Patient.Examine(" --context prod"))
+            from option in Regex.Matches($"{finding.Remedy}\n{finding.Command}", @" -n \S+( --context)?.*")
+            select option.Value).ToList();
+
+        Assert.NotEmpty(options);
+        Assert.All(options, option => Assert.Contains("--context prod", option));
     }
 
     [Theory]

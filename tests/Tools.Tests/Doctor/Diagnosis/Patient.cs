@@ -75,12 +75,13 @@ sealed record Patient(Given Given)
         return this;
     }
 
-    public Examination Examine()
+    public Examination Examine(string context = "")
     {
         var view = Given.Build();
         return new Examination(view)
         {
             HasOperator = HasOperator,
+            Context = context,
             Budgets = [.. view.Observation.Objects.DisruptionBudgets, .. _budgets],
             Facts = view.Members.ToDictionary(
                 member => member.Pod.Name,

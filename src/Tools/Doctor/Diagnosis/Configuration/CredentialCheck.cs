@@ -15,7 +15,7 @@ static class CredentialCheck
         var tls = TlsState.Of(exam.View);
         var renew = exam.View.Spec.Tls?.CertManager is null
             ? $"put a new certificate into Secret {ClusterNames.TlsSecret(exam.View.Observation.Cluster)}"
-            : $"cert-manager renews it; kubectl describe certificaterequests -n {exam.Namespace} says what holds it up";
+            : $"cert-manager renews it; kubectl describe certificaterequests {exam.Scope} says what holds it up";
         if (exam.View.Spec.Tls is not null && tls.HasExpired)
         {
             yield return new(

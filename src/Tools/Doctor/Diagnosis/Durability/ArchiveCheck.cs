@@ -22,7 +22,7 @@ static class ArchiveCheck
                 Urgency.Warning,
                 Name,
                 $"the archive keeps up, but reports: {problem}",
-                $"see kubectl logs -n {seen.Key.Namespace} -l {RedisClusterLabels.Archiver}={seen.Key.Name}");
+                $"see kubectl logs {exam.Scope} -l {RedisClusterLabels.Archiver}={seen.Key.Name}");
         }
 
         if (ArchiveStatus.FindReplayWarning(exam.View) is { } flaw)
@@ -38,7 +38,7 @@ static class ArchiveCheck
                 Name,
                 $"the history has a gap from {HistoryTime.Format(gap.From)} to {HistoryTime.Format(gap.To)}: "
                 + gap.Cause,
-                $"slotwise backup list {seen.Key.Name} -n {seen.Key.Namespace} shows what can be restored");
+                $"slotwise backup list {exam.Target} shows what can be restored");
         }
 
         if (history?.Flushes is [.., { Before: { } before } flush] && seen.At - flush.At < Recent)
@@ -47,7 +47,7 @@ static class ArchiveCheck
                 Urgency.Note,
                 Name,
                 $"keys were flushed at {HistoryTime.Format(flush.At)}",
-                $"if you miss them, run slotwise restore {seen.Key.Name} -n {seen.Key.Namespace} "
+                $"if you miss them, run slotwise restore {exam.Target} "
                 + $"--time {HistoryTime.Format(before)}");
         }
     }

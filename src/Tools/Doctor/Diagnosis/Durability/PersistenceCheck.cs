@@ -66,7 +66,7 @@ static class PersistenceCheck
 
         List<Member> Failed(string field) => [.. view.Members.Where(member => member.Server.Info[field] == "err")];
 
-        string ReadTheLog(Member member) => $"kubectl logs {member} -n {exam.Namespace} -c redis says why; "
+        string ReadTheLog(Member member) => $"kubectl logs {member} {exam.Scope} -c redis says why; "
             + "mostly the volume (spec.storage.size) or the memory (spec.resources.limits.memory) is too small";
     }
 

@@ -77,6 +77,6 @@ static class ConnectionCheck
                 ? "have the application read sooner or ask for less. The server's log has each such client"
                 : "use smaller pools, or raise spec.resources.limits.memory, or a maxmemory-clients in spec.config")
         {
-            Command = $"kubectl logs {dropped.Pod} -n {exam.Namespace}{exam.Context} -c redis",
+            Command = $"kubectl logs {dropped.Pod} {exam.Scope} -c redis",
         };
 }

@@ -15,7 +15,7 @@ static class BudgetCheck
             var pods = view.Observation.Pods.Where(pod => Selects(budget, pod)).ToList();
             var (name, isOurs) = (budget.Metadata.Name, view.IsOurs(budget));
             var shared = pods.FindAll(pod => exam.Budgets.Any(other => other != budget && Selects(other, pod)));
-            var narrow = $"kubectl delete pdb {name} -n {exam.Namespace}, or narrow its selector";
+            var narrow = $"kubectl delete pdb {name} {exam.Scope}, or narrow its selector";
             if (!isOurs && shared.Count > 0)
             {
                 yield return new(

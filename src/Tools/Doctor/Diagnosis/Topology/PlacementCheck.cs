@@ -83,7 +83,7 @@ static class PlacementCheck
         }
 
         var byHand = $"check that node {best.Target.Metadata.Name} has capacity, and run "
-            + $"slotwise replace {exam.View.Observation.Key.Name} {best.Replica} -n {exam.Namespace}";
+            + $"slotwise replace {exam.View.Observation.Key.Name} {best.Replica} {exam.Scope}";
         return isAutomatic ? exam.OperatorWill($"move {best.Replica} to another node", byHand) : byHand;
     }
 

@@ -16,7 +16,7 @@ static class PodCheck
             Urgency.Warning,
             Name,
             absent.Wait.Message,
-            $"if this lasts, see kubectl describe pod {absent.Pod} -n {exam.Namespace}, and its log");
+            $"if this lasts, see kubectl describe pod {absent.Pod} {exam.Scope}, and its log");
 
     public static IEnumerable<Finding> FindNodeFailuresAndExits(Examination exam)
     {
@@ -50,7 +50,7 @@ static class PodCheck
                         Name,
                         $"the server of {pod.Name} exited at {when} with code {exit.ExitCode} "
                         + $"(restarts: {pod.Restarts})",
-                        $"kubectl logs {pod.Name} -n {exam.Namespace} -c redis --previous says why");
+                        $"kubectl logs {pod.Name} {exam.Scope} -c redis --previous says why");
             }
         }
     }
