@@ -74,8 +74,8 @@ sealed record ClusterSeries(
         Counter("writes_paused", "Time for which masters paused writes to stay within their memory.", cluster =>
             (long)Math.Ceiling(cluster.Memory.Paused.TotalSeconds)) with { Unit = "s" },
         Counter(
-            "copies_given_up", "Forks that were aborted to save their server.", cluster =>
-                cluster.Memory.AbortedCopies),
+            "copies_given_up", "Forks that were aborted to save their server.",
+            cluster => cluster.Memory.AbortedCopies),
         new("slotwise.cluster.disconnections", null, "Connections that a memory safeguard has closed.", (cluster, _) =>
             Disconnections.Select(one => ((string?)one.Cause, cluster.Interventions[(int)one.Kind])))
         {

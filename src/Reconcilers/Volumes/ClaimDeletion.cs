@@ -118,7 +118,7 @@ public enum DeletionCause
     /// <summary>The replica must move to a node that cannot mount the volume.</summary>
     Move,
 
-    /// <summary>The server is in an inconsistent role and must start empty. See <see cref="RepairRoles"/>.</summary>
+    /// <summary>The server is in an inconsistent role and must start empty. See <c>RepairRoles</c>.</summary>
     RoleMismatch,
 
     /// <summary>The PVC's shard or replica was removed by scaling in.</summary>

@@ -99,6 +99,8 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
         var source = auth.PasswordSecret ?? new SecretKeyReference { Name = ClusterNames.AuthSecret(view.Observation.Key.Name), Key = Credentials.ClientPasswordKey };
         var secret = view.Observation.ReferencedSecrets.GetValueOrDefault(source.Name)
             ?? view.Observation.Objects.Secrets.FirstOrDefault(owned => owned.Metadata.Name == source.Name);
-        return Credentials.Read(secret, source.Key) is { } password ? new RedisCredentials(AclUser.Default, password) : null;
+        return Credentials.Read(secret, source.Key) is { } password
+            ? new RedisCredentials(AclUser.Default, password.TrimEnd('\r', '\n'))
+            : null;
     }
 }

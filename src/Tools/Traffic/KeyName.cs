@@ -10,7 +10,8 @@ static class KeyName
         .Replace(" ", @"\x20", StringComparison.Ordinal)
         .Replace("'", @"\x27", StringComparison.Ordinal);
 
-    public static bool IsTruncated(string name) => name.EndsWith("...", StringComparison.Ordinal);
+    public static bool IsTruncated(string name) =>
+        name.Length > SlowLogEntry.MaxArgumentBytes && name.EndsWith("...", StringComparison.Ordinal);
 
     /// <summary>Undoes <see cref="Of"/>, and the escapes of MONITOR.</summary>
     public static byte[] ToBytes(string name)

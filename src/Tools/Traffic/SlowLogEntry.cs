@@ -5,7 +5,7 @@ namespace Slotwise.Tools.Traffic;
 sealed record SlowLogEntry(DateTimeOffset At, TimeSpan Took, CommandCall Call, string Address, string ClientName)
 {
     /// <summary>The slow log truncates longer arguments.</summary>
-    const int MaxArgumentBytes = 128;
+    public const int MaxArgumentBytes = 128;
 
     /// <summary>Gets as many entries as a server keeps by default.</summary>
     static readonly RedisCommand Newest = new("SLOWLOG", "GET", 128);
