@@ -29,7 +29,7 @@ sealed class SlotMoveState
 
     public bool IsTargetValkey { get; }
 
-    /// <summary>Whether the target has slots. If not, its replica cannot be elected, even if both hold keys.</summary>
+    /// <summary>Whether the target has slots. If not, Redis does not fail it over, even if it holds keys.</summary>
     public bool IsTargetVoter => !_target.Slots.IsEmpty;
 
     /// <summary>Slots without an owner in the target's view. It rejects their keys until an owner is set.</summary>
@@ -97,7 +97,8 @@ sealed class SlotMoveState
             return $"{view.Endpoint} is not a master any more";
         }
 
-        // If the target does not serve queries, the slot would stay open and clients would bounce between the two.
+        // A target that is down rejects the keys, so the migration could not finish and clients would bounce between
+        // source and target.
         if (!view.Cluster.IsOk)
         {
             return $"{view.Endpoint} does not serve queries: its cluster_state is not ok";

@@ -1,6 +1,6 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Changes the owner of slots that are open on both sides and have no key left at the source.</summary>
+/// <summary>Ends a migration: assigns MIGRATING/IMPORTING slots, now empty at the source, to the target.</summary>
 sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 {
     // The polls until the source learns of the new owner. It takes one or two, or a hundred on an overloaded machine.
@@ -14,9 +14,9 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
     static readonly RedisCommand<RedisInfo> Role = ServerCommands.Info("replication");
 
     /// <summary>
-    /// Returns why the target must no longer take the slots, or null. A demoted source reports them as empty while
-    /// clients write to its successor. If the operator was suspended for minutes, they may belong to another server,
-    /// whose keys would be deleted.
+    /// Returns why the slots must no longer be assigned to the target, or null. A source that has become a replica
+    /// reports them as empty while clients write to the new master. If the operator was suspended for minutes, the
+    /// slots may belong to a third server, which would delete their keys.
     /// </summary>
     public async Task<string?> RecheckAsync(SlotSet slots, CancellationToken cancellationToken)
     {
@@ -75,7 +75,8 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
                 ClusterCommands.DelSlotsRange(unannounced),
                 ClusterCommands.AddSlotsRange(unannounced),
 
-                // These are no-ops. The archiver detects a migration by one closing command per slot (SlotAccount).
+                // These are no-ops. The archiver (SlotAccount) counts CLUSTER SETSLOT calls to detect migrations, and
+                // expects a final one for each slot.
                 .. Enumerable.Repeat(ClusterCommands.SetSlotStable(first), unannounced.Count - 1),
                 ClusterCommands.SetSlotNode(last, move.Target.Id),
                 Exec,

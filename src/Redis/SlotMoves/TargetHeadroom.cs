@@ -4,7 +4,8 @@ namespace Slotwise.Redis.SlotMoves;
 sealed class TargetHeadroom(SlotMove move, SlotMoveObstacles obstacles)
 {
     /// <summary>
-    /// Batches of smaller keys stay within this size, and so within the smallest server's client limit.
+    /// The size in bytes above which a key may exceed <c>maxmemory-clients</c> on a small target server. A MIGRATE
+    /// batch of smaller keys never exceeds this size.
     /// </summary>
     const long LargeKey = 4 << 20;
 
@@ -13,9 +14,9 @@ sealed class TargetHeadroom(SlotMove move, SlotMoveObstacles obstacles)
     static readonly RedisCommand NoClientLimit = ServerCommands.ConfigSet("maxmemory-clients", "0");
 
     /// <summary>
-    /// Lifts <c>maxmemory-clients</c> on the target before a large key, as the source is an ordinary client there and
-    /// MIGRATE cannot exempt itself. The next reconcile restores a limit that the user set. The memory guard restores
-    /// its own limit at once, but that limit admits every key that fits into the target's memory.
+    /// Disables <c>maxmemory-clients</c> on the target before a large key is migrated, as the limit also applies to the
+    /// source's MIGRATE connection. The next reconcile restores a limit that the user set. A limit set by the
+    /// operator's <c>MemoryGuard</c> returns at once, but it admits every key that fits into the target's memory.
     /// </summary>
     public async Task LiftClientLimitAsync(IReadOnlyList<ListedSlot> batches, CancellationToken cancellationToken)
     {
@@ -25,7 +26,10 @@ sealed class TargetHeadroom(SlotMove move, SlotMoveObstacles obstacles)
         }
     }
 
-    /// <summary>Stops the migration unless the keys fit. It runs before each batch, as clients keep writing.</summary>
+    /// <summary>
+    /// Whether the next batch fits into the target's memory; if not, stops the migration. It is checked before each
+    /// batch, as clients keep writing.
+    /// </summary>
     public async Task<bool> FitsAsync(IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         if (listed.Count == 0 || move.AllowEviction)

@@ -291,10 +291,10 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
     /// <summary>Returns the last slot of the range that contains this slot, which must be in the set.</summary>
     int LastOfRun(int slot) => FirstBit(slot, WordCount, ulong.MaxValue) is >= 0 and var gap ? gap - 1 : SlotCount - 1;
 
-    /// <summary>The index after the last word.</summary>
+    /// <summary>The index, in the full bitmap of all slots, after the last 64-bit word that this set stores.</summary>
     int End => _offset + _words.Length;
 
-    /// <summary>The words in the part that both sets span.</summary>
+    /// <summary>This set's bitmap words in the index range that the other set stores too.</summary>
     ReadOnlySpan<ulong> Within(SlotSet other)
     {
         var first = Math.Max(_offset, other._offset);
@@ -302,7 +302,10 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return first < end ? _words.AsSpan((first - _offset)..(end - _offset)) : [];
     }
 
-    /// <summary>The first bit from there on that differs from <paramref name="flip"/>, or -1.</summary>
+    /// <summary>
+    /// Returns the first slot at or after <c>from</c> that is in the set (if <paramref name="flip"/> is 0) or not in it
+    /// (if all bits are 1). Returns -1 if there is none before the bitmap word <c>endWord</c>.
+    /// </summary>
     int FirstBit(int from, int endWord, ulong flip)
     {
         for (var i = from >> 6; i < endWord; i++)

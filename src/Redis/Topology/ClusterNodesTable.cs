@@ -6,7 +6,7 @@ public sealed class ClusterNodesTable
     readonly Dictionary<NodeId, int> _indexes;
     readonly IReadOnlyList<long>? _pongs;
 
-    /// <summary>The line of <see cref="Common"/> that <see cref="Myself"/> replaces.</summary>
+    /// <summary>The queried server's line in the shared table, which lacks the <c>myself</c> flag.</summary>
     readonly ClusterNode? _replaced;
 
     /// <summary>If two lines have the same node ID, lookups return the first.</summary>
@@ -36,7 +36,7 @@ public sealed class ClusterNodesTable
     /// <summary>All servers, including those in handshake.</summary>
     public IReadOnlyList<ClusterNode> Nodes => field ??= [.. Common.Nodes.Select(MarkMyself)];
 
-    /// <summary>The table from which <see cref="AsSeenBy"/> made this one; else this one.</summary>
+    /// <summary>The table, shared by several servers, from which this one was derived; else this one.</summary>
     public ClusterNodesTable Common { get; }
 
     /// <summary>The queried server; null if the text has no line for it.</summary>
@@ -50,7 +50,7 @@ public sealed class ClusterNodesTable
     /// <summary>When the queried server last got a pong from a peer, in its Unix milliseconds; 0 if never.</summary>
     public long PongReceivedMs(ClusterNode node) => _pongs?[_indexes[node.Id]] ?? 0;
 
-    /// <summary>For a table without <see cref="Myself"/>, returns it as the given server would report it.</summary>
+    /// <summary>Derives one server's view from this shared table, flagging the given line as <c>myself</c>.</summary>
     public ClusterNodesTable AsSeenBy(ClusterNode own) => new(this, own);
 
     /// <summary>Compares slot owners as <c>redis-cli --cluster check</c> does, ignoring open slots.</summary>

@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Serves the archiver's report over RESP, so the operator and the CLI can query it like a server.</summary>
+/// <summary>Serves the archiver's status over RESP, so the operator and the CLI can query it like Redis.</summary>
 sealed class ArchiveReportListener : IAsyncDisposable
 {
     const int MaxConnections = 32;
@@ -16,7 +16,7 @@ sealed class ArchiveReportListener : IAsyncDisposable
     readonly Func<string, ArchiveReport?> _reportFor;
     readonly Task _serving;
 
-    /// <param name="reportFor">Returns the report for a cluster UID, or null if it is another cluster's.</param>
+    /// <param name="reportFor">Returns the archiver's status, or null if the given UID is not its cluster's.</param>
     public ArchiveReportListener(TcpListener listener, Func<string, ArchiveReport?> reportFor)
     {
         _listener = listener;
@@ -104,7 +104,10 @@ sealed class ArchiveReportListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Answers a request. A client without the cluster's UID cannot even identify the service.</summary>
+    /// <summary>
+    /// Returns the archiver's status if the request has the cluster's UID. Any other request gets "unknown command",
+    /// which does not reveal what service this is.
+    /// </summary>
     RespValue Answer(RespValue request) =>
         request.Items is [var name, var uid] && name.AsText() == ArchiverObserver.ReportCommand
         && _reportFor(uid.AsText() ?? "") is { } report

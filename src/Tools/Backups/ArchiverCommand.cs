@@ -35,10 +35,10 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     static ArchiveOrders ReadOrders() => JsonSerializer.Deserialize(
         JobCommand.ReadSecret(ArchiverObjects.OrdersKey), ArchiveJson.Default.ArchiveOrders)!;
 
-    /// <summary>Waits until the archiver has stored another second of history, or has stopped.</summary>
+    /// <summary>Waits until the archiver has stored a newer restorable point in time, or has stopped.</summary>
     static async Task AwaitProgressAsync(Archiver archiver, Task running)
     {
-        // The first value of ArchivedUntil may come from another archiver.
+        // The first ArchivedUntil may be what an earlier archiver stored, so wait for it to advance.
         await WaitUntilAsync(() => archiver.Report.History.ArchivedUntil is not null, running);
         var first = archiver.Report.History.ArchivedUntil;
         await WaitUntilAsync(() => archiver.Report.History.ArchivedUntil > first, running);
@@ -63,7 +63,10 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         }
     }
 
-    /// <summary>Runs an archiver until the Secret's encryption key changes, as restores use the current key.</summary>
+    /// <summary>
+    /// Runs an archiver until the encryption key in the Secret changes. It must then start anew with the new key,
+    /// because restores decrypt with the current one.
+    /// </summary>
     async Task RunWithOneKeyAsync(IStore store, CancellationTokenSource stop)
     {
         var key = StoreSecrets.ReadKey();
@@ -75,7 +78,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         await using var ready = running.IsCompleted ? null : Open(ClusterPorts.ArchiverReady, archiver);
         await WaitUntilAsync(() => (StoreSecrets.ReadKey() ?? key) != key, running);
 
-        // An archiver that stops before its uploads have caught up discards its spool.
+        // Let the uploads catch up first: an archiver that stops discards the writes that it has buffered on disk.
         await AwaitProgressAsync(archiver, running);
         await WaitUntilAsync(() => ArchiveStatus.KeepsUp(new(archiver.Report)), running);
         await runStop.CancelAsync();
@@ -105,7 +108,7 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
         }
         catch (Exception error) when (error is TransferException or IOException)
         {
-            // The kubelet may be updating the mounted files. Keep the previous orders.
+            // The kubelet may be updating the mounted Secret. Keep the settings that were last read from it.
         }
 
         return _orders;

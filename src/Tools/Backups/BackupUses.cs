@@ -10,7 +10,7 @@ namespace Slotwise.Tools.Backups;
 sealed record BackupUses(
     BackupId Id, string Place, IReadOnlyList<RedisCluster> Clusters, IReadOnlyList<RedisBackup> Backups)
 {
-    /// <summary>The store's endpoint (see <see cref="JobStores.ServerOf"/>), or null if unknown.</summary>
+    /// <summary>The store's endpoint, which distinguishes same-named buckets, or null if unknown.</summary>
     public string? Server { get; init; }
 
     /// <summary>Whether the store is a local directory, which may be a mounted PVC.</summary>
@@ -18,10 +18,13 @@ sealed record BackupUses(
 
     public IReadOnlyList<RedisRestore> Restores { get; init; } = [];
 
-    /// <summary>An unfinished RedisRestore that may read the backup or need it as its undo backup.</summary>
+    /// <summary>An unfinished RedisRestore that may read the backup, or may have taken it to allow an undo.</summary>
     public RedisRestore? OpenRestore => Restores.Where(RestoreRun.IsUnfinished).FirstOrDefault(MayNeed);
 
-    /// <summary>A restoring cluster whose undo backup this may be, even if its RedisRestore was deleted.</summary>
+    /// <summary>
+    /// A cluster with a restore in progress that may have taken this backup so that the restore can be undone. It is
+    /// found even if the RedisRestore was deleted.
+    /// </summary>
     public RedisCluster? RestoringCluster =>
         Clusters.FirstOrDefault(cluster => Id.IsPinned && MayHaveWritten(cluster) && IsRestoring(cluster));
 
@@ -40,14 +43,14 @@ sealed record BackupUses(
         NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeThisStore(one.Spec.Backup?.Store, one));
 
     /// <summary>
-    /// Whether the cluster's lastBackupTime may still refer to this backup after its deletion, because there is no
-    /// RedisBackup to mark as Expired.
+    /// Whether the cluster's status may still report this backup as the latest (lastBackupTime) after its files are
+    /// deleted. That happens if there is no RedisBackup for it that could be marked as Expired.
     /// </summary>
     public bool MayBeLastGood(string ns) =>
         !Id.IsPinned && !Referrers.Any() && FindOwner(ns) is not null && !BackupsIn(ns).Any(
             one => JobReport.Of(one)?.Backup is { } made && made.Id != $"{Id}" && made.TakenAt > Id.StartedAt);
 
-    /// <summary>Finds a cluster whose unfinished <c>restoreFrom</c> may read the backup.</summary>
+    /// <summary>Finds a cluster whose unfinished <c>spec.restoreFrom</c> may read this backup.</summary>
     public RedisCluster? FindRestoring(bool countsStalled) => Clusters.FirstOrDefault(cluster =>
         cluster is { Spec.RestoreFrom: { } source } and not { Status.Binding: not null }
         && (countsStalled || !IsStalled(cluster))
@@ -57,7 +60,7 @@ sealed record BackupUses(
     {
         var exemptions = BackupJob.ExemptionsOf(FindOwner(ns), [.. BackupsIn(ns)], lostAt);
 
-        // A pinned RedisBackup is reported as a separate objection, with a different remedy.
+        // Leave out pins from this backup's RedisBackups: the delete command reports those with their own remedy.
         string[] named =
             [.. Referrers.Concat(PossibleReferrers).Where(one => one.Spec.Pinned == true).Select(_ => $"{Id}")];
         return new()
@@ -69,7 +72,10 @@ sealed record BackupUses(
         };
     }
 
-    /// <summary>Returns updates for the RedisBackups whose reports refer to the files or list them as held.</summary>
+    /// <summary>
+    /// Returns the status updates that deleting the backup requires: for RedisBackups that refer to its files, or that
+    /// list it as held (exempt from retention after a loss of keys).
+    /// </summary>
     public IEnumerable<RecordBackupResult> ListCorrections(string ns)
     {
         var referrers = Referrers.ToList();
@@ -116,7 +122,7 @@ sealed record BackupUses(
     IEnumerable<RedisBackup> BackupsIn(string ns) =>
         Backups.Where(one => one.Metadata.NamespaceProperty == ns && one.Spec.Cluster == Id.Owner.Name);
 
-    /// <summary>Returns the RedisBackup's store, or null if its backup has another ID.</summary>
+    /// <summary>Returns the RedisBackup's store if it stands for the backup being examined, or else null.</summary>
     BackupStore? StoreOf(RedisBackup backup) =>
         JobReport.Of(backup)?.Backup is { } made && made.Id == $"{Id}" ? made.Store : null;
 
@@ -126,7 +132,10 @@ sealed record BackupUses(
     bool MayBeThisStore(BackupStore? store, IKubernetesObject user) =>
         store is not null && JobStores.PlaceOf(store, user.Metadata.NamespaceProperty!) == Place;
 
-    /// <summary>Whether the restore may read the backup. Any backup may have been the latest when it began.</summary>
+    /// <summary>
+    /// Whether <c>spec.restoreFrom</c> may read this backup. If it asks for the latest one, any backup of that cluster
+    /// may be meant, depending on when the restore began.
+    /// </summary>
     bool MayRead(RedisCluster cluster, RedisClusterRestore source)
     {
         var ns = cluster.Metadata.NamespaceProperty!;

@@ -3,7 +3,7 @@ using Slotwise.Data.History.Reading;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>One cluster's history, as <c>slotwise backup list</c> shows it.</summary>
+/// <summary>A row of <c>slotwise backup list</c>: the point-in-time recovery data stored for one cluster.</summary>
 sealed record HistoryListing(
     string Id,
     string Cluster,
@@ -16,13 +16,13 @@ sealed record HistoryListing(
 {
     public MixedRestorePoint? Mixed { get; init; }
 
-    /// <summary>The number of keys at the last complete second.</summary>
+    /// <summary>The number of keys at the newest point in time that can be restored for all shards.</summary>
     public long Keys { get; init; }
 
-    /// <summary>Describes a missing file that the oldest or the newest second of the ranges needs.</summary>
+    /// <summary>Describes a missing file needed to restore the oldest or newest point in time, or is null.</summary>
     public string? Broken { get; init; }
 
-    /// <summary>Reads the store's histories. Returns none for a RedisBackup, which is a single backup.</summary>
+    /// <summary>Lists the store's point-in-time recovery data by cluster; none for a named RedisBackup.</summary>
     public static HistoryListing[] Read(
         BackupSource source, Action<TransferException> onBroken, CancellationToken token)
     {

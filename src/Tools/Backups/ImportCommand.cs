@@ -44,7 +44,7 @@ sealed class ImportCommand
     static async Task<IReadOnlyList<RdbFile>> ReplayAsync(
         InputFiles input, ClusterReader reader, CancellationToken token)
     {
-        // Fail on a wrong name or a missing password now, not after a long replay.
+        // Fail on a wrong cluster name or a missing password now, not after the slow replay of the AOF files.
         await reader.FindClientLoginAsync(token);
         using var api = reader.Live.Api.OpenForWriting();
         await using var pod = new ReplayPod(api, await reader.Live.ReadResourceAsync(token));

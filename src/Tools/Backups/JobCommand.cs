@@ -106,7 +106,7 @@ static class JobCommand
         };
         backup.Warnings.AddRange(task.Remark is null ? [] : [task.Remark]);
 
-        // Apply retention before the copy too, so that lowering spec.backup.keep frees a full store.
+        // Apply retention before the backup too, so that lowering spec.backup.keep frees a full store.
         var kept = DeleteOld();
         Manifest made;
         try
@@ -176,8 +176,8 @@ static class JobCommand
             ? $"{moment.Cluster} at {HistoryTime.Format(moment.At)}"
             : restore.Chosen.Backup?.Id ?? "the files";
 
-        // No result means that an earlier pod of the Job wrote the keys: the operator starts no Job on a cluster that
-        // has keys but no restore mark, and clients cannot write.
+        // No result means that the cluster already had keys. An earlier pod of this Job must have written them: clients
+        // cannot write yet, and the operator starts no Job on keys that are not marked as coming from a restore.
         if (result is null)
         {
             return new(JobReport.Restored, "a pod finished the restore, but its figures and warnings are unknown");
@@ -231,7 +231,10 @@ static class JobCommand
             Failure.WrongKey,
             $"store.encryptionSecret: there is no key {secret.Key} in a Secret {secret.Name}: add it");
 
-    /// <summary>Lists the servers anew on each call, as the kubelet updates pods, passwords and certificates.</summary>
+    /// <summary>
+    /// Returns a function that reads the servers' addresses and login from the Job's mounted Secret. It rereads them on
+    /// each call, as pods, passwords and certificates can change while the Job runs.
+    /// </summary>
     public static ServerList ServersOf(NamespacedName cluster, string user) => _ =>
     {
         var servers = ReadServers();

@@ -24,7 +24,10 @@ static class JobStores
     public static string PlaceOf(BackupStore store, string ns) =>
         Normalize($"{UrlOf(store) ?? $"PVC {ns}/{store.Volume?.ClaimName}"}/{store.Prefix}");
 
-    /// <summary>Distinguishes same-named buckets or containers. For S3, equals <see cref="IStore.Endpoint"/>.</summary>
+    /// <summary>
+    /// Identifies the service that hosts a store, to distinguish same-named buckets or containers: its endpoint URL
+    /// (for S3, equal to <see cref="IStore.Endpoint"/>), or the Secret key with Azure's connection string.
+    /// </summary>
     public static string ServerOf(BackupStore store, string ns) => store.Azure?.CredentialsSecret is { } secret
         ? $"{ns}/{secret.Name}/{secret.ConnectionStringKey}"
         : ParseUrl(store.S3?.Endpoint ?? store.Azure?.Endpoint)?.AbsoluteUri ?? "";

@@ -9,17 +9,21 @@ sealed class KeyWarningLog(LiveApi api, NamespacedName cluster, TextWriter termi
     const string Prefix = "Warning: ";
     const int Lines = 100;
 
-    /// <summary>The delay that lets the CLI poll the log. The operator deletes a Job once it has reported.</summary>
+    /// <summary>
+    /// How long the Job waits after logging key names, so that the CLI can read the log. The operator deletes the Job
+    /// as soon as it has exited with a result.
+    /// </summary>
     static readonly TimeSpan ReadDelay = TimeSpan.FromSeconds(5);
 
     readonly HashSet<string> _shown = [];
 
-    /// <summary>Logs the messages that contain key names. Runs in the Job.</summary>
+    /// <summary>Runs in the restore Job: logs the messages that contain key names, for the CLI to read.</summary>
     public static async Task WriteAsync(IEnumerable<string> messages, CancellationToken token)
     {
         if (messages.Where(KeyText.HasKeyNames).ToList() is [_, ..] naming)
         {
-            // Without this file, Kubernetes copies the log of a killed pod into the pod's status.
+            // Write a placeholder termination message. If the pod is killed without one, Kubernetes copies the end of
+            // the log, with the key names, into the pod's status.
             await File.WriteAllTextAsync(JobCommand.ReportFile, "before its report", token);
             naming.ForEach(message => Console.WriteLine(Prefix + message));
             await Task.Delay(ReadDelay, token);
@@ -42,7 +46,8 @@ sealed class KeyWarningLog(LiveApi api, NamespacedName cluster, TextWriter termi
         }
         catch (Exception error) when (ErrorText.TryDescribe(error) is not null)
         {
-            // The pod has not started, or the user may not read logs. The status still warns.
+            // The pod has not started, or the user may not read logs. The RedisRestore's status has the warnings too,
+            // only without key names.
         }
     }
 

@@ -12,7 +12,7 @@ sealed record NamedStore(string Namespace, string Cluster, RedisClusterSpec? Spe
     /// <summary>The cluster whose backups are selected, or null for all.</summary>
     public string? Owner { get; init; } = Cluster;
 
-    /// <summary>The namespace in which to find the latest backup, or null for any.</summary>
+    /// <summary>The namespace of the cluster whose latest backup is looked up in the store, or null for any.</summary>
     public string? OwnerNamespace { get; init; } = Namespace;
 
     /// <summary>The backup that spec.restoreFrom names.</summary>

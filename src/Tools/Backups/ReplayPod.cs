@@ -10,7 +10,10 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
 {
     const string Folder = $"{JobObjects.LoaderDirectory}/{SidecarHost.FolderName}";
 
-    /// <summary>Waits for the exit code, but only briefly, so that no proxy closes the connection as idle.</summary>
+    /// <summary>
+    /// A script that prints the replay server's exit code if it exits within 5 s. It is run repeatedly, because a proxy
+    /// could close one long exec connection as idle.
+    /// </summary>
     const string AwaitExit =
         $"for i in 1 2 3 4 5 6 7 8 9 10; do cat {SidecarHost.ExitCode} 2> /dev/null && break; sleep 0.5; done";
 
@@ -76,7 +79,7 @@ sealed class ReplayPod(KubernetesApi api, RedisCluster cluster) : IReplayHost, I
 
     public void ReleaseDirectory()
     {
-        // The next replay empties the folder, and the last replay's files are deleted with the pod.
+        // Nothing to do: the next replay empties the folder, and the last one's files are deleted with the pod.
     }
 
     public async ValueTask DisposeAsync()

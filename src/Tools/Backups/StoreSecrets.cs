@@ -19,7 +19,10 @@ static class StoreSecrets
     public static string? ReadKey() =>
         Read(JobObjects.KeyFile, Encoding.Latin1)?.TrimEnd('\r', '\n') is { Length: > 0 } key ? key : null;
 
-    /// <summary>Joins the credentials, or returns null if a part is missing, as while a Secret is recreated.</summary>
+    /// <summary>
+    /// Joins the store's credentials into one string, to detect changes. Returns null if a part is missing, as while a
+    /// Secret is being recreated.
+    /// </summary>
     static string? ReadLogin(BackupStore store, List<V1EnvVar> logins)
     {
         var parts = logins.ConvertAll(login =>

@@ -70,7 +70,8 @@ sealed class VerifyCommand(Argument<string> store, Argument<string?> id)
     }
 
     /// <summary>
-    /// Replays one second of a history. A local encryption key is never sent to a pod, so it forces a local replay.
+    /// Verifies that a point in time can be restored, by replaying the archived writes up to it. If the user gave a
+    /// local encryption key, the replay runs locally, as that key is never sent to a pod.
     /// </summary>
     async Task VerifySecondAsync(ParseResult result, BackupSource source, CancellationToken token)
     {

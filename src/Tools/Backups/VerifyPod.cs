@@ -5,7 +5,7 @@ using Slotwise.Kubernetes.Client;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Replays a history to one second, in a pod with the image, modules and limits of a restore.</summary>
+/// <summary>Tests a point-in-time restore in a pod with the image, modules and limits of a real restore.</summary>
 static class VerifyPod
 {
     const string Verified = "verified: ";

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Slotwise.Tools.Cli;
 
-/// <summary>Connects this terminal to the script of <see cref="PodPrompt"/>.</summary>
+/// <summary>Connects the user's terminal to redis-cli running in a pod, over a Kubernetes exec WebSocket.</summary>
 sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
 {
     // A message's first byte is its channel.
@@ -19,7 +19,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
 
     (int Width, int Height) _size;
 
-    /// <param name="secret">Sent at the first marker byte. Its echo, up to the second, is hidden.</param>
+    /// <param name="secret">The password, sent when the pod's script prompts for it. Its echo is hidden.</param>
     public async Task<int> RunAsync(string secret, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);

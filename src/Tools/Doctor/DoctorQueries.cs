@@ -82,7 +82,7 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
         var (own, total) = await CountAsync(member.Server.Slots);
         return total > own.Values.Sum() ? (await CountAsync(member.Server.Slots.Complement())).BySlot : [];
 
-        // Clients keep writing, so use the lower of the totals before and after.
+        // Counts keys by slot, and in total. Clients keep writing, so the total is the lower of two readings.
         async Task<(SortedDictionary<int, long> BySlot, long Total)> CountAsync(SlotSet slots)
         {
             var replies = await server.ExecuteAsync(
@@ -113,7 +113,7 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
             }
             catch (Exception error) when (error is RedisException or FormatException)
             {
-                // The report lists the server as not checked.
+                // Skip this server. The doctor's output lists it as not checked.
             }
         });
         return answers;

@@ -26,7 +26,7 @@ sealed record DoctorReadings(
         var answers = await servers.QueryAllAsync(cancellationToken);
         var workload = Workload.ReadAsync(live, view, monitor, cancellationToken);
 
-        // A hung server has already used up the time that a user will wait, so skip the second reading.
+        // If a server hangs, the user has already waited for its timeout, so skip the second reading of INFO.
         var whyIncomplete = live.FindUnreachableError(view) ?? LiveCluster.FindHungServer(view);
         var hasOperator = true;
         if (whyIncomplete is null)

@@ -6,7 +6,10 @@ static class OperatorPods
 {
     public static ListOptions Selection { get; } = new() { LabelSelector = $"{RedisClusterLabels.Name}=slotwise" };
 
-    /// <summary>The namespaces to search: all (null), then the usual ones, for users who may not list all.</summary>
+    /// <summary>
+    /// The namespaces in which to look for operator pods: first all (null), then the likely ones, for users who may not
+    /// list pods cluster-wide.
+    /// </summary>
     public static string?[] NamespacesFor(NamespacedName cluster) => [null, cluster.Namespace, "slotwise-system"];
 
     /// <summary>Finds the running operator pods that watch the cluster's namespace, or none if unreadable.</summary>

@@ -82,7 +82,8 @@ sealed partial class Redaction
             switch (field)
             {
                 case "annotations" or "podAnnotations":
-                    // Our JSON annotations hold directives, ACL rules or an entire StatefulSet.
+                    // Hide all foreign annotations, and ours that hold JSON: those contain Redis settings, ACL rules or
+                    // an entire StatefulSet, any of which may have secrets.
                     Hide(value, (name, text) => !name.StartsWith(ClusterMetadata.AnnotationPrefix, StringComparison.Ordinal) || text.StartsWith('{'));
                     break;
                 case "env" or "httpHeaders":

@@ -4,7 +4,8 @@ using Slotwise.Tools.Live;
 namespace Slotwise.Tools.Failover;
 
 /// <summary>
-/// Requests a handover and waits. On a timeout or Ctrl-C, it withdraws the request or determines its outcome.
+/// Asks the operator to make a replica the master, and waits. On a timeout or Ctrl-C, it withdraws the request or, if
+/// it is too late for that, finds out whether the roles have changed.
 /// </summary>
 /// <param name="observe">Reads the cluster afresh, and queries its servers.</param>
 /// <param name="report">Shows a line of progress.</param>
@@ -17,15 +18,18 @@ public sealed class FailoverRun(
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>The time from the request's removal until the servers have completed or aborted the handover.</summary>
+    /// <summary>How long the master may still change after the operator has taken the request off the pod.</summary>
     static readonly TimeSpan AttemptTimeout = 2 * HandoverLimits.Timeout;
 
-    /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
+    /// <summary>
+    /// After a timeout or Ctrl-C, how long to try to find out whether the master has changed. It is below the 28 s
+    /// after which Ctrl-C terminates the process.
+    /// </summary>
     static readonly TimeSpan OutcomeTimeout = TimeSpan.FromSeconds(24);
 
     string Cluster => $"{goal.Cluster.Name} -n {goal.Cluster.Namespace}";
 
-    /// <returns>What the servers have confirmed.</returns>
+    /// <returns>A success message, once the servers confirm the new roles.</returns>
     public async Task<string> RunAsync(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();

@@ -9,7 +9,10 @@ using Slotwise.Tools.Backups;
 
 namespace Slotwise.Tools.Following;
 
-/// <summary>The entry point of the follower's pod and of those that <c>compare</c> and <c>plan</c> start.</summary>
+/// <summary>
+/// The entry point of the pod that replicates from another Redis (<c>spec.follow</c>), and of the temporary pods in
+/// which <c>slotwise compare</c> and <c>slotwise plan</c> examine that Redis.
+/// </summary>
 static class FollowerCommand
 {
     const string PublicRoots = "/etc/ssl/certs/ca-certificates.crt";
@@ -130,10 +133,10 @@ static class FollowerCommand
                 $"{field} leads to key {key} of Secret {secret}, which this namespace lacks: correct or create it");
 }
 
-/// <summary>The last log line of a pod that the CLI started. Exactly one of the three is set.</summary>
+/// <summary>The result that a temporary pod returns to the CLI as its last log line. One of the three is set.</summary>
 sealed record PodAnswer(ComparisonResult? Comparison = null, SourceFacts? Facts = null, JobReport? Failure = null)
 {
-    /// <summary>False if an older image ignored the database and key filters, and read all of database 0.</summary>
+    /// <summary>Whether the pod applied the database and key filters. Older images read all of database 0.</summary>
     public bool KnowsChoice { get; init; }
 }
 

@@ -5,8 +5,8 @@ using Slotwise.Reconcilers.Status;
 namespace Slotwise.Tools.Following;
 
 /// <summary>
-/// Requests a switchover and waits. On a timeout or Ctrl-C, it withdraws the request and determines whether that was in
-/// time.
+/// Asks the operator to promote a standby, so that it takes writes instead of its source, and waits. On a timeout or
+/// Ctrl-C, it withdraws the request and finds out whether the standby was promoted anyway.
 /// </summary>
 /// <param name="resource">The resource when the command started.</param>
 public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWriter log, TimeProvider time)
@@ -16,7 +16,10 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
     static readonly TimeSpan FailureGracePeriod = TimeSpan.FromSeconds(20);
     static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The limit for determining the outcome. The process exits 28 s after Ctrl-C.</summary>
+    /// <summary>
+    /// After a timeout or Ctrl-C, how long to try to find out whether the standby was promoted. It is below the 28 s
+    /// after which Ctrl-C terminates the process.
+    /// </summary>
     static readonly TimeSpan OutcomeTimeout = TimeSpan.FromSeconds(24);
 
     readonly NamespacedName _key = NamespacedName.Of(resource);
@@ -24,7 +27,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
 
     string SeeStatus => $"see slotwise status {_key.Name} -n {_key.Namespace}";
 
-    /// <returns>The condition Following of the promoted cluster.</returns>
+    /// <returns>The cluster's <c>Following</c> condition, once it reports the promotion.</returns>
     public async Task<V1Condition> RunAsync(Promotion mode, string[] accepted, CancellationToken token)
     {
         var before = await AwaitCurrentStatusAsync(token);
@@ -36,7 +39,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         AssertFollows(before, mode);
         await ReportPreflightAsync(before);
 
-        // Findings for another promotion mode may not apply to this one.
+        // The Promotable condition is about the mode in spec.follow.promote, and may not apply to another mode.
         var isSameMode = (before.Spec.Follow!.Promote ?? mode) == mode;
         var hasOpenFindings = Find(before, Conditions.Promotable) is { Reason: Preflight.FindingsOpen };
         var overridesFindings = mode == Promotion.Force || accepted is not [];
@@ -170,7 +173,7 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         V1Condition? promoted = null;
         try
         {
-            // Restore spec.readOnly only once it is certain that the source still accepts writes.
+            // Put the old spec.readOnly back only once it is certain that the promotion did not happen.
             var cluster = await ApplyAsync(Patch(earlier, readOnly: null, Preflight.AcceptedBy(before)), limit.Token);
             while ((promoted = FindPromoted(cluster)) is null)
             {

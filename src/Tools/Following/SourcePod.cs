@@ -4,7 +4,10 @@ using Slotwise.Tools.Backups;
 
 namespace Slotwise.Tools.Following;
 
-/// <summary>Runs a one-off follower pod. The CLI seldom reaches the source, and need not read its Secrets.</summary>
+/// <summary>
+/// Runs a temporary pod that examines the source of <c>spec.follow</c>. The CLI itself can seldom reach that Redis, and
+/// this way the user needs no access to its Secrets.
+/// </summary>
 static class SourcePod
 {
     public static async Task<PodAnswer> RunAsync(

@@ -10,7 +10,7 @@ namespace Slotwise.Tools.Keys;
 /// <param name="FullIn">The time until the server is full or, without maxmemory, has doubled in size.</param>
 sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSpan FullIn, bool HasLimit)
 {
-    /// <summary>The limit on listed keys. New keys are found by listing the same slots twice.</summary>
+    /// <summary>The limit on key names per listing. New keys are found by comparing two listings.</summary>
     const int MaxListed = 200_000;
     const int MaxKeysPerSlot = 5000;
     const int MaxMeasured = 1000;
@@ -63,7 +63,7 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
         var (prefix, _) = tally.FindPrefixes().Find(one => one.Sum.Keys > 1 && one.Sum.Bytes >= tally.Total.Bytes / 3);
         var later = first with { Earlier = first.Info, Info = await server.QueryAsync(Info, token) };
 
-        // slotwise load writes a fixed number of keys.
+        // Ignore the keys of "slotwise load": their number stops growing at a fixed limit.
         return !prefix.AsSpan().StartsWith("slotwise-"u8)
             && Detect(later, tally.Total is { Keys: > 0 } all ? all.Bytes / all.Keys : null) is { } growth
             ? growth with { Prefix = prefix is null ? null : KeyName.Of(prefix) }

@@ -40,7 +40,7 @@ sealed class KeySurvey(DataGaps gaps)
         await Parallel.ForEachAsync(shards, options, async (shard, stop) => await AddAsync([.. shard], budget, stop));
     }
 
-    /// <summary>Reads the slow log's keys. They are only hints, so a failure is not reported as a gap.</summary>
+    /// <summary>Reads the slow log's keys. They only hint at large keys, so a failure is not reported.</summary>
     static async Task<List<byte[]>> FindSlowKeysAsync(ServerClient? master, CancellationToken token)
     {
         var log = master is { Slots.IsEmpty: false }

@@ -21,7 +21,10 @@ sealed class DataGaps
         }
     }
 
-    /// <summary>Runs a query, or records a gap and returns null. Drops the error text, which can quote a key.</summary>
+    /// <summary>
+    /// Runs a query. On failure, records which data is missing and returns null. The server's error text is dropped, as
+    /// it can quote a key.
+    /// </summary>
     public async Task<T?> TryAsync<T>(ServerClient server, string what, Func<Task<T>> query)
         where T : class?
     {

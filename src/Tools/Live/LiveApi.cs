@@ -11,7 +11,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The client without that timeout, for long requests. Its writes are dry runs.</summary>
+    /// <summary>The client for long requests, without the 3 s request timeout. Its writes are dry runs.</summary>
     public KubernetesApi Client { get; } = new(configuration, TimeProvider.System) { IsDryRun = true };
 
     /// <summary>Creates a client whose writes are not dry runs.</summary>
@@ -51,7 +51,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => await ListAsync<T>(cluster, RedisClusterLabels.Cluster, cancellationToken);
 
-    /// <summary>Lists the objects that name their cluster in another label.</summary>
+    /// <summary>Lists the objects whose given label has the cluster's name as its value.</summary>
     public async Task<IReadOnlyList<T>> ListAsync<T>(NamespacedName cluster, string label, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T> => [.. (await ListWithVersionAsync<T>(cluster, label, cancellationToken)).Items.OrderBy(item => NamespacedName.Of(item))];
 

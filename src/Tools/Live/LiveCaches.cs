@@ -67,7 +67,7 @@ static class LiveCaches
                 }
                 catch (KubernetesApiException error) when (error.IsForbidden)
                 {
-                    // The object stays unread, which the rules distinguish from missing.
+                    // Leave the object out: the planning code then treats it as unknown, not as missing.
                 }
             }
 

@@ -62,7 +62,10 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
             + $"through the API server, though pods are ready: see kubectl logs -n {name.Namespace} {ready.Name}, "
             + "and try again";
 
-    /// <summary>Like <see cref="ObserveAsync"/>, but succeeds even if no server is reachable.</summary>
+    /// <summary>
+    /// Reads the cluster's Kubernetes objects and queries its servers. Unlike <see cref="ObserveAsync"/>, it succeeds
+    /// even if no server is reachable.
+    /// </summary>
     public async Task<ClusterView> ObserveUncheckedAsync(RedisCluster cluster, CancellationToken cancellationToken)
     {
         var caches = await LiveCaches.ReadAsync(Api, cluster, cancellationToken);
@@ -78,14 +81,14 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
                 last = await QueryServersAsync();
             }
 
-            // Retry once: the first round also opened the connections, which uses most of the timeout on a busy
-            // machine.
+            // Query again if only some servers answered: the first attempt also had to open the connections, which uses
+            // most of the timeout on a busy machine.
             var hasAnswered = last.Members.Any() || last.Pods.Any(pod => pod.IsAtGate || pod.IsLoading);
             last = hasAnswered && !_isForwarding && last.Pods.Any(IsUnresponsive) ? await QueryServersAsync() : last;
             return (last, hasAnswered || last.Pods.Any(pod => pod.IsRunning) ? hasAnswered : null);
         }
 
-        // Assume that the operator has watched the cluster since its creation.
+        // Some waits count from the operator's start, which is unknown here. Use the cluster's creation time.
         Task<ClusterObservation> QueryServersAsync() =>
             new ClusterObserver(caches, Redis, TimeProvider.System)
             {
@@ -96,7 +99,7 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
                 Gateways = new GatewayObserver(caches, findOperatorImage: FindGatewayImage),
             }.ObserveAsync(cluster, cancellationToken);
 
-        // Only the operator knows its own image. Assume that a running gateway has it.
+        // The gateway proxy should run the operator's image, which the CLI does not know. Assume that it does.
         bool FindGatewayImage(NamespacedName key, out string? image)
         {
             caches.Gateways.TryGet(ClusterCaches.GatewaysOf(cluster).Single(), out var running);

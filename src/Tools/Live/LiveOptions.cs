@@ -19,10 +19,10 @@ sealed class LiveOptions
         _kubernetes.AddTo(command);
     }
 
-    /// <inheritdoc cref="KubernetesOptions.Given"/>
+    /// <summary>Returns the kubeconfig options that the user gave, as kubectl arguments.</summary>
     public IEnumerable<string> GivenForKubectl(ParseResult result) => _kubernetes.Given(result);
 
-    /// <inheritdoc cref="Locate"/>
+    /// <summary>Creates the reader for the named cluster, without sending a request.</summary>
     public LiveCluster Open(ParseResult result, string name, string? namespaceOfFile = null)
     {
         var (configuration, cluster) = Locate(result, name, namespaceOfFile);

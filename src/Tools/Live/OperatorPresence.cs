@@ -17,7 +17,7 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
     /// </summary>
     const int ShortLivedSeconds = 10;
 
-    /// <summary>The poll interval. In total, the operator gets 1.5 s to react after a start or a change.</summary>
+    /// <summary>The interval between checks for a running operator, which gets 1.5 s in total to show up.</summary>
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.5);
 
     static readonly RedisCommand ClientList = new("CLIENT", "LIST", "TYPE", "normal");

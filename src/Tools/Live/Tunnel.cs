@@ -19,11 +19,11 @@ sealed class Tunnel(WebSocket socket) : IDisposable
 
     readonly byte[] _header = new byte[SpdyFrames.HeaderLength];
 
-    // A connection is two streams. The error stream's ID is this one minus 2.
+    // The SPDY stream ID for the current connection's data. Its error stream has this ID minus 2.
     int _dataStream = -1;
     bool _isClosed;
 
-    // This read outlives a connection, because cancelling a read aborts the WebSocket.
+    // The pending read of a frame header. The next connection inherits it, as cancelling it aborts the WebSocket.
     Task? _readingHeader;
 
     // The stream ID and the remaining bytes of the current frame.

@@ -2,7 +2,7 @@ using Slotwise.Applications;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>Adapts StackExchange.Redis for the ledger. The callback maps a server to its shard's name.</summary>
+/// <summary>Adapts StackExchange.Redis for <c>slotwise load</c>. The callback names a server's shard.</summary>
 sealed class ClusterLedgerClient(ApplicationClient client, Func<RedisEndpoint, string?> shardAt) : ILedgerClient
 {
     static readonly RedisCallOptions Write = new();

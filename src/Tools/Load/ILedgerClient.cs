@@ -2,7 +2,7 @@ using Slotwise.Applications;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>The client library that a ledger writes and reads through.</summary>
+/// <summary>The Redis client through which the lost-write test (<c>slotwise load</c>) writes and reads.</summary>
 interface ILedgerClient
 {
     /// <summary>The number of redirections followed, or 0 if the client does not report it.</summary>

@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>A key or hash field to which one writer writes increasing numbers.</summary>
+/// <summary>A key or hash field to which one writer of <c>slotwise load</c> writes increasing numbers.</summary>
 abstract class LedgerCell(string key)
 {
     public string Key => key;
@@ -37,7 +37,7 @@ abstract class LedgerCell(string key)
     }
 }
 
-/// <summary>The result of checking a cell.</summary>
+/// <summary>The result of reading a key or hash field back and comparing it with what was written.</summary>
 /// <param name="Verdict">The worst of what was found.</param>
 /// <param name="Count">The number of affected writes.</param>
 /// <param name="Text">Describes the expected and the actual value. Empty if they match.</param>
@@ -45,6 +45,6 @@ readonly record struct CellResult(Verdict Verdict, int Count, string Text)
 {
     public static readonly CellResult Fine = new(Verdict.Fine, 0, "");
 
-    /// <summary>The remembered acknowledgements of the lost writes, oldest first, or null.</summary>
+    /// <summary>When and by which server the lost writes were acknowledged, if known, oldest first.</summary>
     public IReadOnlyList<Acknowledgement>? LostWrites { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>Chooses a writer's keys: some of every type, a few large ones, and mostly small strings.</summary>
+/// <summary>Chooses the keys of <c>slotwise load</c>: some of every type, a few large, most small strings.</summary>
 static class LedgerLayout
 {
-    /// <summary>The minimum that includes every kind of key.</summary>
+    /// <summary>The fewest keys that a writer needs in order to have one of every kind.</summary>
     public const int KeysPerWriter = 20;
 
     /// <summary>The TTL of expiring strings.</summary>
@@ -15,7 +15,7 @@ static class LedgerLayout
     const int SmallBytes = 64;
     const int BigBytes = 64 << 10;
 
-    /// <summary>Creates the cells of one writer.</summary>
+    /// <summary>Creates the keys and hash fields that one of the concurrent writers writes and verifies.</summary>
     public static IReadOnlyList<LedgerCell> Build(string prefix, int writer, int keys)
     {
         var cells = new List<LedgerCell>();

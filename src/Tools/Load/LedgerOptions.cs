@@ -2,7 +2,7 @@ using Slotwise.Applications;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>How much a ledger writes, and where.</summary>
+/// <summary>The settings of <c>slotwise load</c>: which keys it writes, and how fast.</summary>
 sealed record LedgerOptions
 {
     /// <summary>The prefix of every key. No other key may have it.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>A ledger's results so far.</summary>
+/// <summary>The results so far of <c>slotwise load</c>, which writes keys and checks that no write is lost.</summary>
 sealed record LedgerReport
 {
     /// <summary>The time since the first write.</summary>
@@ -57,8 +57,8 @@ sealed record LedgerReport
     public required IReadOnlyList<string> Findings { get; init; }
 
     /// <summary>
-    /// The lost writes whose acknowledgements are remembered: the last few of each cell. Omitted from the JSON, as
-    /// there may be thousands.
+    /// The lost writes with the time and server of their acknowledgement, which is remembered only for the last few
+    /// writes to each key. Omitted from the JSON, as there may be thousands.
     /// </summary>
     [JsonIgnore]
     public IReadOnlyList<LostWrite> LostWrites { get; init; } = [];

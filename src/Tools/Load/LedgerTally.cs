@@ -1,6 +1,6 @@
 namespace Slotwise.Tools.Load;
 
-/// <summary>Aggregates the results of a ledger's writers.</summary>
+/// <summary>Aggregates the counts, latencies and errors of the concurrent writers of <c>slotwise load</c>.</summary>
 sealed class LedgerTally(TimeProvider time)
 {
     const int FindingsKept = 20;

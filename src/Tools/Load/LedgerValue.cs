@@ -3,10 +3,13 @@ using System.Text;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>A self-verifying value, <c>PLACE|NUMBER|filler</c>, determined by its cell, number and length.</summary>
+/// <summary>
+/// The values that <c>slotwise load</c> writes: <c>PLACE|NUMBER|filler</c>, where PLACE is the key or key/field and
+/// NUMBER counts the writes to it. The filler is deterministic, so a reader can verify every byte.
+/// </summary>
 static class LedgerValue
 {
-    /// <summary>Builds a cell's value for a number, at least <paramref name="size"/> bytes long.</summary>
+    /// <summary>Builds the value of the n-th write to a key or field, padded to <c>size</c> bytes.</summary>
     public static byte[] Build(string place, long number, int size)
     {
         var head = Encoding.UTF8.GetBytes($"{place}|{number}|");
@@ -20,7 +23,7 @@ static class LedgerValue
         return value;
     }
 
-    /// <summary>Reads a value's number. Returns false unless every byte matches a value of this cell.</summary>
+    /// <summary>Extracts a write's number. Returns false unless every byte is what that write stored here.</summary>
     public static bool TryRead(string place, ReadOnlySpan<byte> value, int size, out long number)
     {
         number = 0;

@@ -4,8 +4,8 @@ using Slotwise.Tools.Status;
 namespace Slotwise.Tools.Load;
 
 /// <summary>
-/// Runs a ledger and a pub/sub probe for the given time, or until Ctrl-C, then verifies all writes. The map
-/// translates announced addresses to reachable ones. The credentials are null without a password.
+/// Runs <c>slotwise load</c>: writes keys and publishes messages for the given time, or until Ctrl-C, then verifies all
+/// writes. The map translates announced addresses to reachable ones. The credentials are null without a password.
 /// </summary>
 sealed class LoadRun(
     Func<CancellationToken, Task<ClusterSnapshot>> readAsync,
@@ -77,7 +77,7 @@ sealed class LoadRun(
         {
             Remap = MapEndpoint,
 
-            // This does what a Service name does for an application: all pod IPs may change at once.
+            // All pod IPs may change at once, so let the client look up new ones, as an application does by DNS.
             FindSeedsAsync = FindSeedsAsync,
         };
         try

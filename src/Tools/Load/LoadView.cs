@@ -3,7 +3,7 @@ using Spectre.Console.Rendering;
 
 namespace Slotwise.Tools.Load;
 
-/// <summary>A ledger's report for a terminal, redrawn in place.</summary>
+/// <summary>Shows the results of <c>slotwise load</c> in a terminal, redrawn in place.</summary>
 static class LoadView
 {
     public static IRenderable Build(LoadProgress progress)

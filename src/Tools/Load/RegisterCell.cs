@@ -1,8 +1,8 @@
 namespace Slotwise.Tools.Load;
 
 /// <summary>
-/// A string, or a hash field if one is given, that must hold the last acknowledged number. The size is in bytes, and
-/// the expiry is an optional TTL.
+/// A string key, or a hash field if one is given, that is overwritten with increasing numbers and must hold the last
+/// acknowledged one. The size is the value's length in bytes, and the expiry is an optional TTL.
 /// </summary>
 sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry) : LedgerCell(key)
 {
@@ -20,7 +20,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
     Queue<Acknowledgement> _remembered = new();
     long _issued;
 
-    // The last acknowledged number. It is 0 initially, and after the value was found missing.
+    // The number of the last acknowledged write. It is 0 initially, and after the value was found missing.
     long _acknowledged;
     long _sentAt;
     long _acknowledgedSentAt;
@@ -72,7 +72,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
             seen = number;
         }
 
-        // A stalled server may have run an unanswered write just now, so that value's age is unknown.
+        // If the value is from an unanswered write, a stalled server may have run it just now: assume age zero.
         age = seen == _acknowledged ? age : TimeSpan.Zero;
         var verdict = Classify(seen);
         if (verdict == Verdict.Fine && seen is not null && expiry is { } after
@@ -93,7 +93,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
                 : null;
             if (isFinal)
             {
-                // Accept the found value as the new baseline, so that each loss is reported once.
+                // Expect the value that was found from now on, so that each lost write is reported only once.
                 _acknowledged = found is { } number && number <= _issued ? number : 0;
                 _remembered = new(_remembered.Where(known => known.Number <= _acknowledged));
             }

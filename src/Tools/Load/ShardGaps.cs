@@ -6,7 +6,7 @@ sealed class ShardGaps(TimeProvider time)
     readonly Lock _lock = new();
     readonly SortedDictionary<string, Gaps> _shards = new(StringComparer.Ordinal);
 
-    /// <summary>The longest gap by shard. An ongoing gap counts until now.</summary>
+    /// <summary>By shard, the longest time that commands waited without any succeeding, up to now.</summary>
     public IReadOnlyDictionary<string, TimeSpan> Longest
     {
         get
@@ -61,7 +61,7 @@ sealed class ShardGaps(TimeProvider time)
 
     TimeSpan Longer(Gaps shard)
     {
-        // A gap grows only while commands are outstanding, so that of a removed shard stops.
+        // Count time only while commands are outstanding, or the wait for a removed shard would grow forever.
         var gap = shard.WaitingSince is { } since
             ? time.GetElapsedTime(since, shard.Outstanding > 0 ? time.GetTimestamp() : shard.LastEnd)
             : TimeSpan.Zero;

@@ -9,7 +9,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
     const int ValueBytes = 64;
     const string Field = "entry";
 
-    // The last acknowledged and the last unanswered entries, oldest first.
+    // The most recent XADDs that were acknowledged, and those that got no reply, each oldest first.
     readonly Queue<Acknowledgement> _acknowledged = new();
     readonly Queue<long> _uncertain = new();
     long _issued;
@@ -80,7 +80,7 @@ sealed class StreamCell(string key) : LedgerCell(key)
         return entry.Items is [_, var fields] && fields.Items is [_, var value] && LedgerValue.TryRead(Key, value.Bytes, ValueBytes, out number);
     }
 
-    /// <summary>Accepts the present entries as the new baseline, so that each loss is reported once.</summary>
+    /// <summary>Stops expecting entries that the stream lacks, so that each loss is reported only once.</summary>
     void Forget(SortedSet<long> present)
     {
         _applied = present.Count;

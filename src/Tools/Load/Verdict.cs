@@ -3,7 +3,7 @@ namespace Slotwise.Tools.Load;
 /// <summary>The classification of a value that was read back.</summary>
 enum Verdict
 {
-    /// <summary>The last acknowledged write, or a later one whose outcome was not known.</summary>
+    /// <summary>The value is from the last acknowledged write, or from a later write that got no reply.</summary>
     Fine,
 
     /// <summary>An acknowledged write is not there: the value is older, or missing.</summary>

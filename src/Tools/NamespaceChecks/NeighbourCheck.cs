@@ -4,7 +4,7 @@ using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.NamespaceChecks;
 
-/// <summary>Finds conflicts between a cluster and its <see cref="Neighbours"/>. It needs no running server.</summary>
+/// <summary>Finds conflicts between a cluster and other objects in its namespace. It needs no running server.</summary>
 public static class NeighbourCheck
 {
     const string Name = "neighbours";
@@ -39,16 +39,17 @@ public static class NeighbourCheck
         }
     }
 
-    /// <summary>Returns the warnings as text lines, for <c>plan</c> and <c>promote</c>.</summary>
+    /// <summary>Describes conflicts with other objects in the namespace, for <c>plan</c> and <c>promote</c>.</summary>
     public static IEnumerable<string> Warn(RedisCluster cluster, Neighbours others) =>
         Find(cluster, others).Concat(FindBudgets(cluster, others)).Select(one => $"{one.Problem}: {one.Remedy}");
 
-    /// <summary>Returns the doctor's findings, except on budgets, which <see cref="BudgetCheck"/> covers.</summary>
+    /// <summary>Returns the conflicts for the doctor command. <see cref="BudgetCheck"/> covers those of PDBs.</summary>
     public static IEnumerable<Finding> Find(Examination exam)
     {
         var seen = exam.View.Observation;
 
-        // A user who requested the switchover has already seen these security warnings in the preflight.
+        // Warnings that the standby is less secure than its source are only notes once the user has asked to promote
+        // it, because the checks before a promotion have already shown them.
         var ofOpening = seen.Cluster.Spec.Follow?.Promote is null ? Urgency.Warning : Urgency.Note;
         return
         [

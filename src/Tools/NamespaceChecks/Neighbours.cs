@@ -21,7 +21,7 @@ public sealed record Neighbours
     /// <summary>The foreign ConfigMap, if any, with the name that the operator needs.</summary>
     public IReadOnlyList<V1ConfigMap> Maps { get; init; } = [];
 
-    /// <summary>The kinds that could not be read.</summary>
+    /// <summary>The Kubernetes kinds that could not be read, and so were not checked for conflicts.</summary>
     public IReadOnlyList<string> Unread { get; init; } = [];
 
     internal static async Task<Neighbours> ReadAsync(LiveApi api, RedisCluster cluster, CancellationToken token)

@@ -6,13 +6,16 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Checks the source of a new <c>spec.follow</c>, from a pod that is deleted afterwards.</summary>
+/// <summary>Examines the Redis that a new <c>spec.follow</c> would replicate from, using a temporary pod.</summary>
 static class FollowSourceCheck
 {
     const int NearlyFullPercent = 80;
     const string CapacityAdvice = "raise spec.shards, spec.resources.limits.memory, or the maxmemory in spec.config";
 
-    /// <summary>Adds the switchover preflight, from the findings of the follower and of the source check.</summary>
+    /// <summary>
+    /// Adds to the plan what speaks against promoting the standby, according to the status of the replicating pod
+    /// (<c>report</c>) and a check of the source Redis (<c>facts</c>).
+    /// </summary>
     public static Forecast AddPreflight(
         Forecast forecast, RedisCluster wanted, FollowReport? report, SourceFacts? facts)
     {
@@ -86,7 +89,8 @@ static class FollowSourceCheck
     }
 
     /// <summary>
-    /// Finds the operator's image, or null if its pods disagree: the image gets the source's password.
+    /// Finds the operator's image, to run the check in. Returns null if the operator pods have different images: the
+    /// check gets the source's password, so the image must not be a guess.
     /// </summary>
     public static async Task<string?> FindImageAsync(KubernetesApi api, string? ns, CancellationToken token)
     {

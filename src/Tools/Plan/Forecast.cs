@@ -8,7 +8,7 @@ namespace Slotwise.Tools.Plan;
 /// <summary>What the operator would do for a spec over successive reconciles, if nothing failed.</summary>
 public sealed record Forecast
 {
-    /// <summary>What the operator is already waiting for. The actions assume that these waits finish.</summary>
+    /// <summary>What the operator is waiting for now. The predicted actions assume that these waits end.</summary>
     public IReadOnlyList<Wait> CurrentWaits { get; init; } = [];
 
     /// <summary>The actions, in the order in which they begin.</summary>
@@ -28,7 +28,7 @@ public sealed record Forecast
     /// <summary>What else the user should know, such as what cannot be foreseen.</summary>
     public IReadOnlyList<string> Remarks { get; init; } = [];
 
-    /// <summary>False if the operator would do more than the listed actions.</summary>
+    /// <summary>False if the simulation stopped early, so the operator would do more than is listed.</summary>
     public bool IsComplete { get; init; } = true;
 
     /// <summary>The estimated duration, or null if the speed of some action was never measured.</summary>

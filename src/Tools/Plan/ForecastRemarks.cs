@@ -10,10 +10,13 @@ using Slotwise.Tools.Doctor.Diagnosis;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Builds a forecast's remarks: what is held back, and what shows only when the change is made.</summary>
+/// <summary>
+/// Builds the notes in the output of <c>slotwise plan</c>: work that is paused or needs approval, and effects that
+/// cannot be predicted.
+/// </summary>
 static class ForecastRemarks
 {
-    /// <summary>Lists the remarks, given the cluster before and after the actions.</summary>
+    /// <summary>Lists the notes for a plan, given the cluster before and after its simulated actions.</summary>
     public static IEnumerable<string> Of(ClusterView first, ClusterView last, IReadOnlyList<ForecastAction> actions)
     {
         var spec = first.Spec;
@@ -127,7 +130,10 @@ static class ForecastRemarks
         }
     }
 
-    /// <summary>Reports a stall from the status, the only place that shows a server's rejection of a step.</summary>
+    /// <summary>
+    /// Adds a note if the cluster is Stalled for a reason that the simulation did not find. Only the status shows that
+    /// a server has rejected one of the operator's commands.
+    /// </summary>
     public static IEnumerable<string> OfStall(RedisCluster present, IReadOnlyList<Refusal> refusals) =>
         from stalled in present.Status?.Conditions ?? []
         where stalled.Type == Conditions.Stalled && stalled.Status == bool.TrueString

@@ -106,14 +106,17 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         return new Forecast { Refusals = [.. refusals] };
     }
 
-    /// <summary>Whether spec.follow is new, or has changed in more than its keys and its pod's settings.</summary>
+    /// <summary>Whether spec.follow is new, or differs in more than its key filter and its pod's settings.</summary>
     static bool NeedsSourceCheck(RedisClusterFollow? old, RedisClusterFollow follow) =>
         old is null
         || follow.SourceName != old.SourceName
         || follow with { Resources = old.Resources, PodLabels = old.PodLabels, Scheduling = old.Scheduling }
             != old with { PodAnnotations = follow.PodAnnotations, Env = follow.Env, Keys = follow.Keys };
 
-    /// <summary>Whether the error is the user's RBAC, not an admission rule that would stop the operator too.</summary>
+    /// <summary>
+    /// Whether a dry run failed only because the user's RBAC role forbids it. Other failures, such as by an admission
+    /// policy, would stop the operator too.
+    /// </summary>
     static bool LacksPermission(string message) => ((string[])["get", "create", "patch"])
         .Any(verb => message.Contains($"cannot {verb} resource", StringComparison.Ordinal));
 

@@ -9,7 +9,10 @@ public static class ModuleRemovalCheck
 {
     static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Runs the operator's key search on the live servers, without writing its annotations.</summary>
+    /// <summary>
+    /// Searches the live servers for keys of the modules to be removed, as the operator would, but without saving the
+    /// progress in annotations.
+    /// </summary>
     /// <returns>The search's refusal, or a remark on why it did not finish.</returns>
     public static async Task<(Refusal? Refusal, string? Remark)> SearchAsync(
         ClusterObservation observation, StepContext context, CancellationToken cancellationToken)

@@ -5,20 +5,20 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Dry-runs those new pods of a forecast that no dry run of a template change covers.</summary>
+/// <summary>Dry-runs the pods that a plan would create, unless a StatefulSet template's dry run covers them.</summary>
 static class NewPodDryRun
 {
-    /// <summary>Returns the pod that a step's replacement or resize results in, or null for other steps.</summary>
+    /// <summary>Returns the dry run of the pod that a step would recreate or resize, or null for other steps.</summary>
     public static PodAdmissionCheck? SuccessorOf(IStep step) =>
         (step as ReplacePod)?.Successor ?? (step as Handover)?.ReplacementPod ?? (step as ResizePod)?.Successors;
 
-    /// <summary>Whether the forecast needs the API server to admit pods.</summary>
+    /// <summary>Whether the planned change creates or resizes pods, which the API server would have to admit.</summary>
     public static bool HasNewPods(Forecast forecast) =>
         forecast.Actions.Any(action => action.Step is ChangeTemplate || SuccessorOf(action.Step) is not null || AddsPods(action));
 
     /// <summary>
-    /// Returns why the API server would reject the next pod of an update in progress. Returns null if it would not, or
-    /// if a template is changed first.
+    /// Returns why the API server would reject the next pod that a running update recreates or resizes. Returns null if
+    /// it would not, or if the plan first changes the pod template, which has its own dry run.
     /// </summary>
     public static async Task<Refusal?> RefuseSuccessorAsync(Forecast forecast, StepContext context, CancellationToken cancellationToken)
     {

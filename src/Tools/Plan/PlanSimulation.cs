@@ -21,7 +21,10 @@ public sealed class PlanSimulation
     /// <summary>The time limit, in CPU time so that a busy machine gives the same plan.</summary>
     public static readonly TimeSpan CpuTimeLimit = TimeSpan.FromSeconds(20);
 
-    /// <summary>The simulated idle time limit. It exceeds every wait of the rules that expires by itself.</summary>
+    /// <summary>
+    /// How much simulated time may pass without a step before the simulation stops. It exceeds every wait of the
+    /// operator that ends by itself.
+    /// </summary>
     static readonly TimeSpan MaxIdleTime = TimeSpan.FromMinutes(15);
 
     readonly Func<IStep, Refusal?> _refuse;
@@ -74,7 +77,10 @@ public sealed class PlanSimulation
         };
     }
 
-    /// <summary>Finds refusals due to faults of the live cluster, which the fault-free simulation would miss.</summary>
+    /// <summary>
+    /// Finds what the operator refuses to do only because the live cluster is unhealthy. The simulation runs on a
+    /// healthy copy, and would miss that.
+    /// </summary>
     IEnumerable<Refusal> FindFaults()
     {
         if (FirstPlan.Refusals is not [_, ..] live || SlotPlan.Of(_first) is null)
@@ -133,6 +139,7 @@ public sealed class PlanSimulation
         }
     }
 
+    /// <summary>Applies one reconcile's steps to the simulated cluster, and advances its clock.</summary>
     /// <returns>Whether anything changed.</returns>
     bool Execute(ClusterView view, ReconcilePlan plan, ProjectedCluster cluster)
     {
@@ -143,7 +150,7 @@ public sealed class PlanSimulation
         cluster.Wait(_movePace?.Estimate(moved) ?? TimeSpan.Zero);
         cluster.Wait(replaced.Count > 0 && _podTimings is { } pace ? pace.Stop : TimeSpan.Zero);
 
-        // As in the operator, steps see the objects that this reconcile observed, not those of the first one.
+        // As in the operator, steps work on the Kubernetes objects as the current reconcile observed them.
         cluster.Change(cluster.Seen with { Objects = view.Observation.Objects });
         var before = cluster.Changes;
         steps.ForEach(step => step.Project(cluster));
@@ -155,14 +162,17 @@ public sealed class PlanSimulation
         var hasChanged = cluster.Changes > before;
         if (!cluster.RunStatefulSets(_podTimings) && replaced.Count > 0)
         {
-            // The pod of a master without a replica is already back, so add its startup time here.
+            // A replaced master without a replica was recreated at once, so its startup time is not counted yet.
             cluster.Wait(_podTimings?.Start ?? TimeSpan.Zero);
         }
 
         return hasChanged || view == _first;
     }
 
-    /// <summary>Records the steps' actions, merging repeats: objects, settings and moves take several rounds.</summary>
+    /// <summary>
+    /// Adds the steps' actions to the plan. An action that recurs over several reconciles, such as moving slots between
+    /// the same two shards, is listed once.
+    /// </summary>
     List<ForecastAction> RecordActions(ClusterView view, IEnumerable<IStep> steps)
     {
         var actions = steps.SelectMany(step => step.Explain(view))
@@ -216,7 +226,10 @@ public sealed class PlanSimulation
         ],
     };
 
-    /// <summary>Lists the moves that do not fit, each with the headroom that the earlier ones would leave.</summary>
+    /// <summary>
+    /// Lists the slot moves that are refused for lack of memory, each with the memory that its target would have free
+    /// after the earlier moves.
+    /// </summary>
     static List<ForecastMove> FindRefusedMoves(ClusterView view)
     {
         var moves = new List<ForecastMove>();

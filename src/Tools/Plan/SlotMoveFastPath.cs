@@ -5,17 +5,17 @@ using ReconcilePlan = Slotwise.Reconcilers.Planning.Plan;
 namespace Slotwise.Tools.Plan;
 
 /// <summary>
-/// Speeds up a <see cref="PlanSimulation"/>. Scaling takes a reconcile per pair of shards, in which only slots move. So
-/// all rules run in the first and last reconcile of such a series, and only the slot-moving rule in between. Work that
-/// another rule wanted meanwhile is still undone, so it shows up in the last reconcile.
+/// Speeds up a <see cref="PlanSimulation"/>. Scaling takes one reconcile per pair of shards, in which only slots move.
+/// So the operator's full planning runs only in the first and last reconcile of such a series, and only its planning of
+/// slot moves in between. Other work that came due meanwhile is still undone, so the last reconcile detects it.
 /// </summary>
 sealed class SlotMoveFastPath
 {
-    /// <summary>The number of masters that own slots in this series, or null outside a series.</summary>
+    /// <summary>The number of masters with slots, while successive reconciles only move slots; else null.</summary>
     int? _owners;
     ClusterView? _unchecked;
 
-    /// <summary>Whether a skipped rule had something to plan, which invalidates the simulation so far.</summary>
+    /// <summary>Whether planning only slot moves overlooked other work, which invalidates the simulation.</summary>
     public bool HasMissed { get; private set; }
 
     public ReconcilePlan Plan(ClusterView view)

@@ -33,8 +33,9 @@ static class SpecReferences
     }
 
     /// <summary>
-    /// Lists the references that an existing cluster still needs. Users may delete the source of a finished restore or
-    /// switchover, and manually provisioned volumes have a class name without a StorageClass.
+    /// Lists the objects named in the spec that an existing cluster still needs. Not needed are those for a finished
+    /// restore or a promoted standby's source, and the StorageClass once a PVC is bound: manually provisioned volumes
+    /// have a class name without such an object.
     /// </summary>
     public static IReadOnlyList<SpecReference> StillNeeded(ClusterView view)
     {
@@ -50,7 +51,10 @@ static class SpecReferences
         return Of(view.Observation.Cluster with { Spec = spec });
     }
 
-    /// <summary>The operator's own objects that a sidecar may use. They do not exist before the cluster does.</summary>
+    /// <summary>
+    /// The names of objects that the operator creates for the cluster. A sidecar may refer to them, so they must not be
+    /// reported as missing before the cluster exists.
+    /// </summary>
     static List<string> GeneratedFor(RedisCluster cluster)
     {
         var name = cluster.Metadata.Name!;

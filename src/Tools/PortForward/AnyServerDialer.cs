@@ -1,6 +1,9 @@
 namespace Slotwise.Tools.PortForward;
 
-/// <summary>Finds a responsive server for the first port. Pods stay Ready for a while after a node is lost.</summary>
+/// <summary>
+/// Connects clients of the main forwarded port to any server that answers. Pod readiness is not enough, as pods stay
+/// Ready for a while after a node is lost.
+/// </summary>
 sealed class AnyServerDialer(NamespacedName cluster, PodWatcher pods, PodDialer dialer)
 {
     const int MaxAttempts = 8;

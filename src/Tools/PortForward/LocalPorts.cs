@@ -7,8 +7,8 @@ namespace Slotwise.Tools.PortForward;
 delegate Task ConnectionHandler(Stream client, string? pod, CancellationToken cancellationToken);
 
 /// <summary>
-/// The loopback ports: the first one, and an ephemeral one per pod. A pod name keeps its port until the command exits,
-/// so clients' cached addresses stay valid across pod restarts.
+/// The loopback ports of <c>slotwise port-forward</c>: a main one for any server, and an ephemeral one per pod. A pod
+/// name keeps its port until the command exits, so clients' cached addresses stay valid across pod restarts.
 /// </summary>
 sealed class LocalPorts : IAsyncDisposable
 {

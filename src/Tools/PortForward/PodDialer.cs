@@ -89,7 +89,7 @@ sealed class PodDialer(
     PodUnreachableException Unreachable(string pod, string cause, Exception error) =>
         new($"pod {pod} cannot be reached ({cause}): if that lasts, see slotwise status {cluster.Name} -n {cluster.Namespace}", error);
 
-    // TLS may have been switched on or off, or its CA changed, since the Secrets were read.
+    // Rereads the TLS Secrets on failure, as TLS may have been switched on or off, or its CA changed.
     async Task<Stream> DialAnyEndpointAsync(string pod, CancellationToken cancellationToken)
     {
         var tried = _endpoints;

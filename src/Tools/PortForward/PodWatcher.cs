@@ -12,7 +12,7 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
     static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     static readonly TimeSpan WatchTimeout = TimeSpan.FromMinutes(30);
 
-    /// <summary>The wait for an unknown address. Servers may know it before the kubelet has reported it.</summary>
+    /// <summary>How long to wait for a pod with an unknown IP. Servers may report it before the kubelet does.</summary>
     static readonly TimeSpan AddressTimeout = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -121,7 +121,7 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
         }
     }
 
-    /// <summary>Learns the addresses of the per-pod Services, which servers report with spec.announce.</summary>
+    /// <summary>Maps the per-pod Services' IPs to their pods, as servers report those with spec.announce.</summary>
     async Task ReadAnnouncedAsync(string missed, CancellationToken cancellationToken)
     {
         try
@@ -146,7 +146,7 @@ sealed class PodWatcher(LiveApi api, NamespacedName cluster, ForwardText text)
         }
         catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
         {
-            // FollowAsync reports the outage. Unknown addresses are looked up again after its next list.
+            // The pod watch (FollowAsync) reports the outage. The lookup is retried after it has relisted the pods.
         }
     }
 

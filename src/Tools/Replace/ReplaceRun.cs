@@ -23,7 +23,7 @@ public sealed class ReplaceRun(
         + $"begun, withdraw the request with kubectl annotate pod {goal.Pod.Name} -n {goal.Cluster.Namespace} "
         + $"{PodAnnotations.Replace}-";
 
-    /// <returns>What the servers have confirmed.</returns>
+    /// <returns>A success message, once the new server has the shard's keys.</returns>
     public async Task<string> RunAsync(CancellationToken token)
     {
         await RequestAsync(goal.Pod, token);

@@ -1,6 +1,9 @@
 namespace Slotwise.Tools.Restores;
 
-/// <summary>Warns before a restore without a source, which may be a typo and brings back deleted keys.</summary>
+/// <summary>
+/// Warns if <c>slotwise restore</c> names no backup or time. That may be an oversight, and restoring the default, the
+/// newest backup, brings back keys that were deleted since.
+/// </summary>
 public static class DefaultSourceNotice
 {
     static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(10);

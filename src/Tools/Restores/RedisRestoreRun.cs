@@ -15,7 +15,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
     static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(1);
     static readonly TimeSpan WithdrawTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether the user has agreed before the counts were known.</summary>
+    /// <summary>Whether the user gave <c>--yes</c>, agreeing before seeing how many keys would change.</summary>
     public bool IsApproved { get; init; }
 
     /// <summary>The input for the confirmation prompt, or null without a terminal.</summary>
@@ -95,7 +95,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
             var message = status.Conditions is [var ready, ..] ? ready.Message : null;
             if (status.State is not null && !(created.Spec.Except ?? []).SequenceEqual(status.Except ?? []))
             {
-                // After a rollback, the CRD has the field, and the operator ignores it.
+                // An operator that was rolled back to an older version ignores spec.except, though the CRD has it.
                 throw new UserErrorException(
                     "the operator does not confirm spec.except: upgrade it and its CRDs"
                     + (created.Spec.DryRun == true ? "" : $". {await WithdrawAsync(created)}"));
@@ -106,7 +106,8 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
                 return status;
             }
 
-            // A second approval request belongs to another run, as in a recreated cluster.
+            // If the operator asks for approval again with another token, it has started the restore anew, as after the
+            // cluster was recreated. The user's approval does not cover that.
             var asksAgain = approved is not null && (status.Approval ?? approved) != approved;
             if (asksAgain || status.Conditions.Any(condition => condition.Type == Conditions.Stalled)
                 || time.GetUtcNow() - began > (message is null ? ReactionTimeout : CompletionTimeout))

@@ -67,7 +67,10 @@ sealed class RestoreCommand
 
     public static Command Build() => new RestoreCommand().ToCommand();
 
-    /// <summary>Returns a unique name. A reused one would look like a RedisRestore that Git has reapplied.</summary>
+    /// <summary>
+    /// Returns a unique name for a RedisRestore. The operator would take a reused name for an old restore that a GitOps
+    /// tool has applied again.
+    /// </summary>
     public static string NewName(string cluster, DateTimeOffset now) =>
         $"{cluster}-{now:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
 

@@ -35,7 +35,9 @@ sealed class ClusterArgument(bool isOptional = false)
         return ClusterList.ReadAsync(configuration, allNamespaces ? null : any.Namespace, cancellationToken);
     }
 
-    /// <summary>As <see cref="OpenAsync"/>, but reads the password of a user of the spec from its Secret.</summary>
+    /// <summary>
+    /// Creates the cluster reader. For a user of <c>spec.users</c> given without a password, reads its Secret.
+    /// </summary>
     public async Task<ClusterReader> OpenAsUserAsync(ParseResult result, CancellationToken token)
     {
         if (_login.FindUserWithoutPassword(result) is not { } user)

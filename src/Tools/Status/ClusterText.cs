@@ -23,7 +23,7 @@ static class ClusterText
     {
         if (snapshot.Moves?.TimeLeft is not null && snapshot.Condition("Stalled") is not { Status: "True" })
         {
-            // While slots move, the rest of the operator's message repeats these figures.
+            // Show only the start of the operator's message, as the rest repeats the progress of the slot moves.
             return $"slots moved {Moves(snapshot)}: {State(snapshot).Split(": ")[0]}";
         }
 

@@ -26,7 +26,7 @@ sealed record ClientEntry(string Line)
     /// <summary>This counter is 0 before Redis 8.2 and Valkey 8.</summary>
     public long SentBytes => Number("tot-net-out");
 
-    /// <inheritdoc cref="SentBytes"/>
+    /// <summary>The number of commands that the client has run. It is 0 before Redis 8.2 and Valkey 8.</summary>
     public long Commands => Number("tot-cmds");
 
     /// <summary>A subscriber, or a client in a blocking command.</summary>

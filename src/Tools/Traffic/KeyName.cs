@@ -13,7 +13,7 @@ static class KeyName
     public static bool IsTruncated(string name) =>
         name.Length > SlowLogEntry.MaxArgumentBytes && name.EndsWith("...", StringComparison.Ordinal);
 
-    /// <summary>Undoes <see cref="Of"/>, and the escapes of MONITOR.</summary>
+    /// <summary>Converts a key name with <c>\xNN</c> or MONITOR's other escapes back to its bytes.</summary>
     public static byte[] ToBytes(string name)
     {
         List<byte> bytes = [];

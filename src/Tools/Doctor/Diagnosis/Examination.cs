@@ -10,7 +10,7 @@ public sealed class Examination
 {
     public Examination(ClusterView view)
     {
-        // The rules plan nothing for a paused cluster, so evaluate them as if it were resumed.
+        // The operator plans nothing for a paused cluster, so examine it as if spec.paused were false.
         var cluster = view.Observation.Cluster;
         IsPaused = view.Spec.Paused;
         View = IsPaused

@@ -11,7 +11,7 @@ public sealed record ServerFacts(RedisInfo Info)
     public IReadOnlyDictionary<string, string> Config { get; init; } =
         new SortedDictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Its ACL users; null if the operator may not list them, as on a server of release 1.</summary>
+    /// <summary>Its ACL users; null if the operator may not list them, as in pods of its first release.</summary>
     public IReadOnlyList<AclUser>? Users { get; init; }
 
     /// <summary>How many keys a master holds in slots that it does not own, by slot.</summary>

@@ -24,7 +24,8 @@ static class ExposureCheck
                 "set spec.auth.enabled to true");
         }
 
-        // Only the operator probes the addresses. OperatorCheck reports what it refuses or waits for.
+        // Only the operator probes the external addresses, so use its Exposed condition. Problems that block or delay
+        // the operator are reported by OperatorCheck.
         var exposed = exam.View.Observation.Cluster.Status?.Conditions
             .FirstOrDefault(condition => condition.Type == Conditions.Exposed);
         if (exposed is { Reason: "WrongPod" or "HostnameNotResolved" or "NotInCertificate" or "Unconfirmed" })

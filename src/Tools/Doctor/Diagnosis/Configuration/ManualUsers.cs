@@ -38,7 +38,10 @@ static class ManualUsers
         ];
     }
 
-    /// <summary>Whether the user is restricted. Ignores extra rule tokens, which differ between versions.</summary>
+    /// <summary>
+    /// Whether the ACL user needs a password, is disabled or lacks any permission. Additional rule tokens are ignored,
+    /// as they differ between server versions.
+    /// </summary>
     static bool IsRestricted(AclUser user) => user.Login != AclUser.NoPassword
         || user.DenyRules.Length > 0
         || user.RuleTokens.Contains("off")

@@ -2,7 +2,10 @@ using Slotwise.Reconcilers.Status;
 
 namespace Slotwise.Tools.Doctor.Diagnosis;
 
-/// <summary>Reports keys that may be missing after a restore or a data loss, and held backups.</summary>
+/// <summary>
+/// Reports keys that may be missing after a restore or a data loss, and the backups from before a loss that retention
+/// is keeping.
+/// </summary>
 static class KeyLossCheck
 {
     const string Name = "keys";
@@ -29,7 +32,7 @@ static class KeyLossCheck
         var holds = seen.Cluster.Status?.Conditions.FirstOrDefault(one => one.Type == Conditions.BackupHeld);
         if (holds?.Message is { } message)
         {
-            // Only the operator reads RedisBackups, so show its message, split into problem and remedy.
+            // The doctor does not read RedisBackups, so split the operator's message into problem and remedy.
             var lines = message.Split(". ", 2);
             yield return new(Urgency.Note, Name, lines[0], string.Concat(lines.Skip(1)));
         }

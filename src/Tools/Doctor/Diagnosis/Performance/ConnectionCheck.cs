@@ -14,7 +14,10 @@ static class ConnectionCheck
     /// </summary>
     const int LeakedConnections = 200;
 
-    /// <summary>The threshold for an address that many pools may share, as behind a sidecar or a router.</summary>
+    /// <summary>
+    /// The number of unused connections that counts as a leak if many clients may share the address, as behind a
+    /// sidecar or a router.
+    /// </summary>
     const int SharedConnections = 500;
     const int UsedSeconds = 2;
     const long ManyUnread = 1 << 20;

@@ -18,7 +18,8 @@ static class MemoryUseCheck
     {
         foreach (var (member, facts) in exam.Servers)
         {
-            // The findings below would only repeat this one, with a remedy that does not help.
+            // If overhead such as fragmentation explains the memory use, skip the checks below: they would report the
+            // same problem with a remedy that does not help.
             if (MemoryOverheadCheck.Evaluate(exam.View, member, facts) is { } overhead)
             {
                 yield return overhead;

@@ -40,7 +40,8 @@ static class OperatorCheck
                 "set spec.paused to false when you are done");
         }
 
-        // A rejection by a server or the API server shows only when a step runs, so it is only in the status.
+        // The doctor only plans the operator's steps. That Redis or the API server rejects one shows only when it runs,
+        // so take that from the Stalled condition.
         var reported = exam.View.Observation.Cluster.Status?.Conditions
             .FirstOrDefault(condition => condition is { Type: Conditions.Stalled, Status: "True" });
         if (reported is { Reason: { } reason, Message: { } message }
