@@ -47,8 +47,8 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
     }
 
     /// <summary>
-    /// Restores the timeout on all servers, then removes the annotation. If a server rejects the value, the annotation
-    /// stays and the next reconcile retries.
+    /// Resets cluster-node-timeout on all servers, then removes the annotation that saved the original value. If a
+    /// server rejects the value, the annotation stays and the next reconcile retries.
     /// </summary>
     /// <returns>Null on success or if another move raised the timeout, otherwise the reason for the failure.</returns>
     public async Task<string?> RestoreAsync(

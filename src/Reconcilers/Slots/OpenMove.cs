@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// <param name="Planned">The slots that a step may have opened since.</param>
 sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, SlotSet Open, SlotSet Planned)
 {
-    /// <summary>Whether the importing master is lost. Its successor then becomes the target.</summary>
+    /// <summary>Whether the importing master is lost. The master that replaces it becomes the target.</summary>
     public bool IsTargetLost { get; init; }
 
     public static List<OpenMove> Find(ClusterView view, IEnumerable<IStep> steps, IEnumerable<OpenMove> earlier)
@@ -41,7 +41,10 @@ sealed record OpenMove(NodeId Source, MemberReference Target, int TargetShard, S
         return view.Spec.Paused ? [] : [.. present.Concat(remembered).DistinctBy(one => (one.Source, one.Target.Id))];
     }
 
-    /// <summary>Returns the slots with keys on the target, or all possibly open ones if it does not answer.</summary>
+    /// <summary>
+    /// Returns the slots of which some keys have already reached the migration's target. If the target does not answer,
+    /// returns all slots that may be migrating.
+    /// </summary>
     public async Task<SlotSet> FindStartedSlotsAsync(InterruptedTransfers transfers, StepContext context) =>
         (IsTargetLost ? null : await QueryTargetAsync(context)) ?? Open.Union(Planned.Intersect(transfers.Opened));
 

@@ -18,7 +18,10 @@ namespace Slotwise.Reconcilers.Slots;
 /// </remarks>
 public static class OpenSlots
 {
-    /// <summary>Clears obsolete marks, and sets those that are missing or name the wrong peer.</summary>
+    /// <summary>
+    /// Plans to clear obsolete MIGRATING and IMPORTING states, and to set those that are missing or name the wrong
+    /// server.
+    /// </summary>
     public static RuleResult Close(ClusterView view)
     {
         var closed = new SlotGroups<Member>();
@@ -152,8 +155,8 @@ public static class OpenSlots
         var target =
             others.FirstOrDefault() ?? FindAgreedTarget(migrating, marks) ?? FindTargetHidingKeys(view, migrating);
 
-        // Only the owner's mark redirects clients to keys that an unresponsive server may hold. Without it, clients
-        // would consider these keys missing and write new ones.
+        // Only the owner's MIGRATING state redirects clients to keys that an unresponsive server may hold. Without it,
+        // clients would consider these keys missing and write new ones.
         if (migrating is not null && MayHoldKeys(view, migrating.Peer, target))
         {
             return new Decision(owner) { Unresponsive = $"server {migrating.Peer}" };
@@ -163,7 +166,8 @@ public static class OpenSlots
         var absent = view.GetOrCompute(nameof(FindAbsentMaster), FindAbsentMaster);
         if (target is null)
         {
-            // The owner's mark alone would send clients to a master that sends them back.
+            // While a master is unresponsive, clear only the owner's MIGRATING state. If it were the one left, it would
+            // redirect clients to a master that sends them back.
             var closed = masters.FindAll(master => absent is null || master == owner);
             return new Decision(owner) { Closed = closed, Unresponsive = closed.Count < masters.Count ? absent : null };
         }
@@ -174,7 +178,7 @@ public static class OpenSlots
             return new Decision(owner);
         }
 
-        // Mark the target first: it rejects redirected clients until it has an IMPORTING mark, for any peer.
+        // Set IMPORTING before MIGRATING: the target rejects redirected clients until it imports from some server.
         var isImporting = marks.Exists(mark => mark.Master == target && !mark.IsMigrating);
         var needed = FindNeededMark(marks, target, owner, isOwner: false)
             .Concat(FindNeededMark(marks, owner, target, isOwner: true));
@@ -188,7 +192,7 @@ public static class OpenSlots
         };
     }
 
-    /// <summary>Returns the mark that one side of a move needs; nothing if it already has that mark.</summary>
+    /// <summary>Returns the MIGRATING (owner) or IMPORTING state that a master needs; nothing if it has it.</summary>
     static IEnumerable<NeededMark> FindNeededMark(List<Mark> marks, Member master, Member peer, bool isOwner) =>
         marks.Exists(mark => mark.Master == master && mark.IsMigrating == isOwner && mark.Peer == peer.Id)
             ? []
@@ -211,7 +215,10 @@ public static class OpenSlots
     static Member? FindAgreedTarget(Mark? migrating, List<Mark> marks) =>
         marks.Find(mark => !mark.IsMigrating && mark.Master.Id == migrating?.Peer)?.Master;
 
-    /// <summary>Returns the move's target or its successor, if it has keys but hides those of unmarked slots.</summary>
+    /// <summary>
+    /// Returns the master of the migration target's shard, if it may hide keys of the slot: Redis 8.4+ counts no keys
+    /// in a slot that it neither owns nor imports.
+    /// </summary>
     static Member? FindTargetHidingKeys(ClusterView view, Mark? migrating) =>
         migrating is { Peer: var peer } && (view.Find(peer)?.Pod.Name ?? MissingServers.PodOf(view, peer)) is { } pod
             ? view.Masters.FirstOrDefault(master => master.Server is { HidesForeignKeys: true, HoldsKeys: true }
@@ -258,7 +265,7 @@ public static class OpenSlots
     /// <summary>An open slot in a master's CLUSTER NODES: migrating to the peer, or importing from it.</summary>
     sealed record Mark(int Slot, Member Master, NodeId Peer, bool IsMigrating);
 
-    /// <summary>A master whose mark is missing, or has to name another peer.</summary>
+    /// <summary>A master whose MIGRATING or IMPORTING state is missing, or names the wrong server.</summary>
     sealed record NeededMark(Member Master, Member Peer, bool IsOwner);
 
     sealed record Decision(Member Owner)
@@ -266,10 +273,10 @@ public static class OpenSlots
         /// <summary>The master to which the slot moves; null if it stays.</summary>
         public Member? Target { get; init; }
 
-        /// <summary>The masters whose marks are obsolete and must be cleared.</summary>
+        /// <summary>The masters whose MIGRATING or IMPORTING state is obsolete and must be cleared.</summary>
         public List<Member> Closed { get; init; } = [];
 
-        /// <summary>The marks that must be set before the slot moves.</summary>
+        /// <summary>The MIGRATING or IMPORTING states that must be set before the slot moves.</summary>
         public List<NeededMark> Redirected { get; init; } = [];
 
         /// <summary>The name of an unresponsive server that may hold keys of the slot.</summary>

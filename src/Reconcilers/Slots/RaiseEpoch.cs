@@ -12,8 +12,8 @@ namespace Slotwise.Reconcilers.Slots;
 public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, SlotSet Slots) : IRepair
 {
     /// <summary>
-    /// How long the rivals' answers are valid. On Redis, a replica waits at least this long between its master's
-    /// failure and its election.
+    /// How long after checking that no other server has taken the slots the epoch may still be raised. On Redis, a
+    /// replica waits at least this long between its master's failure and its election.
     /// </summary>
     static readonly TimeSpan MaxReplyAge = TimeSpan.FromMilliseconds(500);
 
@@ -61,7 +61,7 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
         };
     }
 
-    /// <summary>Returns why the rival would lose keys if the epoch were raised; null if it would not.</summary>
+    /// <summary>Returns why raising the master's epoch could make this other server lose keys; else null.</summary>
     string? FindObjection(ServerReference rival, ClusterNodesTable nodes) =>
         nodes.Myself?.Slots.Overlaps(Slots) != false ? $"{rival} claims slots of {Master} by now"
         : SeeksElection(nodes, Id) ? $"{rival} considers {Master} failed, and may be elected"

@@ -145,7 +145,7 @@ public static class RecoverUnclaimedSlots
     }
 
     /// <summary>
-    /// Of these servers or their masters, returns the one with the highest epoch; null if none can serve.
+    /// Returns the master with the highest epoch among these servers and their masters; null if none can serve slots.
     /// </summary>
     static Member? FindMaster(ClusterView view, List<NodeId> ids)
     {

@@ -21,7 +21,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
 
     static readonly RedisCommand<RedisInfo> History = ServerCommands.Info("replication");
 
-    /// <summary>The interrupted key transfers of the server's shard.</summary>
+    /// <summary>Tracks the shard's slots in which an interrupted MIGRATE may have left keys on both sides.</summary>
     public required InterruptedTransfers Interrupted { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [Server];
@@ -56,7 +56,7 @@ public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberR
     async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> MarkOwnerAsync(
         RedisCommand[] commands, StepContext context, CancellationToken cancellationToken)
     {
-        // The slots that were unmarked, so that clients may have recreated keys that had already moved.
+        // The slots that were not MIGRATING for a while, so clients may have recreated keys that had already moved.
         var exposed = SlotSet.Empty;
         try
         {

@@ -61,9 +61,9 @@ public static class SettleEpochs
     }
 
     /// <summary>
-    /// Plans the next bump that puts the master's epoch above all others. BUMPEPOCH does not raise the highest epoch,
-    /// so another server must exceed it first. A noaddr entry can share it: Redis records the epoch of whoever answers
-    /// for it.
+    /// Plans the next CLUSTER BUMPEPOCH that puts the master's epoch above all others. The command does nothing on a
+    /// server that already has the highest epoch, so another server is bumped first. That epoch may be shared with a
+    /// noaddr entry of CLUSTER NODES, for which Redis records the epoch of whichever server answers in its place.
     /// </summary>
     static RuleResult RaiseAboveAll(ClusterView view, List<ClusterNode> absent, Member master)
     {
@@ -91,8 +91,8 @@ public static class SettleEpochs
 
     /// <summary>
     /// Returns another server whose epoch can be raised without data loss, preferably a replica of another shard. The
-    /// choice rotates, because a replica reports its master's epoch, not its own, which may also be the highest. A
-    /// former master's often is.
+    /// choice rotates, as a bump does nothing on a server that already has the highest epoch. A former master often has
+    /// it, and a replica does not reveal that: it reports its master's epoch, not its own.
     /// </summary>
     static Member? FindOther(ClusterView view, List<ClusterNode> absent, Member successor) => view.Members
         .Where(other => other.Id != successor.Id)
@@ -149,8 +149,8 @@ public static class SettleEpochs
             && old.Slots.Overlaps(master.Server.Slots));
 
     /// <summary>
-    /// Returns the CLUSTER NODES entries that list slots which the server itself does not claim. They are collected
-    /// once, because comparing every master with every table would take cubic time.
+    /// Returns the CLUSTER NODES entries that attribute slots to a server that does not claim them. They are collected
+    /// once, because comparing every master with every server's CLUSTER NODES would take cubic time.
     /// </summary>
     static List<ClusterNode> FindStaleEntries(ClusterView view)
     {

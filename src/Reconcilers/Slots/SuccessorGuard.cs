@@ -11,13 +11,17 @@ namespace Slotwise.Reconcilers.Slots;
 sealed class SuccessorGuard
 {
     /// <summary>
-    /// How often to poll for the promotion. Reads cannot be paused, and miss the moved keys until then.
+    /// How often to poll for the replica's promotion. Reads cannot be paused, so they miss the keys that have already
+    /// migrated until the promoted server is set to MIGRATING.
     /// </summary>
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
     static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long the master must be unresponsive before the pause, which also blocks replication.</summary>
+    /// <summary>
+    /// How long the master must be unresponsive before its replica's writes are paused, as that also blocks
+    /// replication.
+    /// </summary>
     static readonly TimeSpan MinUnresponsive = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -28,7 +32,7 @@ sealed class SuccessorGuard
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
 
-    /// <summary>The marks that the server needs once it is promoted; empty while it is not paused.</summary>
+    /// <summary>The MIGRATING states to set on the replica once it is promoted; empty while it is not paused.</summary>
     volatile RedirectMove[] _marks = [];
     volatile bool _isStopped;
     Task _refresh = Task.CompletedTask;
@@ -39,7 +43,7 @@ sealed class SuccessorGuard
         Loop = RunAsync();
     }
 
-    /// <summary>The replica and its master's moves, as of the last reconcile.</summary>
+    /// <summary>The guarded replica and its master's slot migrations, as of the last reconcile.</summary>
     public Successor Successor { get; set; }
 
     public Task Loop { get; }
@@ -61,8 +65,8 @@ sealed class SuccessorGuard
             }
             else if (_marks is not [] && _refresh.IsCompleted)
             {
-                // A master that only lost its replica opens more slots. An unresponsive target must not delay the
-                // pause.
+                // The master may be alive, only cut off from this replica, and start migrating more slots. Refresh the
+                // list in the background, so that an unresponsive target does not delay the pause.
                 _refresh = FindMarksAsync();
             }
 
@@ -74,7 +78,7 @@ sealed class SuccessorGuard
         }
         catch (RedisException)
         {
-            // The reconciles report an unresponsive replica.
+            // The replica does not answer. The regular reconcile reports that.
             _marks = [];
         }
     }
@@ -108,11 +112,11 @@ sealed class SuccessorGuard
         }
         catch (RedisException)
         {
-            // The next tick retries.
+            // The next poll retries.
         }
     }
 
-    /// <returns>False if setting the mark failed. The server's writes then stay paused for the next attempt.</returns>
+    /// <returns>False if setting MIGRATING failed. Writes then stay paused for the next attempt.</returns>
     async Task<bool> TryMarkAsync(RedirectMove mark)
     {
         try

@@ -4,8 +4,9 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Runs a <see cref="SuccessorGuard"/> for each replica of a master that is migrating slots away. The guards run beside
-/// the reconciles, because a reconcile that waits for an unresponsive master can outlast the failover.
+/// Runs a <see cref="SuccessorGuard"/> for each replica of a master that is migrating slots away, to pause its writes
+/// during a failover until it is set to MIGRATING too. This runs in the background, because a reconcile that waits for
+/// an unresponsive master can outlast the failover.
 /// </summary>
 public sealed class SuccessorWatch : IClusterWatcher
 {
@@ -13,14 +14,15 @@ public sealed class SuccessorWatch : IClusterWatcher
     readonly SortedDictionary<NamespacedName, Watched> _clusters = [];
 
     /// <summary>
-    /// Updates the guards. Completes once lost masters' replicas are paused, so steps may promote them.
+    /// Starts and stops the monitoring of replicas whose masters migrate slots. Completes once those that have lost
+    /// their master have paused writes, so that steps may promote them.
     /// </summary>
     public async Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context)
     {
         var (earlier, running) = Replace(view.Observation.Key, Watched.Nothing);
         var moves = OpenMove.Find(view, steps, earlier);
 
-        // Keep the guard of a replica that missed one poll, because it may still be elected.
+        // Keep monitoring a replica that did not answer in this reconcile, because it may still be elected.
         var guards = running.FindAll(guard => !guard.Loop.IsCompleted
             && view.Unreachable.Contains(guard.Successor.Server.Pod)
             && moves.Exists(move => move.Source == guard.Successor.Source));
@@ -37,7 +39,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         Replace(view.Observation.Key, new(moves, guards));
         running.Except(guards).ToList().ForEach(guard => guard.Stop());
 
-        // A faulted guard loop fails this reconcile.
+        // If a replica's background monitoring has thrown an exception, it fails this reconcile.
         await Task.WhenAll(checks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
     }
 
@@ -50,7 +52,7 @@ public sealed class SuccessorWatch : IClusterWatcher
         select new Successor(
             replica.Reference, leaving.Key, [.. leaving], OpenSlots.InterruptedTransfersOf(view, replica), context);
 
-    /// <returns>The cluster's previous moves and guards.</returns>
+    /// <returns>The slot migrations and replica monitors that were stored for the cluster before.</returns>
     Watched Replace(NamespacedName key, Watched watched)
     {
         lock (_lock)

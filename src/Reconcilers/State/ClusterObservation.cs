@@ -118,7 +118,10 @@ public sealed record ClusterObservation
     /// <summary>The archiver; null without <c>spec.backup.continuous</c>, or until its caches sync.</summary>
     public ArchiverObservation? Archiver { get; init; }
 
-    /// <summary>Set only for a new cluster: see <see cref="InheritedReadOnly.FindSuccessorToken"/>.</summary>
+    /// <summary>
+    /// The ID of the switchover in which another cluster took over from an earlier one of this name, so that this one
+    /// must start read-only. Null if there was none, or if this cluster is not new.
+    /// </summary>
     public int? SuccessorToken { get; init; }
 
     /// <summary>The name of the cluster in this namespace that takes over from this one in a switchover.</summary>
@@ -160,11 +163,11 @@ public sealed record ClusterObservation
     public IReadOnlyDictionary<NodeId, string> UnreachableServices { get; init; } =
         new SortedDictionary<NodeId, string>();
 
-    /// <summary>The masters' progress markers of <c>restoreFrom</c>; null unless it runs and all reply.</summary>
+    /// <summary>Each master's recorded progress of <c>restoreFrom</c>; null unless it runs and all reply.</summary>
     public IReadOnlyList<RestoreProgressMarker>? RestoreMarkers { get; init; }
 
     /// <summary>
-    /// The masters with a <see cref="PartialRestoreMarker"/>; null if not queried, or if one did not reply.
+    /// The masters marked as holding an unfinished restore; null if not queried, or if one did not reply.
     /// </summary>
     public IReadOnlyList<NodeId>? PartlyRestored { get; init; }
 

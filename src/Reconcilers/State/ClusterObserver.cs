@@ -59,7 +59,8 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
             map.Metadata.Name == ClusterNames.ConfigMap(key.Name) && map.Metadata.IsControlledBy(cluster.Metadata.Uid));
         var endpoints = ServerEndpoints.Of(key, map, secret, time.GetUtcNow());
 
-        // This stays true after any edit, as a container that restarts in place may bring back a dropped password.
+        // Whether a system user's password was ever rotated. It stays true, as a container that restarts in place may
+        // bring back a dropped password.
         var arePasswordsEdited = SystemLogin.ReadAll(secret).Any(login => login.Rotations is not null);
 
         // These are read in the same round trip as everything else, so that a settled cluster needs only one.

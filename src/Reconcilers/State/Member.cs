@@ -22,7 +22,10 @@ public sealed record Member(PodObservation Pod, ServerObservation Server, Server
     /// <summary>The IP that the server announces to clients and peers: its pod's, or its pod Service's.</summary>
     public string AnnouncedAddress => Server.Myself.Ip is { Length: > 0 } announced ? announced : Address;
 
-    /// <summary>Whether the server announces this Service IP, and the operator has reached it there.</summary>
+    /// <summary>
+    /// Whether the server announces this Service IP, with the bus port that it announces only once the operator has
+    /// reached it through the Service.
+    /// </summary>
     public bool IsAnnouncedAt(string service) =>
         AnnouncedAddress == service && Server.Myself.BusPort == ClusterPorts.ServiceBus(Server.BusPort);
 

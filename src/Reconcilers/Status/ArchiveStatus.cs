@@ -3,18 +3,23 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Builds the status of <c>spec.backup.continuous</c>. A range that still grows has no end time.</summary>
+/// <summary>
+/// Builds the status of <c>spec.backup.continuous</c>. A restorable time range that still grows has no end time.
+/// </summary>
 public static class ArchiveStatus
 {
     public const string Starting = "ArchiverStarting";
 
-    /// <summary>The maximum number of ranges, and of flushes, that the status lists.</summary>
+    /// <summary>The most restorable time ranges, and the most database flushes, that the status lists.</summary>
     public const int MaxListed = 10;
 
     static readonly TimeSpan LagThreshold = TimeSpan.FromSeconds(15);
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>When a base snapshot counts as overdue. One is due after a day, or two while slots move.</summary>
+    /// <summary>
+    /// The age at which the RDB snapshot that a point-in-time restore starts from is overdue. A new one is due after a
+    /// day, or two while slots move.
+    /// </summary>
     static readonly TimeSpan MaxBaseAge = TimeSpan.FromHours(54);
 
     /// <summary>Returns how often to poll the archiver, whose reports raise no watch event; null without one.</summary>
@@ -29,7 +34,10 @@ public static class ArchiveStatus
         : FindReplayWarning(view) is { } flaw ? [new(Archiving, true, flaw.Reason, $"{flaw.Problem}; {flaw.Remedy}")]
         : [new(Archiving, true, "Archiving", Describe(view.Observation.Archiver!) + DescribeRequestedBases(view))];
 
-    /// <summary>Returns a warning if some keys may be wrong at every restorable time; otherwise null.</summary>
+    /// <summary>
+    /// Returns a warning if archived commands cannot be replayed exactly, so that a point-in-time restore may get some
+    /// keys wrong; otherwise null.
+    /// </summary>
     public static Advice? FindReplayWarning(ClusterView view) =>
         view.Observation.Archiver?.Reply?.Report?.UnreplayableCommands is { } problem
             ? new(
@@ -160,7 +168,7 @@ public static class ArchiveStatus
         return $"every second since {HistoryTime.Format(history.Ranges[^1].From)} is archived{flush}{successor}";
     }
 
-    /// <summary>Returns the previous Archiving condition while a restarted operator awaits its first report.</summary>
+    /// <summary>Returns the previous Archiving condition until a restarted operator reaches the archiver.</summary>
     static V1Condition? FindPreviousCondition(ClusterView view)
     {
         var seen = view.Observation;

@@ -36,8 +36,8 @@ public sealed record Progress(string Reason, string Message)
     }
 
     /// <summary>
-    /// Whether a StatefulSet is being recreated. Its shard shows no outdated pod or volume until the new StatefulSet
-    /// has its annotations.
+    /// Whether a StatefulSet is being recreated. That counts as progress by itself, as the shard's outdated pods and
+    /// volumes cannot be detected until the new StatefulSet has its annotations.
     /// </summary>
     static bool IsRecreatingSet(ClusterView view) =>
         SavedStatefulSet.All(view.Observation).Any()

@@ -17,7 +17,8 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
 
     public Advice? Find() => result switch
     {
-        // With startEmptyIfNoBackup, the manifest is meant for the next disaster, so an unused restoreFrom is normal.
+        // With startEmptyIfNoBackup, restoreFrom stays in the manifest for a future disaster, so not restoring is
+        // normal.
         null or { Reason: JobReport.StartedEmpty or "Cancelled" } when source.StartEmptyIfNoBackup == true => null,
         not { Reason: JobReport.Restored } => AdviseOnSkip(),
         { SuccessorWrites: { } writes } when !WantsLatest => new(
@@ -73,7 +74,8 @@ public sealed class RecoveryAdvice(ClusterView view, RedisClusterRestore source,
     }
 
     /// <summary>
-    /// Returns the verify command, or null if it would read another store: that of <c>spec.backup</c>.
+    /// Returns the <c>slotwise backup verify</c> command to suggest; null if it would read the store of
+    /// <c>spec.backup</c> instead of the one in <c>spec.restoreFrom</c>.
     /// </summary>
     string? FindVerifyCommand(string? what) =>
         what is not null && source.Store is not null && (IsOwnStore || view.Spec.Backup is null)

@@ -4,7 +4,9 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Builds events for OOM kills and for the start gate's decisions, above all those that lost keys.</summary>
+/// <summary>
+/// Builds events for OOM kills, and for how masters that lost their data were restarted, above all if keys were lost.
+/// </summary>
 public static class StartReport
 {
     /// <summary>The maximum age of a reported start or kill. An older one was reported already or is stale.</summary>

@@ -49,8 +49,8 @@ static class WriteConditions
     }
 
     /// <summary>
-    /// Builds the Promotable condition. Any reason but Checking also proves that no switchover requested by an earlier
-    /// spec can still succeed.
+    /// Builds the Promotable condition: whether a standby is ready for a switchover. Any reason but Checking also
+    /// proves that no switchover requested by an earlier spec can still succeed.
     /// </summary>
     static Condition BuildPromotable(RedisCluster cluster, WriteState state)
     {

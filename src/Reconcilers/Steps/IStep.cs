@@ -85,7 +85,9 @@ static class Stages
     /// <summary>Commands to Redis servers.</summary>
     public const int Redis = 2;
 
-    /// <summary>New slot migrations, after interrupted ones between the same servers have been retried.</summary>
+    /// <summary>
+    /// The stage for new slot migrations, after retries of interrupted ones between the same servers.
+    /// </summary>
     public const int Reshaping = 3;
 
     /// <summary>

@@ -16,7 +16,7 @@ public static class LogScopes
     /// <summary>Returns the log fields. Pod and shard are included only if all targets share them.</summary>
     static IEnumerable<KeyValuePair<string, object>> Fields(NamespacedName cluster, IEnumerable<string?> targets)
     {
-        // Background watchers log outside the scope of a reconcile, which has these two as well.
+        // A reconcile's log scope has these two fields as well, but background watchers log outside that scope.
         yield return new("namespace", cluster.Namespace);
         yield return new("name", cluster.Name);
 

@@ -31,7 +31,7 @@ sealed class RefusedSteps(TimeProvider time)
            select (step, refusal.Outcome),
     ];
 
-    /// <summary>Stores the refusals of a reconcile, and returns those that are new.</summary>
+    /// <summary>Stores the steps that were refused in a reconcile, and returns the refusals that are new.</summary>
     /// <param name="stillRefused">The steps that were skipped because <see cref="StillRefused"/> returned them.</param>
     /// <param name="outcomes">The outcomes of the steps that were executed.</param>
     public IReadOnlyList<StepOutcome> Remember(

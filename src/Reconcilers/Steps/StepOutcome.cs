@@ -28,7 +28,10 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// <summary>The API server or the Redis server did not answer, or returned a transient error.</summary>
     public static StepOutcome Failed(string message) => new(StepResult.Failed, message);
 
-    /// <summary>The outcome of a planned step that must wait, as a fenced master would refuse writes.</summary>
+    /// <summary>
+    /// The outcome of a step that must wait, as interrupting replication would make a master refuse writes
+    /// (<c>min-replicas-to-write</c>).
+    /// </summary>
     public static StepOutcome BlockedByFence(IStep step) =>
         Failed($"cannot {step.Description} yet, as a master's fence could not be lifted: see the cluster's events");
 

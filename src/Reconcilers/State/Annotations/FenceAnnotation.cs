@@ -1,9 +1,10 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The annotation on a shard's StatefulSet that records its <see cref="Fence"/>. An operator updates it before lifting
-/// a fence, and before relying on one to promote a replica. So the API server lets only one of the two happen, and an
-/// operator that is cut off from the API server can do neither.
+/// The annotation on a shard's StatefulSet that records its <see cref="Fence"/>: the master accepts writes only while a
+/// replica acknowledges them. An operator updates it before lifting a fence, and before relying on one to promote a
+/// replica. So the API server lets only one of the two happen, and an operator that is cut off from the API server can
+/// do neither.
 /// </summary>
 /// <param name="Master">The master, or the replica that is being promoted in its place.</param>
 /// <param name="Proof">

@@ -1,6 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The annotation on the credentials Secret for the last key loss: <c>TIME RUN-ID... LOST</c>.</summary>
+/// <summary>
+/// The annotation on the credentials Secret that records the last key loss: <c>TIME RUN-ID... SECONDS/SLOTS</c>.
+/// </summary>
 /// <param name="RunIds">The run_ids of the servers whose losses have already been recorded.</param>
 public sealed record KeyLossAnnotation(DateTimeOffset At, IReadOnlyList<string> RunIds)
 {

@@ -12,7 +12,7 @@ public sealed record RaisedTimeout(TimeSpan Original, DateTimeOffset Since)
     /// <summary>A server may block for a quarter of cluster-node-timeout before others start to suspect it.</summary>
     public const int StallFactor = 4;
 
-    /// <summary>The highest value to which the timeout is raised.</summary>
+    /// <summary>The highest value to which cluster-node-timeout is raised while a large key migrates.</summary>
     public static readonly TimeSpan Max = SlotMove.StallLimit * StallFactor;
 
     public static readonly Annotation<RaisedTimeout> Annotation =

@@ -11,7 +11,9 @@ public sealed record RescheduleAnnotation(int Risk, int Attempts, DateTimeOffset
     public static readonly Annotation<RescheduleAnnotation> Annotation =
         new("slotwise.dev/moves", StoredOn.FirstStatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    /// <summary>Whether a move is due: after a minute, times five for each failed move, up to a week.</summary>
+    /// <summary>
+    /// Whether to reschedule a replica now. The wait is a minute, times five per failed attempt, up to a week.
+    /// </summary>
     public bool IsDue(DateTimeOffset now) =>
         (now - Since).TotalMinutes >= Math.Min(Math.Pow(5, Attempts), 7 * TimeSpan.MinutesPerDay);
 

@@ -39,7 +39,7 @@ public sealed record ClusterCaches
     /// <summary>Returns the pods of a cluster's gateway; null until their cache has synced.</summary>
     public Func<NamespacedName, IReadOnlyList<V1Pod>?> GatewayPods { get; init; } = _ => [];
 
-    /// <summary>Returns the Deployment and pods of a cluster's follower. Only the operator reads them.</summary>
+    /// <summary>Returns the Deployment and pods that copy a standby's source. CLI commands do not read them.</summary>
     public Func<NamespacedName, FollowerObservation> Followers { get; init; } = _ => new();
 
     /// <summary>Returns the objects of a cluster's archiver; null until their caches have synced.</summary>

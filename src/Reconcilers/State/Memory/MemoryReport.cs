@@ -11,7 +11,7 @@ public sealed record MemoryReport(IReadOnlyList<ThrottledShard> Shards, TimeSpan
     /// <summary>The shards whose memory headroom was recently used up by something other than a fork.</summary>
     public IReadOnlyList<PressuredShard> Pressured { get; init; } = [];
 
-    /// <summary>The interventions since the previous report.</summary>
+    /// <summary>The memory safeguards' actions since the previous report, such as disconnecting clients.</summary>
     public IReadOnlyList<InterventionCount> Interventions { get; init; } = [];
 
     public ThrottledShard? Of(int shard) => Shards.FirstOrDefault(one => one.Shard == shard);
@@ -31,7 +31,7 @@ public enum ThrottleCause
     CopyAborted,
     Stopped,
 
-    /// <summary>The guard postpones full syncs by raising the master's <see cref="CopyHold.DelayDirective"/>.</summary>
+    /// <summary>The operator delays full syncs by raising the master's <see cref="CopyHold.DelayDirective"/>.</summary>
     CopiesDelayed,
 }
 
@@ -59,16 +59,16 @@ public enum Intervention
     /// <summary>The server has disconnected clients for <c>maxmemory-clients</c>.</summary>
     ClientBuffers,
 
-    /// <summary>The guard has disconnected clients whose pipelines were left stuck by a write pause.</summary>
+    /// <summary>The operator has disconnected clients whose pipelines were left stuck by a write pause.</summary>
     StrandedPipeline,
 
-    /// <summary>The guard has disconnected replicas, as their output buffers did not fit into memory.</summary>
+    /// <summary>The operator has disconnected replicas, as their output buffers did not fit into memory.</summary>
     ReplicaBuffer,
 
-    /// <summary>The guard has disconnected all subscribers, as socket buffers kept growing.</summary>
+    /// <summary>The operator has disconnected all subscribers, as socket buffers kept growing.</summary>
     SocketBuffers,
 
-    /// <summary>The guard has flushed the cache of scripts.</summary>
+    /// <summary>The operator has flushed the server's Lua script cache to free memory.</summary>
     ScriptFlush,
 }
 

@@ -11,13 +11,14 @@ namespace Slotwise.Reconcilers.State;
 public static class SocketReport
 {
     /// <summary>
-    /// The directive that lists stalled peers, which do not fit into the title. A server uses it only at startup.
+    /// The directive in which the pod lists the connections that have stopped reading, as they do not fit into the
+    /// process title. It is free for this, as a server uses it only at startup.
     /// </summary>
     public const string PeersDirective = "ignore-warnings";
 
     const string Prefix = "sockets-";
 
-    /// <summary>Whether the pod has reported, and so has overwritten <see cref="PeersDirective"/>.</summary>
+    /// <summary>Whether the pod has reported socket memory, which overwrites <see cref="PeersDirective"/>.</summary>
     public static bool IsIn(IReadOnlyDictionary<string, string> settings) =>
         settings.GetValueOrDefault(VolumeReport.Directive, "").Contains(Prefix, StringComparison.Ordinal);
 
@@ -33,7 +34,8 @@ public static class SocketReport
     }
 
     /// <summary>
-    /// Up to 1,000 peers whose sockets held 64 KiB at the last report, and had a closed window or a retransmission.
+    /// Returns up to 1,000 remote addresses that had stopped reading at the pod's last check: 64 KiB or more were
+    /// queued for them, with a closed TCP window or a retransmission.
     /// </summary>
     /// <param name="settings">A server's settings, with <see cref="PeersDirective"/>.</param>
     public static List<IPEndPoint> StalledPeersOf(IReadOnlyDictionary<string, string> settings) =>

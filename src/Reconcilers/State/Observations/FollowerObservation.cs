@@ -1,12 +1,12 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The state of a cluster's follower, as one reconcile observed it.</summary>
+/// <summary>The state of the follower, the pod that copies a standby's source, as one reconcile saw it.</summary>
 public sealed record FollowerObservation
 {
-    /// <summary>Whether the master that holds the follower's report key answered.</summary>
+    /// <summary>Whether the master of the key in which the follower pod publishes its status answered.</summary>
     public bool IsReportRead { get; init; }
 
-    /// <summary>The follower's report; null if there is none for the current run.</summary>
+    /// <summary>The follower pod's published status; null if none since the cluster became a standby.</summary>
     public FollowReport? Report { get; init; }
 
     public V1Deployment? Deployment { get; init; }

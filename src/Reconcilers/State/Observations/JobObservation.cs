@@ -15,16 +15,16 @@ public sealed record JobObservation(IReadOnlyList<RedisBackup> Backups, string? 
     /// <summary>The cluster's RedisRestores, the oldest first; null while they cannot be listed.</summary>
     public IReadOnlyList<RequestedRestore>? Restores { get; init; }
 
-    /// <summary>See <see cref="WriteRecord.IsRestoring"/>.</summary>
+    /// <summary>Whether the cluster is being restored or only partly restored, so that no backup may start.</summary>
     public bool IsRestoring { get; init; }
 
-    /// <summary>The PVCs that this namespace's archivers mount: see <see cref="StoreAffinity.MountedBy"/>.</summary>
+    /// <summary>The backup PVCs that this namespace's archiver pods mount, as the hashes in their labels.</summary>
     public IReadOnlyList<string> MountedStores { get; init; } = [];
 
     /// <summary>Whether another cluster may be restoring from these backups, which suspends retention.</summary>
     public bool MayBeRestoredFrom { get; init; }
 
-    /// <summary>When the cluster last lost keys: see <see cref="KeyLossAnnotation"/>.</summary>
+    /// <summary>When the cluster last lost keys, as recorded on its credentials Secret; null if never.</summary>
     public DateTimeOffset? KeysLostAt { get; init; }
 
     /// <summary>The backups that retention kept, according to the latest backup Job that reported them.</summary>

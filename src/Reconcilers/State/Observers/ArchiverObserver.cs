@@ -78,7 +78,7 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisServers redis, 
         }
     }
 
-    /// <summary>Validates a reported history for nulls, as the archiver pod may run any image.</summary>
+    /// <summary>Whether the archiver's JSON has no missing lists or null entries. Its pod may run any image.</summary>
     static bool IsComplete(HistorySummary? history) => history is { Ranges: { } ranges, Flushes: { } flushes }
         && ranges.All(range => range is not null)
         && flushes.All(flush => flush is not null);

@@ -52,7 +52,7 @@ sealed class DetailObserver(
         var claims = new SlotOwners(masters);
         var ambiguous = masters.Aggregate(claims.Contested, (slots, master) => slots.Union(master.Server.OpenSlots));
 
-        // An unresponsive pod may own the unclaimed slots. Keys on other servers would prove nothing then.
+        // Unclaimed slots count only if every pod answers: otherwise their owner may just be unresponsive.
         return isComplete ? ambiguous.Union(claims.Claimed.Complement()) : ambiguous;
     }
 
@@ -191,7 +191,7 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Returns the masters' progress markers of a restore; null if a master does not answer.</summary>
+    /// <summary>Reads the restore progress that is stored on each master; null if a master does not answer.</summary>
     public async Task<IReadOnlyList<RestoreProgressMarker>?> ReadRestoreMarkersAsync()
     {
         try
@@ -207,7 +207,9 @@ sealed class DetailObserver(
         }
     }
 
-    /// <summary>Returns the masters with the partial-restore marker; null if a master does not answer.</summary>
+    /// <summary>
+    /// Returns the masters marked, by a function library, as partly restored; null if one does not answer.
+    /// </summary>
     /// <param name="queriesAll">Whether to query even masters that had no function library a moment ago.</param>
     public async Task<IReadOnlyList<NodeId>?> FindPartlyRestoredAsync(bool queriesAll)
     {
@@ -227,8 +229,8 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// Reads a restore Job's progress from CLIENT LIST, using the Job's own login, as the operator may not list
-    /// clients. If several pods report, the newest counts.
+    /// Reads a restore Job's progress, which it publishes as its client name, from CLIENT LIST. This uses the Job's own
+    /// login, as the operator may not list clients. If several pods report, the newest counts.
     /// </summary>
     public async Task<RestoreSignal?> ReadSignalAsync(string run, string? password)
     {

@@ -31,7 +31,7 @@ public sealed class GatewayObserver(
             OperatorImage = image,
         };
 
-        // No address can answer before a pod is ready.
+        // No gateway address can answer before a gateway pod is ready, so nothing is probed until then.
         IReadOnlyList<RouteProbe> probes = published is null || !gateway.ReadyPods.Any()
             ? []
             : [.. gateway.ReadyPods.Select(published.ProbeFor), .. published.Reachable.Select(published.ProbeFor)];

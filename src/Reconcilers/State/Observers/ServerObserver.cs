@@ -38,7 +38,8 @@ sealed class ServerObserver(
     readonly ClusterNodesLineCache _lines = new();
 
     /// <summary>
-    /// The operator's next login while its password is replaced, else null. An older gate.sh accepts only that one.
+    /// The operator's login with the new password during a password rotation; otherwise null. The start script
+    /// (gate.sh) of an earlier release accepts only this one.
     /// </summary>
     public RedisCredentials? NextCredentials { get; init; }
 

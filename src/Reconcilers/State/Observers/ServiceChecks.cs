@@ -9,13 +9,16 @@ public sealed class ServiceChecks
     /// <summary>How often a Service that is in use is probed. Each probe opens a connection.</summary>
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
-    /// <summary>The timeout for a new Service. It often fails for a second; the next reconcile retries.</summary>
+    /// <summary>The probe timeout for a new Service. It often fails for a second; the next reconcile retries.</summary>
     static readonly TimeSpan NewServiceTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>The timeout for a Service in use: longer, so that a busy operator does not withdraw it.</summary>
+    /// <summary>The probe timeout for a Service in use: longer, so a busy operator sees no false failure.</summary>
     static readonly TimeSpan UsedServiceTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Consecutive failures until a Service is withdrawn, as an address change disrupts links.</summary>
+    /// <summary>
+    /// How many probes in a row must fail before a server stops announcing its Service's IP, as an address change
+    /// disrupts its links.
+    /// </summary>
     const int MaxFailures = 3;
 
     readonly Lock _lock = new();

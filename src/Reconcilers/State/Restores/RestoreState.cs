@@ -34,7 +34,10 @@ public sealed class RestoreState
     /// <summary>The result of the restore; null while it runs, or if there was none.</summary>
     public JobReport? Result { get; }
 
-    /// <summary>The Jobs of the restore. If there are two, the first one decides the result.</summary>
+    /// <summary>
+    /// The restore's Jobs. If both the "loader" and the "restore" Job exist, the loader comes first and decides the
+    /// result.
+    /// </summary>
     public IReadOnlyList<JobRun> Runs { get; }
 
     /// <summary>Ownerless restore Jobs from a restored namespace, which occupy the names of our Jobs.</summary>
@@ -51,14 +54,15 @@ public sealed class RestoreState
             return report;
         }
 
-        // An empty start counts only for the current generation, as the user may have corrected the store since.
+        // "No backup found, start empty" counts only for the current generation, as the user may have corrected the
+        // backup store since.
         if (Runs is [{ Report: { Reason: JobReport.StartedEmpty } empty } run, ..]
             && JobAnnotations.InputHash.Read(run.Job)?.Split(' ')[0] == $"{seen.Cluster.Metadata.Generation}")
         {
             return empty;
         }
 
-        // A master gets its marker before its first restored key, so no markers means no partial restore.
+        // A master is marked as restoring before it gets its first key, so without markers nothing is partly restored.
         var mayRun = Runs.Count > 0 || (seen.Jobs?.HasLivePod(seen.At) ?? view.Spec.RestoreFrom is not null);
         var mayBePartial = seen.RestoreMarkers is not [];
         if (mayBePartial || mayRun)

@@ -31,8 +31,8 @@ public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<stri
         Of(member).Loaded.Except(ModuleVariable.Files(ModuleVariable.Of(member.Pod.Pod.Spec), Of(member).Bundled));
 
     /// <summary>
-    /// Returns a module that the holder's keys may need and the other server lacks; null if there is none. This happens
-    /// when a cluster is recreated on retained volumes without the module in its spec.
+    /// Returns a Redis module that the holder's keys may need and the other server lacks; null if there is none. This
+    /// happens when a cluster is recreated on retained volumes without the module in its spec.
     /// </summary>
     public static string? FindMissing(ClusterView view, Member holder, Member other) => LeftOverOn(holder)
         .Except(Of(other).Loaded)

@@ -14,10 +14,10 @@ sealed class StrayKeySearch(TimeProvider time)
 
     readonly Lock _lock = new();
 
-    /// <summary>The search results, by cluster and by the replication ID of a promoted master.</summary>
+    /// <summary>The slots found to hold misplaced keys, by cluster and by a promoted master's replication ID.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, Result>> _found = [];
 
-    /// <summary>Searches the promoted masters, and returns the observation with the results added.</summary>
+    /// <summary>Searches promoted masters for keys in slots they do not own; adds them to the observation.</summary>
     public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, DetailObserver details)
     {
         // No slot moves while a slot is unclaimed or contested, so the search can wait.
@@ -70,7 +70,7 @@ sealed class StrayKeySearch(TimeProvider time)
         }
     }
 
-    /// <summary>Returns the slots in which the master may hold keys; null if that cannot be found out now.</summary>
+    /// <summary>Returns the suspect slots in which the master may hold keys; null if that is unknown now.</summary>
     static async Task<SlotSet?> SearchAsync(Member master, SlotSet suspects, DetailObserver details)
     {
         if (!master.Server.HidesForeignKeys)

@@ -3,9 +3,10 @@ using Slotwise.Entities.Validation;
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Keeps a former primary or a standby read-only when it is deleted and recreated. Its <see cref="WriteRecord"/> is
-/// deleted with its Secret, so its PVCs carry a copy, and its namespace keeps a <see cref="SwitchoverMarker"/>. A
-/// forced switchover is also detected from the record of a successor in that namespace.
+/// Keeps a former primary or a standby read-only when it is deleted and recreated. Its read-only state
+/// (<see cref="WriteRecord"/>) is deleted with its Secret, so its PVCs carry a copy, and its namespace keeps a
+/// <see cref="SwitchoverMarker"/>. A forced switchover is also detected from the state of the cluster that took over,
+/// if that is in the same namespace.
 /// </summary>
 public static class InheritedReadOnly
 {
@@ -13,7 +14,7 @@ public static class InheritedReadOnly
     public static readonly Annotation<WriteRecord> Annotation =
         new("slotwise.dev/writes", StoredOn.Claim, Lasts.WhileNeeded, WriteRecord.Codec);
 
-    /// <summary>Returns the write record that a new cluster inherits; null if it starts writable.</summary>
+    /// <summary>Returns the read-only state that a new cluster inherits from a deleted one, if any.</summary>
     public static WriteRecord? Find(ClusterObservation seen)
     {
         if (seen.CredentialsSecret is not null)
@@ -31,8 +32,9 @@ public static class InheritedReadOnly
     }
 
     /// <summary>
-    /// Returns the PVC annotation for a record. It omits the proof that the keys are unchanged. It also omits the
-    /// instruction to keep a former source read-only, as the user may have gone back to that source.
+    /// Returns the PVC annotation that saves a cluster's read-only state for a recreated cluster. It omits the proof
+    /// that the keys are unchanged. It also omits the instruction to keep a former source read-only, as the user may
+    /// have gone back to that source.
     /// </summary>
     public static AnnotationChange AnnotationFor(WriteRecord record) => Annotation.To(
         record.Stage == FollowStage.Following
@@ -48,14 +50,19 @@ public static class InheritedReadOnly
                 : null,
         });
 
-    /// <summary>Returns a successor's switchover token, unless it and its keys are known to be gone.</summary>
+    /// <summary>
+    /// Returns the ID of the switchover in which another cluster took over from this one; null if there was none, or if
+    /// that cluster and its keys are known to be gone.
+    /// </summary>
     public static int? FindSuccessorToken(ClusterCaches caches, NamespacedName key) =>
         SwitchoverMarker.Annotation.Read(SwitchoverMarker.FindMap(caches.Read(key), key)) is { } marker
         && (marker.Successor is null || MayHaveKeys(caches, key with { Name = marker.Successor }, key))
             ? marker.Token
             : FindPromotedToken(caches, key);
 
-    /// <summary>Returns the cluster that takes over from this one. Other namespaces are never trusted.</summary>
+    /// <summary>
+    /// Returns the standby that takes over from this cluster in a switchover. Other namespaces are never trusted.
+    /// </summary>
     public static string? FindSuccessor(ClusterCaches caches, NamespacedName key, WriteRecord? own) => (
         from other in own is { IsHandedOver: true } ? caches.Clusters.List() : []
         where other.Spec.Follow is not null && other.Metadata.NamespaceProperty == key.Namespace
@@ -66,7 +73,8 @@ public static class InheritedReadOnly
         select other.Metadata.Name).FirstOrDefault();
 
     /// <summary>
-    /// Whether the successor may have the keys. If recreated, it may have them from PVCs or a backup.
+    /// Whether the cluster that took over in a switchover may still have the keys. If recreated, it may have them from
+    /// PVCs or a backup.
     /// </summary>
     static bool MayHaveKeys(ClusterCaches caches, NamespacedName successor, NamespacedName former) =>
         caches.Clusters.Get(successor) is { } cluster
@@ -78,8 +86,9 @@ public static class InheritedReadOnly
         && record is null or { Stage: FollowStage.Following };
 
     /// <summary>
-    /// Returns the token of a cluster in this namespace that was promoted from this one. A source given by address may
-    /// have been a plain server, so it counts only after a forced promotion, which leaves no switchover marker.
+    /// Returns the switchover ID of a standby in this namespace that copied this cluster and was promoted. A source
+    /// given by address may have been a plain server, so it counts only after a forced promotion, which leaves no
+    /// <c>SwitchoverMarker</c>.
     /// </summary>
     static int? FindPromotedToken(ClusterCaches caches, NamespacedName key) => (
         from other in caches.Clusters.List()
@@ -88,7 +97,7 @@ public static class InheritedReadOnly
         where record is { Stage: >= FollowStage.Cleaning, IsHandedOver: false } && RefersTo(record.Follow, key)
             && (record.WasForced || record.Follow!.Cluster is not null)
 
-        // A source that was left writable may still serve other applications.
+        // If the standby copied only some keys and left its source writable, other applications may still use it.
         where record.SourceToken is not null || record.Follow is { Keys: null or [], ChosenDatabase: null or 0 }
         select TokenOf(record)).Max();
 
@@ -102,7 +111,7 @@ public static class InheritedReadOnly
             _ => false,
         };
 
-    /// <summary>Returns a switchover's token. A forced one has none, so the time following began is used.</summary>
+    /// <summary>Returns a switchover's ID. A forced one has none, so it uses the standby's start time.</summary>
     static int? TokenOf(WriteRecord? successor) =>
         successor?.SourceToken ?? (int?)successor?.FollowsSince?.ToUnixTimeSeconds();
 

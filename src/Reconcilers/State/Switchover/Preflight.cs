@@ -9,14 +9,18 @@ public static class Preflight
     public const string Checking = "Checking";
     public const string FindingsOpen = "FindingsOpen";
 
-    /// <summary>The annotation by which the user accepts hazards. The follower receives it verbatim.</summary>
+    /// <summary>
+    /// The annotation by which the user accepts findings that block a switchover. The follower pod gets it verbatim.
+    /// </summary>
     public static readonly Annotation<string> Accepted =
         new(Hazard.Annotation, StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>Hazards newer than this are shown without a time, so traffic does not change the status.</summary>
+    /// <summary>
+    /// Switchover risks seen within this time are shown without a timestamp, so traffic does not change the status.
+    /// </summary>
     static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
 
-    /// <summary>Describes the hazards that the user has not accepted, and how to; null if there are none.</summary>
+    /// <summary>Describes the findings that block a switchover, and how to accept them; null if none do.</summary>
     public static string? DescribeHazards(FollowReport? report, RedisCluster cluster)
     {
         if (report?.UnacceptedHazards(AcceptedBy(cluster), MakesSourceReadOnly(cluster)) is not [_, ..] unaccepted)
@@ -32,11 +36,14 @@ public static class Preflight
 
     public static string? AcceptedBy(RedisCluster cluster) => Accepted.Read(cluster);
 
-    /// <summary>Warns of a shared source, unless it is to be made read-only, which makes that a hazard.</summary>
+    /// <summary>
+    /// Warns that a standby's source also has keys that are not copied. Null if the switchover is to make the source
+    /// read-only, as the finding then blocks the switchover instead.
+    /// </summary>
     public static string? DescribeSharedSource(bool isShared, RedisCluster cluster) =>
         isShared && !MakesSourceReadOnly(cluster) ? Hazard.SharedSource.Text : null;
 
-    /// <summary>Says how many keys are not copied. They are counted once, to keep the status stable.</summary>
+    /// <summary>Says how many source keys a standby does not copy. Counted once, for a stable status.</summary>
     public static string? DescribeSkippedKeys(FollowReport? report) => report?.ExcludedKeys is { } skipped
         ? $"{Plural.WithSeparators(skipped, "key stays", "keys stay")} behind (counted when the key selection was set)"
         : null;

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.State;
 /// An annotation that records a switchover from the cluster of this name to another cluster. It is on a ConfigMap
 /// without an owner, so it outlives the RedisCluster and its volumes.
 /// </summary>
-/// <param name="Token">The switchover's token: see <see cref="WriteRecord.OwnToken"/>.</param>
+/// <param name="Token">The number that identifies the switchover, which both clusters store.</param>
 /// <param name="Successor">The name of the cluster that took over; null if it is outside the namespace.</param>
 public sealed record SwitchoverMarker(int Token, string? Successor)
 {
@@ -16,7 +16,7 @@ public sealed record SwitchoverMarker(int Token, string? Successor)
 
     public override string ToString() => FormattableString.Invariant($"{Token} {Successor}").TrimEnd();
 
-    /// <summary>Parses the annotation. Invalid text still yields a marker, so writes stay blocked.</summary>
+    /// <summary>Parses the annotation. Invalid text still counts as a switchover, so writes stay blocked.</summary>
     static SwitchoverMarker Parse(string text)
     {
         var words = text.Split(' ');

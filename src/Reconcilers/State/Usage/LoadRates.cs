@@ -36,7 +36,7 @@ public sealed class LoadRates
         _last = isComplete ? (at, counters) : null;
     }
 
-    /// <summary>Returns each slot's second-lowest rate; null until there are this many readings.</summary>
+    /// <summary>Returns each slot's second-lowest recent CPU load, to ignore peaks; null with fewer readings.</summary>
     public SlotWeights? Sustained(int readings) =>
         _rates.Count < readings ? null : new(slot => _rates.Select(rates => rates[slot]).Order().Take(2).Last());
 }

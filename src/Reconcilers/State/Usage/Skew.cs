@@ -36,7 +36,7 @@ public sealed record Skew(int Shard, double Weight, double Mean)
     public static Skew? OfLoad(IEnumerable<Member> masters, SlotMetrics? metrics, double factor = 1) =>
         metrics?.Load is { } load ? Find(masters, one => load.Of(one.Slots), factor * MinLoad) : null;
 
-    /// <summary>Whether there is a skew to report, with hysteresis so that the status does not flap.</summary>
+    /// <summary>Whether an imbalance between shards is worth reporting, with hysteresis against flapping.</summary>
     public static bool IsStillNotable(bool wasNotable, Func<double, Skew?> find) =>
         wasNotable ? find(0.5)?.Percent > TolerancePercent - 0.5 : find(1) is { IsNotable: true };
 

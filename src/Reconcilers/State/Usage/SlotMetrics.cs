@@ -33,7 +33,7 @@ public sealed record SlotMetrics(DateTimeOffset At, SlotWeights Keys, SlotWeight
     /// <summary>The largest and the busiest slots, and those with large keys.</summary>
     public IReadOnlyList<SlotSize> Notable { get; init; } = [];
 
-    /// <summary>Shards with much memory that no sampled key explains, so that a large key may be missed.</summary>
+    /// <summary>Shards that use much more memory than their sampled keys explain, which may hide a large key.</summary>
     public IReadOnlyList<(int Shard, long Bytes)> Unexplained { get; init; } = [];
 
     /// <summary>The slots in which sampling may have missed a key large enough to stall a migration.</summary>

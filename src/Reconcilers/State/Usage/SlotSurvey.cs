@@ -9,7 +9,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
 {
     public static readonly TimeSpan MinPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>The pause is this many times a survey's duration, so it costs at most 1 % of a core.</summary>
+    /// <summary>
+    /// The pause between slot measurements, as a multiple of their duration, so they cost at most 1 % of a core.
+    /// </summary>
     const int PauseFactor = 100;
 
     const int MaxParallelMasters = 32;
@@ -54,7 +56,7 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
             Failure = error.Message;
         }
 
-        // If this survey ran early, the remainder of the previous pause is added to the next one.
+        // If this measurement ran before the previous pause was over, the remainder is added to the next pause.
         var now = time.GetUtcNow();
         var pause = Failure is null ? PauseFactor * time.GetElapsedTime(start) : TimeSpan.Zero;
         _pauseOwedUntil = (_pauseOwedUntil > now ? _pauseOwedUntil : now) + pause;

@@ -14,7 +14,10 @@ public sealed class UsageTracker(TimeProvider time)
     (string RunIds, List<RedisInfo> Infos, long Evicted) _counters;
     Quantity? _fullVolume;
 
-    /// <summary>Returns the requeue interval that the measurements need; null for the default.</summary>
+    /// <summary>
+    /// Returns the requeue interval for sampling usage, if autoscaling, volume growth or rebalancing needs that; else
+    /// null.
+    /// </summary>
     public static TimeSpan? FindInterval(ClusterView view) =>
         view.Spec is { Autoscaling: not null } or { Storage.MaxSize: not null }
             ? SampleInterval * Math.Max(1, view.Members.Count / 50.0)
@@ -33,7 +36,7 @@ public sealed class UsageTracker(TimeProvider time)
                 await Task.Delay(Second, time, token);
             }
 
-            // Large keys are searched for only in the last survey, as an earlier search would be measured as load.
+            // Search for large keys only in the last measurement, as an earlier search would show up as CPU load.
             survey.AlwaysSearches = true;
             await survey.RunAsync(masters, connect, readings: 1, token);
         }
@@ -89,7 +92,9 @@ public sealed class UsageTracker(TimeProvider time)
     static bool HaveEnoughData(List<Member> masters) =>
         masters.Exists(one => one.Server.Info.KeyMemory > Skew.MinBytes);
 
-    /// <summary>Returns the masters; null unless each slot has one owner, so no survey delays a failover.</summary>
+    /// <summary>
+    /// Returns the masters to measure; null unless each slot has one owner, so no failover is delayed.
+    /// </summary>
     static List<Member>? FindMasters(ClusterObservation seen) =>
         Member.Of(seen.Pods).FindAll(member => member.Server is { IsMaster: true, Slots.IsEmpty: false }) is var masters
         && new SlotOwners(masters) is { Claimed.IsFull: true, Contested.IsEmpty: true }

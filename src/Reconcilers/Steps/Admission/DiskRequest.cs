@@ -17,7 +17,7 @@ public sealed record DiskRequest(string Container, long Bytes)
 
     /// <summary>The multiple of the dataset with AOF: one copy from the master, three more for a rewrite.</summary>
     const int AofFactor = 4;
-    /// <summary>The cap on a request. A node may have only 20 GiB of disk, so more might fit on no node.</summary>
+    /// <summary>The largest ephemeral storage request. A node may have only 20 GiB, so more might not fit.</summary>
     const long MaxRequest = 4L << 30;
 
     /// <summary>The request for the writes that the archiver and follower spool while their target is slow.</summary>
@@ -39,7 +39,10 @@ public sealed record DiskRequest(string Container, long Bytes)
         && limits.TryGetValue(Resource, out var limit)
         && limit.Amount < OfServer(spec)?.Bytes;
 
-    /// <summary>Returns the live template without the added storage, to compare it with the desired one.</summary>
+    /// <summary>
+    /// Returns the live template without the ephemeral storage that the operator added, to compare it with the desired
+    /// one.
+    /// </summary>
     public static V1PodTemplateSpec Without(V1PodTemplateSpec live, V1PodTemplateSpec wanted)
     {
         if (PodTemplates.RedisOf(live) is not { Resources: { } current } redis

@@ -102,7 +102,7 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         var quotas = await ListQuotasAsync(api, token);
         if (exceeded is null && quotas.Count > 0 && admitted is null)
         {
-            // The name was taken, so the answer did not show what admission adds to the pod.
+            // A pod of this name exists, so the dry run did not show what admission adds. Repeat it without a name.
             var unnamed = StatefulSetPods.PodFor(set, Name);
             unnamed["metadata"]!.AsObject().Remove("name");
             (admitted, _) = await DryRunAsync<V1Pod>(api, unnamed, token);
@@ -153,7 +153,7 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
                 || Mentions(e, "webhook")
                 || Mentions(e, "denied request"))
         {
-            // A webhook or a policy chooses its own code, and a webhook that is down causes a 500.
+            // Matched by text: a webhook or policy picks its own HTTP status, and a webhook that is down causes a 500.
             return (null, e.Message);
         }
     }

@@ -15,7 +15,7 @@ public sealed record ForecastAction(IStep Step, ActionKind Kind, string Text, st
 
     public ForecastMove? Move { get; init; }
 
-    /// <summary>Groups the rounds of one change, such as a directive's canary test and its rollout.</summary>
+    /// <summary>Identifies a change that spans several reconciles, so <c>slotwise plan</c> lists it once.</summary>
     public string Topic { get => field ?? Text; init; }
 }
 

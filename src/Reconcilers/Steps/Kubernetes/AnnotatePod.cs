@@ -29,7 +29,7 @@ public sealed record AnnotatePod(ObjectReference Pod, AnnotationChange Change, s
 
         if (Change.Name == FileSyncRequest.Credentials.Name)
         {
-            // Simulate that the kubelet updates the files, and that the probe reports their stamp.
+            // Simulate that the kubelet updates the mounted Secret, and that the probe reports its new version.
             var stamp = FileSyncRequest.Credentials.Codec.Read(Change.Text)?.Stamp;
             var title = $"{{title}} {{listen-addr}} {{server-mode}} files {stamp}";
             cluster.Change(Pod.Name, server =>

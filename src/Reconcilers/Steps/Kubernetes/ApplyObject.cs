@@ -50,12 +50,13 @@ public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
         cluster.Objects.Apply(Desired);
         if (Desired is V1Service)
         {
-            // Keep the cluster IPs, as a Certificate lists them.
+            // The simulated apply must keep the Service's cluster IPs, as the TLS Certificate lists them.
             cluster.Objects.Change<V1Service>(
                 name, live => live with { Spec = live.Spec! with { ClusterIPs = addresses } });
         }
 
-        // How other controllers react to these kinds is unknown, so the forecast treats the results as not yet read.
+        // The simulation cannot predict the pods or Secret that other controllers create from a Deployment or a
+        // Certificate, so it treats them as not yet read.
         var secrets = seen.ReferencedSecrets.Where(secret => secret.Key != name || secret.Value is not null);
         cluster.Change(Desired switch
         {

@@ -23,7 +23,7 @@ public sealed record ChangeStatefulSet(
     /// <summary>The reason of the Kubernetes event that reports the change; null for no event.</summary>
     public string? Event { get; init; }
 
-    /// <summary>What a success reports in place of <see cref="Description"/> and <see cref="Event"/>.</summary>
+    /// <summary>The outcome to report on success, instead of one built from the description and the event.</summary>
     public StepOutcome? Outcome { get; init; }
 
     /// <summary>Whether the annotations describe the whole cluster, so that the log names no shard.</summary>

@@ -5,10 +5,13 @@ namespace Slotwise.Reconcilers.Steps;
 /// <summary>Makes kubelets promptly update a mounted Secret in the pods of a follower or an archiver.</summary>
 public static class WorkerSecretSync
 {
-    /// <summary>The delay before a second refresh, as the first may precede the kubelet's Secret update.</summary>
+    /// <summary>
+    /// The delay before a pod is annotated a second time to refresh its mounted Secret, as the kubelet may not have
+    /// seen the new Secret the first time.
+    /// </summary>
     static readonly TimeSpan SecondRefreshDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns the requeue interval if a pod's second refresh is pending; otherwise null.</summary>
+    /// <summary>Returns the requeue interval if a pod awaits a second refresh of its mounted Secret, or null.</summary>
     public static TimeSpan? FindInterval(ClusterView view)
     {
         IEnumerable<V1Pod> pods = [.. view.Observation.Follower.Pods ?? [], .. view.Observation.Archiver?.Pods ?? []];
@@ -18,7 +21,10 @@ public static class WorkerSecretSync
         return requests.Any(request => request?.At is not null) ? SecondRefreshDelay : null;
     }
 
-    /// <summary>Whether a running pod may lack this Secret version, as it has not had both refreshes yet.</summary>
+    /// <summary>
+    /// Whether a running pod may lack this Secret version, as its kubelet has not yet been prompted twice to refresh
+    /// it.
+    /// </summary>
     public static bool MayBeStale(V1Pod pod, V1Secret secret) =>
         pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
         && FileSyncRequest.Files.Read(pod) != new FileSyncRequest(secret.Metadata.ResourceVersion ?? "");
