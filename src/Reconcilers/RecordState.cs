@@ -61,7 +61,8 @@ public static class RecordState
     static void RecordMembers(
         ClusterView view, IReadOnlyList<MemberAnnotation> before, int shard, List<AnnotationChange> changes)
     {
-        // While the cluster forms, record only masters with slots: if one exits before it is formed, slots are lost.
+        // While the cluster forms, record only masters with slots. If one of them exits, its slots must count as lost,
+        // even though the cluster was never formed.
         var isForming = !view.IsFormed && !view.Observation.WasFormed;
         var master = view.MasterOf(shard);
         var present = from member in view.MembersOf(shard)
@@ -85,7 +86,10 @@ public static class RecordState
         }
     }
 
-    /// <summary>Builds a server's record. If no master responds, the last known role and sync state are kept.</summary>
+    /// <summary>
+    /// Builds the annotation entry with a server's pod, node, role and sync state. If its shard has no responding
+    /// master, the last recorded role and sync state are kept.
+    /// </summary>
     static MemberAnnotation BuildEntry(
         ClusterView view, Member member, Member? master, IReadOnlyList<MemberAnnotation> before)
     {

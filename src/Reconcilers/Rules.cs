@@ -102,7 +102,7 @@ public static class Rules
         // MEET may fail forever, and would use up the server's one step per reconcile.
         IntroduceServers.Plan,
 
-        // After ownership and introductions, which decide who the masters are.
+        // After the rules that settle slot ownership and run CLUSTER MEET, as they decide who the masters are.
         MisplacedMasters.Plan,
         AttachReplicas.Plan,
         ExcludeReplicas.Plan,
@@ -111,7 +111,8 @@ public static class Rules
         // After all repairs: CLUSTER FORGET also drops a server's slots, its replicas and the peer of its open slots.
         ForgetGoneServers.Plan,
 
-        // Before slot moves, which could take a master's one step in every reconcile while clients are locked out.
+        // Before slot moves. A server gets one step per reconcile, so moves could starve these steps while a restore
+        // keeps clients locked out.
         MarkCatchUp.Plan,
         RemoveRestoreMarker.Plan,
 
@@ -166,8 +167,8 @@ public static class Rules
         FirstPassword.Plan,
         ReplacePasswords.Plan,
 
-        // The rules above roll out a new value only after it has passed its canary test here. Certificates are tested
-        // last, as they may wait for a kubelet.
+        // Tries each new value on one server, and only then do the rules above roll it out to the others. Certificates
+        // are tried last, as they may have to wait for a kubelet to update the files.
         view => RunCanaries.Plan(view, FindNewValues),
 
         // Last, because these rules only record and report, and nothing waits for that.
@@ -179,7 +180,9 @@ public static class Rules
         RecordSwitchover.Plan,
     ];
 
-    /// <summary>The rules that record what the <see cref="Healing"/> rules are about to do.</summary>
+    /// <summary>
+    /// The rules that record the effects of repair steps that are about to run, such as a loss of keys.
+    /// </summary>
     static readonly LateRule[] Recording =
     [
         (view, plan) => RecordLoss.Plan(view, plan.Build().Steps),
@@ -187,7 +190,7 @@ public static class Rules
 
     /// <summary>
     /// The rules that run in place of all lists below while the spec is invalid, because such a spec is never applied
-    /// partially. Only restores, catch-ups and AOF repairs continue.
+    /// partially. Only restores, a standby's copying of its source's restore, and AOF repairs continue.
     /// </summary>
     static readonly Rule[] DespiteInvalidSpec =
     [
@@ -198,8 +201,9 @@ public static class Rules
     ];
 
     /// <summary>
-    /// The rules that postpone <see cref="Changing"/> and <see cref="Improving"/>. Only the first wait is reported, and
-    /// only if it blocks a change: a restarted operator also waits for its first address checks.
+    /// The rules whose waits postpone disruptive changes and optimizations. Only the first wait is reported, and only
+    /// if such a change is pending. Otherwise every operator restart would show a wait until the pods' external
+    /// addresses have been checked again.
     /// </summary>
     static readonly Rule[] Postponing =
     [
@@ -235,7 +239,7 @@ public static class Rules
         // Before masters are spread, because a user is waiting for this handover.
         RequestedHandovers.Plan,
 
-        // Before the rules below: a fragmented shard holds fewer keys.
+        // Before the optional placement rules below, as memory fragmentation reduces how many keys a shard can hold.
         CompactServers.Plan,
 
         // Last: the cluster works without these. A handover needs no full sync, so it is tried before moving a replica.

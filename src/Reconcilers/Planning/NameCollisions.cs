@@ -48,7 +48,10 @@ static class NameCollisions
             : null;
     }
 
-    /// <summary>Whether a user may have this password: the generated client password or a key added by hand.</summary>
+    /// <summary>
+    /// Whether the spec may take a user's password from this key of an operator-managed Secret. Only the generated
+    /// client password and keys added by hand qualify.
+    /// </summary>
     static bool IsUsable(ClusterView view, SecretKeyReference password) =>
         (password.Name == ClusterNames.AuthSecret(view.Observation.Key.Name)
             && password.Key == Credentials.ClientPasswordKey)

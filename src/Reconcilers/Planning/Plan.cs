@@ -11,8 +11,8 @@ public sealed record Plan(IReadOnlyList<IStep> Steps, IReadOnlyList<Wait> Waits,
     public static readonly Plan Empty = new([], [], []);
 
     /// <summary>
-    /// The part of the plan that comes from the healing rules, which also apply settings, users, certificates and
-    /// sizes; null if the plan has no other part.
+    /// The part of the plan that creates and repairs, or applies settings, users, certificates and sizes. It excludes
+    /// disruptive changes such as rolling updates and slot moves. Null if the plan has no other part.
     /// </summary>
     public Plan? Healing { get; init; }
 
@@ -35,7 +35,10 @@ public sealed record Wait(string Reason, string Message, TimeSpan RequeueAfter)
     /// <summary>Whether the wait keeps the Ready condition false: the cluster serves, but not as specified.</summary>
     public bool BlocksReady { get; init; }
 
-    /// <summary>The pod whose start is awaited. While it starts normally, the status shows only a phase.</summary>
+    /// <summary>
+    /// The pod whose start is awaited. While it starts normally, the status summarizes the wait instead of quoting its
+    /// message.
+    /// </summary>
     public (int Shard, int Ordinal)? Pod { get; init; }
 
     /// <summary>The wait whose message this one quotes.</summary>

@@ -12,7 +12,10 @@ namespace Slotwise.Reconcilers.Planning;
 /// </summary>
 static class WorkerObjects
 {
-    /// <summary>Whether the Secret belongs to this cluster, or to an earlier cluster of the same name.</summary>
+    /// <summary>
+    /// Whether a worker's objects may be left to delete: its Secret exists, and belongs to this cluster or to an
+    /// earlier one of the same name.
+    /// </summary>
     public static bool NeedCleanup(ClusterView view, V1Secret? secret) =>
         secret is not null && (view.IsOurs(secret) || secret.Metadata.IsOrphanOf(view.Observation.Key.Name));
 
@@ -21,7 +24,7 @@ static class WorkerObjects
         where T : KubernetesObject<T>, IKubernetesObject<T> =>
         ObjectApplier.IsApplied(desired, live) ? [] : [new ApplyObject<T>(desired, seen.Cluster.Metadata.Uid!)];
 
-    /// <summary>Returns the steps that make kubelets update the mounted Secret in these pods.</summary>
+    /// <summary>Returns steps that annotate these pods, so that kubelets update the mounted Secret at once.</summary>
     public static IStep[] RefreshSecret(ClusterObservation seen, IEnumerable<V1Pod> pods, V1Secret secret) =>
         [.. pods.SelectMany(pod => WorkerSecretSync.RequestRefresh(pod, secret, seen.At))];
 }
@@ -86,7 +89,8 @@ public abstract record RemoveWorker(RedisCluster Cluster, string Name, string Sp
         }
         catch (KubernetesApiException error) when (error.IsForbidden)
         {
-            // An earlier release's RBAC roles forbid this. The policy selects no pod, and is deleted with the cluster.
+            // An earlier release's RBAC roles forbid deleting the NetworkPolicy. Leaving it is harmless: it selects no
+            // pod, and is deleted with the cluster.
         }
     }
 }

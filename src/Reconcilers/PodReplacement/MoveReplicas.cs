@@ -106,7 +106,10 @@ public static class MoveReplicas
         : EvenSplitProof.Covers(spec, spec.Shards / 2, spec.Shards) ? spec.Shards / 2
         : (spec.Shards - 1) / 2;
 
-    /// <summary>Returns each zone's two eligible nodes with the fewest pods, as one may run the master.</summary>
+    /// <summary>
+    /// Returns the nodes that a replica could move to: in each zone, the two eligible ones with the fewest pods. There
+    /// are two because one of them may run the replica's master.
+    /// </summary>
     static List<V1Node> FindTargets(ClusterView view)
     {
         var pods = view.Observation.Pods.ToLookup(pod => pod.NodeName);

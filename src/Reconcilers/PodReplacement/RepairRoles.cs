@@ -60,7 +60,8 @@ public static class RepairRoles
     }
 
     /// <summary>
-    /// Restarts a mismatched slot owner, which rejects all writes, to reload its role from nodes.conf.
+    /// Restarts a server that owns slots in CLUSTER NODES but acts as a replica, and so rejects all writes. The restart
+    /// reloads its role from nodes.conf. If it has replicas, it hands over first.
     /// </summary>
     static RuleResult RestartOwner(ClusterView view, ShardRollout shard, Member owner, string fault)
     {

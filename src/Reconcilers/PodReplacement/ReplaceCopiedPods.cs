@@ -22,7 +22,8 @@ public static class ReplaceCopiedPods
         var kept = copies.FindAll(pod => MayHaveKeysInMemory(view, pod));
         var shards = RolloutState.Of(view).Shards;
 
-        // Change one template per reconcile, because the step is skipped if another StatefulSet has changed.
+        // Change one StatefulSet's template per reconcile: such a step is skipped if any other StatefulSet has changed
+        // since planning, so a second one would not run.
         var templates = shards.Where(shard => IsCopy(view, shard.Set.Spec!.Template.Spec)).ToList();
         var pods = from pod in copies.Except(kept)
                    where !pod.IsBeingRestored

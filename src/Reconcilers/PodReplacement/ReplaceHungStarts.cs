@@ -23,7 +23,8 @@ public static class ReplaceHungStarts
     ]);
 
     /// <summary>
-    /// Whether the server accepts connections but has never passed a probe, so it has taken no write.
+    /// Whether a restarted server hangs: it accepts connections but does not reply. It has passed no probe since the
+    /// restart, so it has taken no write.
     /// </summary>
     static bool Hangs(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, IsRunning: true, Restarts: > 0, Container.Started: false }

@@ -34,7 +34,10 @@ public static class ReplacePodsAfterConfigFix
     static bool FailsToStart(ClusterView view, ShardRollout shard, PodObservation pod) =>
         pod is { HasExited: true, Restarts: >= RestartThreshold } || HangsInNewCluster(view, shard, pod);
 
-    /// <summary>Whether a new cluster's files are about to be corrected, maybe before a hang is detectable.</summary>
+    /// <summary>
+    /// Whether a cluster that was never formed is about to get a new redis.conf or tls.conf. That may happen before its
+    /// servers have been unresponsive for long enough to count as hung.
+    /// </summary>
     static bool AreFilesAboutToChange(ClusterView view) =>
         !view.Observation.WasFormed
         && ConfigState.Of(view).File is { } file
@@ -52,7 +55,8 @@ public static class ReplacePodsAfterConfigFix
 
     static IEnumerable<IStep> PlanPod(ClusterView view, ShardRollout shard, PodObservation pod)
     {
-        // The start after the recorded one may still have read the old files: a kubelet takes a minute to sync them.
+        // Record the restart count and the hash of the config files with which the server fails. If the files changed,
+        // one more failed start is not recorded: it may have read the old ones, as a kubelet takes a minute to sync.
         if (FailedStart.Annotation.Read(pod.Pod) is not var (restarts, files)
             || (restarts != pod.Restarts && (restarts != pod.Restarts - 1 || files == HashOfFiles(view)))
             || (files != HashOfFiles(view) && AreFilesAboutToChange(view)))

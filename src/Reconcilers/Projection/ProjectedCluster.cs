@@ -202,7 +202,9 @@ public sealed class ProjectedCluster
         };
     }
 
-    /// <summary>Creates a pod on its predecessor's node. Without one, the node is unknown until scheduling.</summary>
+    /// <summary>
+    /// Creates a simulated pod on the node of the pod that it replaces. If it replaces none, its node is unknown.
+    /// </summary>
     V1Pod MakePod(V1StatefulSet set, int shard, int ordinal)
     {
         var claim = ClusterNames.Claim(Seen.Key.Name, shard, ordinal);
@@ -264,7 +266,8 @@ public sealed class ProjectedCluster
         pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
 
     /// <summary>
-    /// Returns a new pod's report of modules and missing programs, assuming the model's image content.
+    /// Simulates what a new pod reports about its modules and the programs that its image lacks, assuming that the
+    /// image has the same content as that of the <paramref name="model"/> server.
     /// </summary>
     static string ReportOf(V1Pod pod, ProjectedServer model)
     {

@@ -22,7 +22,10 @@ public sealed record ApplyCredentials(
     /// <summary>The users whose password rotation advances to its next stage.</summary>
     public IReadOnlyList<string> DueRotations { get; init; } = [];
 
-    /// <summary>The resourceVersion of the Secret for which <see cref="DueRotations"/> was decided.</summary>
+    /// <summary>
+    /// The Secret's resourceVersion when this step was planned. The planned password rotations apply only to that
+    /// version.
+    /// </summary>
     public string? ObservedVersion { get; init; }
 
     /// <summary>The operator's own ACL users that the Secret should contain.</summary>
@@ -56,7 +59,7 @@ public sealed record ApplyCredentials(
                 + $"which every pod has as files in {RedisConfig.CredentialsDirectory}");
         }
 
-        // If the user has restored the Secret, its client users win, because the plan did not see them yet.
+        // If the user has recreated the Secret, keep the client users in it: the plan was made without them.
         var clients = live is not null && !live.Metadata.IsControlledBy(Cluster.Metadata.Uid)
             ? ClientUsers.Read(live) ?? Clients
             : Clients;
@@ -67,7 +70,7 @@ public sealed record ApplyCredentials(
                 return StepOutcome.Skipped($"Secret {metadata.Name} has a newer restore state than the plan");
             }
 
-            // The Secret has changed since planning, so the planned module and write stages are stale. Keep its own.
+            // The Secret has changed since planning, so keep its module and read-only state: the plan's is stale.
             clients = clients with { Modules = ModuleStages.Read(live), Writes = WriteRecord.Read(live) };
         }
 

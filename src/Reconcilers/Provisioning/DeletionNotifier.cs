@@ -19,7 +19,9 @@ sealed class DeletionNotifier(ClusterCaches caches, IKubernetesApi kubernetes, I
     readonly DeletedNamespaces _namespaces = new(caches, kubernetes, time);
     readonly Lock _lock = new();
 
-    /// <summary>The servers that have not been notified yet, by cluster and pod UID.</summary>
+    /// <summary>
+    /// How to reach each server that has not yet been told that its cluster is being deleted, by cluster and pod UID.
+    /// </summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, Contact>> _contacts = [];
 
     /// <summary>Remembers the address and login of each server that responded.</summary>
@@ -124,7 +126,8 @@ sealed class DeletionNotifier(ClusterCaches caches, IKubernetesApi kubernetes, I
     }
 
     /// <summary>
-    /// Whether the cluster and the pod's StatefulSet are deleted. An orphaned one still replaces pods.
+    /// Whether both the cluster and the pod's StatefulSet are deleted. A StatefulSet that outlives its cluster still
+    /// replaces pods.
     /// </summary>
     bool IsClusterDeleted(NamespacedName key, V1Pod pod, Contact contact) =>
         (caches.Clusters.Get(key)?.Metadata is not { DeletionTimestamp: null } live || live.Uid != contact.ClusterUid)

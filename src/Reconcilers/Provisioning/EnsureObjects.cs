@@ -209,7 +209,8 @@ public static class EnsureObjects
                 "EarlierPods", $"pod {terminating} of an earlier cluster of this name is terminating", RequeueDelay);
         }
 
-        // That Secret is about to be deleted, and with it the only login for servers that start with its passwords.
+        // An earlier cluster's credentials Secret is about to be deleted. Servers that started with its passwords would
+        // then be left with a login that the operator no longer knows.
         var secret = Find(observation.Objects.Secrets, ClusterNames.CredentialsSecret(observation.Key.Name));
         return secret is null || view.IsOurs(secret) ? null : new Wait(
             "EarlierCluster",

@@ -7,8 +7,9 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Provisioning;
 
 /// <summary>
-/// Lets a RedisRestore finish while the spec is invalid, so that a typo does not keep clients locked out. It stands in
-/// for <see cref="EnsureObjects"/> and <see cref="ManageUsers"/>, using the Secret's users and certificates.
+/// Lets a RedisRestore finish while the cluster's spec is invalid, so that a typo does not keep clients locked out. The
+/// rules that normally update the credentials Secret and the ACL users do not run then, so this one does their work,
+/// with the users and certificates already in the Secret.
 /// </summary>
 public static class FinishRestoreWithInvalidSpec
 {
@@ -31,8 +32,8 @@ public static class FinishRestoreWithInvalidSpec
 
     static ApplyCredentials Store(ClusterView view, V1Secret secret, ClientUsers clients)
     {
-        // The invalid spec may omit storage that servers use. Assume storage, as that ACL file suits all servers: it
-        // lets them load an AOF.
+        // The invalid spec may omit storage that the servers use. Assume storage: the ACL file built for that case lets
+        // servers load an AOF, and also works for servers without one.
         var spec = view.Spec with { Storage = new() { Size = "1Gi" } };
         var cluster = view.Observation.Cluster with { Spec = spec };
         return new(cluster, HasServers: true, clients, NeedsClientPassword: false, TlsFiles.Of(secret))

@@ -23,7 +23,8 @@ static class InPlaceJob
             return wanted is not null && CanLogIn(seen) ? [new CreateOnce<V1Job>(wanted)] : [];
         }
 
-        // A running Job is kept, even after an operator upgrade. A successful one is kept until its result is recorded.
+        // A running Job is kept, even if an operator upgrade would build it differently. A successful one is kept until
+        // its result is recorded.
         var isCorrected = wanted is not null
             && JobAnnotations.InputHash.Read(wanted) != JobAnnotations.InputHash.Read(live.Job);
         var isIdleWithoutSuccess = live is { IsRunning: false, Report: not { Reason: JobReport.Restored } };
@@ -37,7 +38,7 @@ static class InPlaceJob
         && Credentials.Read(JobSecret.Find(seen.Key.Name, seen.Objects.Secrets), RestoreGrant.User) == password;
 
     /// <summary>
-    /// Builds the Job; null if the store or the image that the restore began with is no longer known.
+    /// Builds the restore Job; null if the backup store or the Job's image can no longer be determined.
     /// </summary>
     static V1Job? Build(ClusterView view, RestoreRun run, ObservedRun observed)
     {

@@ -6,7 +6,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Restores;
 
 /// <summary>
-/// Removes the <see cref="PartialRestoreMarker"/> from a master whose keys are complete or accepted by the user.
+/// Deletes the function library that marks a restore as incomplete from a master, once the keys are complete or the
+/// user has accepted them as they are.
 /// </summary>
 public sealed record RemoveRestoreMarker(ServerReference Master) : IRepair
 {
@@ -24,8 +25,8 @@ public sealed record RemoveRestoreMarker(ServerReference Master) : IRepair
             new StepOutcome(StepResult.Done, Description));
 
     /// <summary>
-    /// Plans the removals. A new master inherits the marker along with another master's functions, and no Job clears it
-    /// while that master has no slots.
+    /// Plans to remove the markers of an incomplete restore. A new master inherits such a marker when another master's
+    /// functions are copied to it, and no restore Job clears it while that master has no slots.
     /// </summary>
     public static RuleResult Plan(ClusterView view)
     {

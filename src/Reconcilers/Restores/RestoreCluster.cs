@@ -25,7 +25,7 @@ public static class RestoreCluster
 
         if (!state.IsLocked)
         {
-            // Keep the Job until its report is recorded in the Secret.
+            // Keep the restore Job until its result is recorded in the credentials Secret.
             var opening = state.WasLocked || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
             return opening with { Steps = Remove(state.WasLocked ? [] : state.Runs) };
         }
@@ -69,7 +69,10 @@ public static class RestoreCluster
                 "JobImageUnknown", $"the operator does not run in a pod: set {Field}.job.image to a Slotwise image");
     }
 
-    /// <summary>Marks the PVCs during a restore, because they outlive the Secret that locks clients out.</summary>
+    /// <summary>
+    /// Annotates the PVCs as possibly partly restored during a restore, and clears that afterwards. The Secret that
+    /// locks clients out is deleted with the cluster, but the PVCs may be reused by a new one.
+    /// </summary>
     public static RuleResult AnnotateClaims(ClusterView view) => RestoreState.Of(view) is var state
         && (state.IsLocked || (state.Result is not null && !state.WasLocked))
             ? RuleResult.Of(
@@ -144,7 +147,8 @@ public static class RestoreCluster
     }
 
     /// <summary>
-    /// Whether the Secret still has the restore's ACL user. It is removed only after all servers have deleted it.
+    /// Whether the restore Job's ACL user is still in the credentials Secret, from which it is removed only after all
+    /// servers have deleted it.
     /// </summary>
     static bool IsOpening(ClusterView view) =>
         Credentials.CurrentPassword(view.Observation.CredentialsSecret, Credentials.RestoreUser) is not null;

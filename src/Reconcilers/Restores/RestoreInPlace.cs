@@ -87,7 +87,8 @@ public static class RestoreInPlace
         var hasFailed = observed.Job is { Report.IsTransient: false } or { FinishedAt: not null }
             || observed.Idle > StartTimeout;
 
-        // Stay stalled while a later Job runs, so that each retry does not reset the alert.
+        // A Job created long after this stage began is a retry. The restore stays reported as stalled while it runs, so
+        // that each retry does not reset the alert.
         var isRepeated = (observed.Job?.Job.Metadata.CreationTimestamp ?? seen.At) - run.Since > StartTimeout;
         return run.Stage == RestoreStage.Writing && half.HasBegun && seen.Jobs is not null
             && observed.Job?.Report?.Reason != JobReport.Restored && (hasFailed || isRepeated)

@@ -3,8 +3,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Restores;
 
 /// <summary>
-/// Finds the run of a RedisRestore. Restores never queue, because a second one was requested against the keys as they
-/// were before the first.
+/// Finds the execution state of a RedisRestore. A restore never waits for another to finish, because the user requested
+/// it for the keys as they were before the other one changed them.
 /// </summary>
 /// <param name="secret">The cluster's credentials Secret.</param>
 public sealed class RestoreRunFinder(RedisCluster cluster, V1Secret secret, JobObservation jobs, DateTimeOffset now)

@@ -16,7 +16,10 @@ public sealed record RaiseMasterMemory(ObjectReference Pod, V1ResourceRequiremen
 
     public string Description => $"raise the memory limit of {Pod} in place";
 
-    /// <summary>Returns the step, or null if the new limit is too low, needs a restart, or is already set.</summary>
+    /// <summary>
+    /// Returns the step that raises a master's memory limit in place; null if the template's limit is no higher, is
+    /// still too low for a fork, or would restart the container.
+    /// </summary>
     public static RaiseMasterMemory? Find(Member master, V1PodTemplateSpec template)
     {
         var present = PodResize.ContainerOf(master.Pod)?.Resources;

@@ -56,7 +56,8 @@ public static class RefuseImage
             return null;
         }
 
-        // If the masters already run this image, do not guess from its tag, which may not be a server version.
+        // Guess the version from the image's tag only if some master does not run that image yet, as the tag may not be
+        // a server version.
         var isImageNew = view.Masters.Any(master => master.Pod.Image != view.Spec.Image);
         return view.Members
             .Where(member => IsCurrent(view, member))

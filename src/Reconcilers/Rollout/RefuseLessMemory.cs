@@ -33,8 +33,8 @@ public static class RefuseLessMemory
     }
 
     /// <summary>
-    /// Returns the refusal of the desired <c>maxmemory</c>, or null. Pods too small for their existing volumes are
-    /// exempt during an update that <see cref="RefusePods"/> found sufficient, as a refusal would block their resize.
+    /// Returns the refusal of the desired <c>maxmemory</c>, or null. There is none while pods that are too small for
+    /// the keys on reused volumes are being updated to a sufficient size, as it would block that resize.
     /// </summary>
     static Refusal? RefuseMaxMemory(ClusterView view)
     {

@@ -45,8 +45,8 @@ public static class ReplaceOutdatedPods
             .Where(turn => turn.Rollout.NeedsUpdate || turn.WhyUnready is not null)
             .ToList();
 
-        // A server writes to disk before it responds, so it may not restart on a full volume. Such a shard blocks the
-        // others only once its update has begun.
+        // Postpone shards with a full volume: a server writes to disk before it responds, so it may not restart there.
+        // Such a shard blocks the others only once its update has begun.
         var postponed = turns
             .Where(turn => turn is { WhyUnready: null, Full: not null, Rollout.IsRolling: false })
             .ToList();
@@ -236,7 +236,8 @@ public static class ReplaceOutdatedPods
 
         if (view.Spec.ServersPerShard > 1)
         {
-            // If pod 0 is the master and must get its volume first, no replica has the new template yet.
+            // Normally only an updated replica takes over. But when volumes are added, pod 0 must be replaced first, so
+            // if it is the master, no replica is updated yet and any may take over.
             var current = members.FindAll(member => shard.IsCurrent(member.Pod));
             var isFirst = current is [] && AddVolumes.MustWait(view, shard, ordinal: 1);
             return RolloutSteps.HandOver(view, shard, master, isFirst ? members : current);
@@ -271,8 +272,8 @@ public static class ReplaceOutdatedPods
         select member).FirstOrDefault();
 
     /// <summary>
-    /// Whether the full volume is due for replacement, and so need not block the update. False for a master if a
-    /// replica with free space would be replaced first, as that replica may have the shard's only intact AOF.
+    /// Whether a member's full volume is about to be replaced, and so need not block the rolling update. False for a
+    /// master if a replica with free space would lose its volume first, as that may hold the shard's only intact AOF.
     /// </summary>
     static bool GetsNewVolume(ShardRollout shard, Member full) => shard.VolumeReplacementOf(full.Pod) is not null
         && !(full.Server.IsMaster

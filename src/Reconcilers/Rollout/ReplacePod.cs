@@ -41,7 +41,9 @@ public sealed record ReplacePod(
     /// <summary>The PVC that is deleted with the pod; null if the new pod reuses the volume.</summary>
     public V1ObjectMeta? Claim { get; init; }
 
-    /// <summary>The master that also has the keys of <see cref="Claim"/>; null only if that PVC holds none.</summary>
+    /// <summary>
+    /// The master that has another copy of the keys on the PVC to be deleted; null only if that PVC holds no keys.
+    /// </summary>
     public SurvivingCopy? SurvivingCopy { get; init; }
 
     /// <summary>
@@ -124,7 +126,10 @@ public sealed record ReplacePod(
         },
     ];
 
-    /// <summary>Rechecks the pod and the master. With a stale pod cache, the PVC may belong to the new pod.</summary>
+    /// <summary>
+    /// Returns why the PVC must not be deleted after all, or null. The pod may have been replaced already, so that the
+    /// PVC is the new pod's, or the master may no longer have a copy of the keys.
+    /// </summary>
     async Task<string?> RecheckVolumeAsync(StepContext context, CancellationToken token) =>
         Claim is not null && (await context.Kubernetes.GetAsync<V1Pod>(Namespace, Name, token)).Metadata.Uid != Uid
             ? $"{Name} is replaced already"

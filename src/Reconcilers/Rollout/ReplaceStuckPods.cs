@@ -43,7 +43,8 @@ public static class ReplaceStuckPods
         var lacksMemory = RefuseLessMemory.RefusePods(view) is not null;
         if (lacksMemory)
         {
-            // Only shards with keys must not get less memory. A new shard takes over slots, which relieves the others.
+            // The new memory limit is too low for existing keys, so update only shards that never had any. Once such a
+            // shard starts, it takes over slots, which relieves the others.
             stuck.RemoveAll(shard => !NeverHadSlots(shard) || !shard.Pods.All(pod => pod.NeverStarted));
         }
 
@@ -130,7 +131,10 @@ public static class ReplaceStuckPods
             && rollout.Stamps.Of(master.Pod.Pod.Metadata) != stamp;
     }
 
-    /// <summary>Whether the desired template has started nowhere, and this shard has or awaits its canary.</summary>
+    /// <summary>
+    /// Whether this shard is trying the desired template on one pod (the canary), or is about to, while no server has
+    /// started with that template yet.
+    /// </summary>
     static bool IsRunningCanary(ClusterView view, ShardRollout shard)
     {
         if (RolloutState.Of(view).HasStarted(shard.Stamp))
@@ -138,7 +142,7 @@ public static class ReplaceStuckPods
             return false;
         }
 
-        // The old pod may be terminating or gone before the new one exists.
+        // The canary pod may not exist yet: the pod that it replaces may still be terminating, or be gone.
         var isAwaited = shard.LacksPods
             || shard.Pods.Any(pod => pod.IsTerminating && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
         return (shard.IsTemplateCurrent && isAwaited)
@@ -227,8 +231,8 @@ public static class ReplaceStuckPods
             return [];
         }
 
-        // Until the template has started, only one pod tries it. Another pod may just be in a crash backoff, and would
-        // never come back with a bad image.
+        // Until a server has started with the new template, replace only one pod. The others may just be in a crash
+        // backoff and recover, but would never come back if the new image is bad.
         var mayTakeAll = !view.Observation.WasFormed
             || RolloutState.Of(view).HasStarted(shard.Stamp)
             || shard.Pods.Any(pod => shard.IsCurrent(pod) && !pod.NeverStarted);

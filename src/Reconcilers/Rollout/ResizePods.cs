@@ -47,14 +47,17 @@ public static class ResizePods
     });
 
     /// <summary>
-    /// Returns resized shards whose template is still old. A higher <c>maxmemory</c> waits for the templates, so they
-    /// are updated even in an unhealthy cluster.
+    /// Returns the shards whose pods were resized in place but whose StatefulSet still has the old template. These are
+    /// updated even in an unhealthy cluster, as <c>maxmemory</c> is not raised until they are.
     /// </summary>
     static IEnumerable<ShardRollout> FindResized(ClusterView view) => RolloutState.Of(view).Shards.Where(shard =>
         shard.LiveStamp != shard.Stamp && !view.Spec.Update.Paused && shard is { Outdated: [], Pods: [_, ..] }
         && shard.Pods.All(pod => pod.IsRunning && ResizeAnnotation.Of(pod) is not null));
 
-    /// <summary>When pods grow, limits the first reconcile to one pod, whose step checks the quota for all.</summary>
+    /// <summary>
+    /// When an in-place resize to larger pods begins, limits the plan to one pod. That step first checks that the
+    /// ResourceQuota allows all pods to grow.
+    /// </summary>
     static RuleResult CheckQuotaFirst(ClusterView view, RuleResult plan)
     {
         var all = FindAll(view);
@@ -106,7 +109,8 @@ public static class ResizePods
         view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == stamp);
 
     /// <summary>
-    /// Returns what a shrinking pod waits for: a canary (law 14), a lower maxmemory or a running fork.
+    /// Returns why a pod may not shrink in place yet, or null: the new limits must first work on one canary pod,
+    /// maxmemory must be lowered, or a fork must finish.
     /// </summary>
     static string? FindBlocker(ClusterView view, PodResize resize)
     {
@@ -143,7 +147,10 @@ public static class ResizePods
 
     static bool IsResizeRecorded(PodObservation pod) => ResizeAnnotation.Of(pod)?.TargetStamp is not null;
 
-    /// <summary>Returns the pod's resize, or null if more than resources differ. The pod keeps its scripts.</summary>
+    /// <summary>
+    /// Returns the in-place resize that brings a pod up to date; null if more than its resources differ. Newer pod
+    /// scripts do not count as a difference: the pod keeps its own.
+    /// </summary>
     static PodResize? Find(ClusterView view, RolloutState rollout, ShardRollout shard, PodObservation pod)
     {
         var (stamp, annotation) = (rollout.Stamps.Of(pod.Pod.Metadata), ResizeAnnotation.Of(pod));

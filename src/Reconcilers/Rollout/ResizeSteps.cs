@@ -12,7 +12,10 @@ public sealed record ResizePod(
 {
     const int MaxFailureLength = 300;
 
-    /// <summary>For the first pod that grows: all resized pods, to check that no quota stops them midway.</summary>
+    /// <summary>
+    /// A check that the ResourceQuota allows all pods to grow, so that the resize does not stop midway. Set only for
+    /// the first pod that grows.
+    /// </summary>
     public PodAdmissionCheck? Successors { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];

@@ -67,7 +67,8 @@ public sealed record RestoreTemplate(
         [this.AsChange<V1StatefulSet>(Set.Name, "the pod template", Reason)];
 
     /// <summary>
-    /// Finds the revision by template stamp, as a pod resized in place still names its first revision.
+    /// Finds the working template among the ControllerRevisions by its hash annotation. A pod's revision label is of no
+    /// use, as it still names the original revision after an in-place resize.
     /// </summary>
     async Task<V1PodTemplateSpec?> FindTemplateAsync(IKubernetesApi api, CancellationToken token)
     {

@@ -28,7 +28,7 @@ public static class RollBackUpdate
             return [new ChangeStatefulSet(ObjectReference.Of(shard.Set), [FailedUpdate.Annotation.Removal], purpose)];
         }
 
-        // Once a template has served, it must not be rolled back when a later pod of it fails.
+        // Forget the rollback target once the new template has worked, so that a later pod failure is not rolled back.
         var hasWorkingTemplate = ShardAnnotations.WorkingTemplate.IsOn(shard.Set);
         if (hasWorkingTemplate && shard.IsTemplateCurrent && RolloutState.Of(view).HasStarted(shard.Stamp))
         {
@@ -50,7 +50,9 @@ public static class RollBackUpdate
                 : [];
     }
 
-    /// <summary>Whether a server of the template responds, in a pod that neither fails nor is stuck unready.</summary>
+    /// <summary>
+    /// Whether a server with this pod template hash responds, in a pod that neither fails nor is stuck unready.
+    /// </summary>
     static bool Works(ClusterView view, string? stamp) => RolloutState.Of(view).HasStarted(stamp)
         && RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
             member.Pod.StartProblem is null && !TrackUnreadyCanaries.IsStuck(view, member.Pod));
@@ -64,7 +66,10 @@ public static class RollBackUpdate
     static bool HasRetrySucceeded(ClusterView view, ShardRollout shard) =>
         FailedUpdate.Of(view) is null && !shard.NeedsUpdate && RolloutState.Of(view).IsProven(shard.Stamp);
 
-    /// <summary>Whether the spec has changed since the failure. A fix may lie outside the template (law 14).</summary>
+    /// <summary>
+    /// Whether the spec has changed since the update failed. Any change counts, as the fix may lie outside the pod
+    /// template (law 14).
+    /// </summary>
     static bool MayBeCorrected(ClusterView view, FailedUpdate failure) =>
         failure.Generation < view.Observation.Cluster.Metadata.Generation;
 
@@ -97,8 +102,9 @@ public static class RollBackUpdate
     }
 
     /// <summary>
-    /// Returns a failed canary that is safe to roll back, or null. It skips a pod that is due for a new volume, and one
-    /// that has run while no master has the old template: it may have rewritten the only files in a newer format.
+    /// Returns a pod that failed with the new template and is safe to roll back, or null. It skips a pod that is due
+    /// for a new volume. It also skips one that has run, unless its master still has the old template: the pod may have
+    /// rewritten the only copy of the data in a format that the old version cannot read.
     /// </summary>
     static PodObservation? FindFailedCanary(ClusterView view, ShardRollout shard) => (
         from pod in shard.Pods
@@ -123,7 +129,10 @@ public static class RollBackUpdate
             ? new() { Metadata = pod.Pod.Metadata, Spec = pod.Pod.Spec }
             : null;
 
-    /// <summary>Returns a stub with the recorded working stamp, for when the canary replaced the only pod.</summary>
+    /// <summary>
+    /// Returns a placeholder template that carries only the recorded hash of the last working one; null if none is
+    /// recorded. It is needed when the failed pod replaced the only pod that had that template.
+    /// </summary>
     static V1PodTemplateSpec? FindRecordedTemplate(ShardRollout shard) =>
         ShardAnnotations.WorkingTemplate.Read(shard.Set) is { } stamp && stamp != shard.Stamp
             ? shard.Set.Spec!.Template with
@@ -139,7 +148,10 @@ public static class RollBackUpdate
         from step in ReplaceCanary(view, shard, pod)
         select step;
 
-    /// <summary>Replaces a failed canary, unless a terminating master needs it. A master hands over first.</summary>
+    /// <summary>
+    /// Replaces the pod that failed with the new template, unless a terminating master needs it to take over. If the
+    /// pod is itself the master, it hands over first.
+    /// </summary>
     static IEnumerable<IStep> ReplaceCanary(ClusterView view, ShardRollout shard, PodObservation canary)
     {
         var master = view.MasterOf(shard.Shard);

@@ -98,13 +98,15 @@ public sealed class RolloutState
             VolumeReplacements = replacements,
             RecreateReason = needsNewSet ? VolumeChange.Describe(set, view.Spec.Storage) : null,
 
-            // Without a replica, the new pod would load the same volume and need the removed module again.
+            // Replace pods to unload a removed module only if shards have replicas. Otherwise the new pod would load
+            // its keys from the same volume, and need that module again.
             WithLeftoverModules = wanted > 1 ? ModuleState.Of(view).PodsWithLeftovers : [],
         };
     }
 
     /// <summary>
-    /// Returns the desired <see cref="TemplateExtras"/>, and registers the stamp that release 1 gave that template.
+    /// Returns the desired template's inputs that do not come from the spec. Also registers the hash that the
+    /// operator's first release computed for that template, so that pods with that hash count as up to date.
     /// </summary>
     static TemplateExtras ChooseExtras(ClusterView view, TemplateStamps stamps, string? restart)
     {
@@ -117,7 +119,10 @@ public sealed class RolloutState
         return WithScripts(view, stamps, extras);
     }
 
-    /// <summary>Returns shard 0's template, which stands for all shards wherever their labels do not matter.</summary>
+    /// <summary>
+    /// Returns shard 0's desired pod template. Other shards' templates differ only in the shard label, so this one is
+    /// used wherever that label does not matter.
+    /// </summary>
     static V1PodTemplateSpec SharedTemplateOf(ClusterView view, TemplateExtras extras) => view.Cache.GetOrCompute(
         $"{nameof(SharedTemplateOf)} {CacheKeyOf(view, extras)}",
         extras,
@@ -128,7 +133,7 @@ public sealed class RolloutState
         (extras.ScriptSet == 0 ? "first " : "later ")
         + (extras.Restart == RestartOf(view.Observation.Cluster.Metadata) ? "" : extras.Restart);
 
-    /// <summary>Returns the extras with the number of the script set that pods should run.</summary>
+    /// <summary>Chooses which version of the pod scripts the pods should run, and adds it to the extras.</summary>
     static TemplateExtras WithScripts(ClusterView view, TemplateStamps stamps, TemplateExtras extras)
     {
         var scripts = ScriptState.Of(view);
@@ -139,7 +144,10 @@ public sealed class RolloutState
         return extras with { ScriptSet = number };
     }
 
-    /// <summary>Returns the stamp that the desired template would have with these resources and script set 0.</summary>
+    /// <summary>
+    /// Returns the hash (stamp) that the desired pod template would have with these resources, ignoring script
+    /// versions.
+    /// </summary>
     public string StampWith(ShardRollout shard, V1ResourceRequirements? resources)
     {
         var restart = RestartOf(shard.SharedTemplate.Metadata);
@@ -157,7 +165,7 @@ public sealed class RolloutState
             () => PodTemplates.StampOf(PodTemplates.Build(other, 0, extras).Metadata)!);
     }
 
-    /// <summary>Whether a pod of the template with this stamp is ready and serving, so others will work too.</summary>
+    /// <summary>Whether a pod with this template hash is ready and serving, so others with it will work too.</summary>
     public bool IsProven(string? stamp) =>
         SupportedMembersWithStamp(stamp).Any(member => ServerHealth.IsFullyReady(_view, member));
 
@@ -167,10 +175,12 @@ public sealed class RolloutState
     /// </summary>
     public bool HasStarted(string? stamp) => SupportedMembersWithStamp(stamp).Any();
 
-    /// <summary>Returns the servers whose pods were created from the template with this stamp.</summary>
+    /// <summary>Returns the servers whose pods were created from the template with this hash.</summary>
     public IEnumerable<Member> MembersWithStamp(string? stamp) => _byStamp[stamp];
 
-    /// <summary>Returns the servers of the template with this stamp, except those of an unsupported version.</summary>
+    /// <summary>
+    /// Returns the servers whose pods have this template hash, except those of an unsupported version.
+    /// </summary>
     IEnumerable<Member> SupportedMembersWithStamp(string? stamp) => MembersWithStamp(stamp).Where(member =>
         stamp is not null && member.Version?.IsSupported != false);
 
@@ -202,7 +212,10 @@ public sealed class RolloutState
             proven.IsTemplateCurrent ? proven.SharedTemplate : proven.Set.Spec!.Template, shard);
     }
 
-    /// <summary>Builds the pod template for the given cluster's spec, with the currently desired extras.</summary>
+    /// <summary>
+    /// Builds a shard's pod template from the given cluster's spec. Inputs outside the spec, such as the TLS mode and
+    /// the script version, are those currently desired.
+    /// </summary>
     public V1PodTemplateSpec TemplateOf(RedisCluster other, int shard) =>
         PodTemplates.Build(other, shard, WithScripts(_view, Stamps, Extras(_view, RestartOf(other.Metadata))));
 

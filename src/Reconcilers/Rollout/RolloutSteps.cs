@@ -109,8 +109,8 @@ public static class RolloutSteps
         {
             Successor = new PodAdmissionCheck(ObjectReference.Of(shard.Set), pod.Name),
 
-            // The budget also counts surplus pods, so it is bypassed while there are any. The operator creates no
-            // budget for a shard without replicas.
+            // Delete the pod instead of evicting it while a scale-down has left surplus pods, as the
+            // PodDisruptionBudget counts those too. A shard without replicas has no budget.
             DisruptionBudget = member is not null
                 && pod.IsReady
                 && view.Spec.ReplicasPerShard > 0

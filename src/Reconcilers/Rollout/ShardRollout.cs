@@ -35,10 +35,10 @@ public sealed record ShardRollout(
     /// <summary>The pod template that the spec asks for.</summary>
     public V1PodTemplateSpec Template => LazyTemplate.Value;
 
-    /// <summary>The stamp of the template that the spec asks for.</summary>
+    /// <summary>The hash (stamp) of the pod template that the spec asks for.</summary>
     public string? Stamp { get; } = Stamps.Of(SharedTemplate.Metadata);
 
-    /// <summary>The stamp of the template that the StatefulSet has.</summary>
+    /// <summary>The hash (stamp) of the pod template that the StatefulSet has.</summary>
     public string? LiveStamp => Stamps.Of(Set.Spec?.Template.Metadata);
 
     /// <summary>The pods that are to be replaced, by ordinal.</summary>

@@ -16,7 +16,10 @@ public static class TemplateDrift
     public static AnnotationChange AnnotationFor(V1StatefulSet set) =>
         ShardAnnotations.SeenTemplate.To((StampOf(set) ?? "", HashOf(set)));
 
-    /// <summary>Whether no hash has been recorded yet for the template that was applied last.</summary>
+    /// <summary>
+    /// Whether the hash by which manual edits are detected has yet to be recorded for the StatefulSet's current pod
+    /// template.
+    /// </summary>
     public static bool IsUnrecorded(V1StatefulSet set) => StampOf(set) is { } stamp && Read(set)?.Stamp != stamp;
 
     /// <summary>Whether the template was changed by hand since it was applied.</summary>

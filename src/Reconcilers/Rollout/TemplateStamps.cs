@@ -21,12 +21,16 @@ public sealed class TemplateStamps
     }
 
     /// <summary>
-    /// Returns the stamp of a pod or template, with a release 1 stamp translated; null if it has none.
+    /// Returns the template hash of a pod or template; null if it has none. A hash in the form of the operator's first
+    /// release is translated to the current form.
     /// </summary>
     public string? Of(V1ObjectMeta? metadata) =>
         PodTemplates.StampOf(metadata) is { } stamp ? _currentByFormer.GetValueOrDefault(stamp, stamp) : null;
 
-    /// <summary>Registers that the release 1 stamp <paramref name="former"/> equals the current stamp.</summary>
+    /// <summary>
+    /// Records that <paramref name="former"/>, a template hash from the operator's first release, identifies the same
+    /// template as the current hash.
+    /// </summary>
     public void Register(string former, string stamp)
     {
         if (former != stamp)

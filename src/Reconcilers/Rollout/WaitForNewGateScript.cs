@@ -5,8 +5,9 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Rollout;
 
 /// <summary>
-/// Delays a rolling update right after an operator upgrade, until the new gate.sh lets pods start without announcing a
-/// hostname. StackExchange.Redis would not reconnect to pods that are replaced earlier.
+/// Delays a rolling update right after an operator upgrade, until all pods mount the new start script gate.sh, with
+/// which servers announce no hostname. StackExchange.Redis binds an announced hostname to its first address, and so
+/// would not reconnect to pods that are replaced earlier.
 /// </summary>
 public static class WaitForNewGateScript
 {

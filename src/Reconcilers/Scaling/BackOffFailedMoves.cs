@@ -88,7 +88,8 @@ public static class BackOffFailedMoves
 
     static RuleResult BackOff(ClusterView view, Member source, List<SlotMoveJob> jobs, SlotMoveJob? running)
     {
-        // While some slots are unserved there is no plan, so it is unknown whether these still have to move.
+        // While some slots have no owner there is no slot plan, so it is unknown whether the failed job's slots still
+        // have to move.
         if (view.StatefulSet(source.Shard) is not { } set || SlotPlan.Of(view) is not { } plan)
         {
             return RuleResult.Nothing;

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Scaling;
 public sealed record CopyFunctions(MemberReference From, MemberReference To) : IStep
 {
     /// <summary>
-    /// The largest dump that is copied. Both servers and the operator hold it in memory in one piece.
+    /// The largest FUNCTION DUMP payload that is copied. Both servers and the operator hold it in memory in one piece.
     /// </summary>
     const int MaxBytes = 32 << 20;
 

@@ -14,7 +14,10 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </remarks>
 public static class FreeCapacityForPods
 {
-    /// <summary>How long to wait first, in case the node comes back or another one is added.</summary>
+    /// <summary>
+    /// How long a pod must be unschedulable before surplus replicas are removed to free capacity for it. Meanwhile its
+    /// lost node may come back, or another may be added.
+    /// </summary>
     static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>Phrases in the scheduler's message that mean that other pods are in the way.</summary>
@@ -49,8 +52,8 @@ public static class FreeCapacityForPods
             : RemoveReplicas.Remove(view, set, master);
 
     /// <summary>
-    /// Whether the shard still has surplus pods. If a shard has none left and its missing pod is still not running, the
-    /// other shards keep theirs, because that pod may stay unschedulable.
+    /// Whether the shard still has more pods than the spec asks for. If removing one shard's surplus pods did not get
+    /// its missing pod running, the other shards keep theirs, as that pod may stay unschedulable.
     /// </summary>
     static bool HasSurplus(ClusterView view, int shard) =>
         view.StatefulSet(shard)?.Spec?.Replicas > view.Spec.ServersPerShard;

@@ -77,7 +77,8 @@ public static class MemoryCheck
     }
 
     /// <summary>
-    /// A server that lacks the memory for <c>Need</c> more bytes. <c>Holder</c> indexes <see cref="SlotPlan.Holders"/>.
+    /// A server that lacks the memory for <c>Need</c> more bytes of incoming keys. <c>Holder</c> is the index of its
+    /// master in the slot plan's list of masters.
     /// </summary>
     sealed record Shortage(int Holder, Member Server, long Need);
 }

@@ -23,7 +23,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
     /// <summary>Returns the recorded pace; null if no moves have been timed.</summary>
     public static MovePace? Of(ClusterView view) => Annotation.Read(view.StatefulSet(0));
 
-    /// <summary>Returns the annotation change that records how much is about to move.</summary>
+    /// <summary>Returns the annotation change that records how many slots, keys and bytes are about to move.</summary>
     public static AnnotationChange Begin(ClusterView view, SlotPlan plan) => plan.Transfers.Count == 0
         ? CurrentMoves.Removal
         : CurrentMoves.To((
@@ -41,13 +41,13 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
             return [];
         }
 
-        // If the shard count has changed, the slots that moved are not those that were recorded.
+        // Record the pace only if the shard count is unchanged. Otherwise other slots moved than those measured.
         List<AnnotationChange> annotations = [CurrentMoves.Removal];
         if (plan.Operation is { } operation
             && CurrentMoves.Read(first) is var (size, shards)
             && shards == view.Spec.Shards)
         {
-            // No slot moves before the pods of new shards run.
+            // Time the moves from when the last pod became ready, as no slot can move before new shards' pods run.
             var start = view.Observation.Pods.Select(pod => pod.ReadySince).Append(operation.Start).Max()!.Value;
             var took = view.Observation.At - (start < view.Observation.At ? start : operation.Start);
             annotations.Add(

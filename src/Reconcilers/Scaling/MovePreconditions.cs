@@ -23,7 +23,8 @@ public static class MovePreconditions
             : null;
 
     /// <summary>
-    /// Reports that pending slot moves are blocked by a wait that holds back all changes to the cluster.
+    /// Explains in the status that pending slot moves are blocked by the given wait, which blocks all disruptive
+    /// changes. Returns nothing if no slots have to move.
     /// </summary>
     public static RuleResult Explain(ClusterView view, Wait hold) =>
         SlotPlan.Of(view) is { Remaining: > 0, Kind: not null } plan

@@ -31,7 +31,7 @@ public static class RebalanceSlots
         {
             var moving = plan.Jobs.Sum(job => job.Slots.Count);
 
-            // The requeue interval for reconciles that run no WatchMoves step.
+            // Requeue soon to see the jobs finish, in case this reconcile runs no WatchMoves step to poll them.
             var soon = view.IntervalAfter(TimeSpan.FromSeconds(2));
             waits.Add(new Wait(kind.ToString(), $"the servers are moving {Plural.Of(moving, "slot")}", soon));
         }
@@ -54,7 +54,8 @@ public static class RebalanceSlots
     }
 
     /// <summary>
-    /// Builds the step that polls the jobs, less often in large clusters, whose CLUSTER NODES is longer.
+    /// Builds the step that polls the running slot migration jobs. It polls less often in large clusters, where the
+    /// reply to CLUSTER NODES is longer.
     /// </summary>
     static WatchMoves Watch(ClusterView view, SlotPlan plan) => new(
         [
@@ -214,8 +215,8 @@ public static class RebalanceSlots
             : 1;
 
     /// <summary>
-    /// Returns the slots that <see cref="OpenSlots"/> is moving between the same two servers. They are tried first, so
-    /// that no more slots are left open by every reconcile if the servers cannot reach each other or lack memory.
+    /// Returns the slots whose migration between these two servers was interrupted. They are retried first. Otherwise,
+    /// if the servers cannot reach each other or lack memory, every reconcile would leave more slots half-migrated.
     /// </summary>
     static SlotSet FindHalfMoved(ClusterView view, Member source, Member target) => OpenSlots.FindMoves(view)
         .FirstOrDefault(move => move.Key.Source.Id == source.Id && move.Key.Target.Id == target.Id)

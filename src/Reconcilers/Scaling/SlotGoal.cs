@@ -17,7 +17,8 @@ public sealed record SlotGoal(RebalanceMeasure Measure, int Shards, IReadOnlyLis
         new(view.Spec.Rebalance.Measure, view.Spec.Shards, [.. transfers.Select(move => (move.To, move.Slots))]);
 
     /// <summary>
-    /// Returns the remaining moves; null if the spec has changed or a surplus shard would keep slots.
+    /// Returns the slot moves still needed to reach these targets; null if the targets are obsolete, because the spec
+    /// has changed or a shard that is to be removed would keep slots.
     /// </summary>
     public IReadOnlyList<SlotTransfer>? FindMoves(ClusterView view, IReadOnlyList<ShardShare> shares)
     {

@@ -23,7 +23,7 @@ public sealed class SlotPlan
             Holders.Select((holder, index) => new ShardShare(index, holder.Slots, holder.Stays)),
             Jobs.Select(job => new SlotTransfer(job.From, job.To, job.Slots)));
 
-        // When balancing by weight, slot counts matter only while shards are added or removed.
+        // When the spec balances by memory or load, slot counts matter only while shards are added or removed.
         var balancesByCount = view.Spec.Rebalance.Measure == RebalanceMeasure.Slots
             || !SlotBalancer.OwnersMatchSpec(shares)
             || Operation?.Kind is SlotOperationKind.ScalingOut or SlotOperationKind.ScalingIn;
@@ -45,19 +45,25 @@ public sealed class SlotPlan
         Kind = FindKind(view, rebalances);
     }
 
-    /// <summary>The <see cref="SlotGoal"/> to record; null if slots are balanced by count.</summary>
+    /// <summary>
+    /// The slots' target shards as chosen by memory or load, to be stored in an annotation; null if slots are balanced
+    /// by count.
+    /// </summary>
     public SlotGoal? Goal { get; }
 
     /// <summary>The operation recorded in the annotation; null if there is none.</summary>
     public SlotOperation? Operation { get; }
 
-    /// <summary>Why slots have to move, whether that is recorded yet or not; null if none have to.</summary>
+    /// <summary>Why slots have to move, even if no annotation records that yet; null if none have to.</summary>
     public SlotOperationKind? Kind { get; }
 
     /// <summary>All masters that own slots or should. Those of the desired shards come first, in shard order.</summary>
     public IReadOnlyList<SlotHolder> Holders { get; }
 
-    /// <summary>The remaining moves besides the <see cref="Jobs"/>, between indexes of <see cref="Holders"/>.</summary>
+    /// <summary>
+    /// The remaining slot moves that no running migration job covers. Each names its source and target by their index
+    /// in <see cref="Holders"/>.
+    /// </summary>
     public IReadOnlyList<SlotTransfer> Transfers { get; }
 
     /// <summary>The running server-side migration jobs.</summary>
@@ -137,9 +143,9 @@ public sealed class SlotPlan
     }
 
     /// <summary>
-    /// Returns the moves that correct a memory or load skew; null if there are none, or they do not fit or lack
-    /// approval. They change with every usage survey, so the user approves the current layout's rebalancing, not exact
-    /// moves.
+    /// Returns the moves that even out memory or load; null if there are none, or they do not fit in memory or lack
+    /// approval. The moves change with every measurement of usage, so the user's approval refers to the current slot
+    /// layout rather than to exact moves.
     /// </summary>
     IReadOnlyList<SlotTransfer>? PlanSkewCorrection(ClusterView view, IReadOnlyList<ShardShare> shares) =>
         UsageBalancing.PlanSkewCorrection(view, shares) is { } moves
@@ -150,7 +156,8 @@ public sealed class SlotPlan
             : null;
 
     /// <summary>
-    /// Returns scaling moves by weight, keeping the recorded goal while it fits; null if slot counts decide.
+    /// Returns the moves for adding or removing shards, with slots chosen by memory or load. Moves that were chosen
+    /// earlier are kept while they fit in memory. Null if slots are to be chosen by count instead.
     /// </summary>
     IReadOnlyList<SlotTransfer>? PlanScalingByWeight(
         ClusterView view,
@@ -173,7 +180,8 @@ public sealed class SlotPlan
     }
 
     /// <summary>
-    /// Whether the moves still cause no eviction or stall. If not, a skew correction stops, as nobody requested it.
+    /// Whether the moves still evict no keys and include no key large enough to stall a server. If not, automatic
+    /// rebalancing by memory or load stops, as no user requested it.
     /// </summary>
     bool IsStillHarmless(ClusterView view, IReadOnlyList<SlotTransfer> moves)
     {
@@ -181,7 +189,10 @@ public sealed class SlotPlan
         return MemoryCheck.Fits(view, Holders, moves) && !moves.Any(move => move.Slots.Overlaps(stalling));
     }
 
-    /// <summary>Whether the user has approved these moves. If not, they become the <see cref="Proposal"/>.</summary>
+    /// <summary>
+    /// Whether the user's annotation approves these slot moves. If not, they are kept as the proposal that awaits
+    /// approval.
+    /// </summary>
     bool TryGetApproval(ClusterView view, RebalanceProposal proposal)
     {
         var approved = RedisClusterAnnotations.ApproveRebalance.Read(view.Observation.Cluster);

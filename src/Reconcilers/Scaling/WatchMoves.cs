@@ -49,7 +49,8 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
         var polledAt = context.Time.GetTimestamp();
         try
         {
-            // The first poll may arrive during or after the pause, so its duration means nothing.
+            // Do not time the first poll. The source may already be in or past the pause with which a job ends, so this
+            // poll cannot measure that pause.
             if (await IsFinishedAsync())
             {
                 return;
@@ -78,5 +79,6 @@ public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interva
     }
 }
 
+/// <summary>A running slot migration job to poll.</summary>
 /// <param name="Size">The source's job size, which is adjusted by the measured pause.</param>
 public sealed record WatchedJob(ServerReference Source, SlotSet Slots, JobSizer Size);

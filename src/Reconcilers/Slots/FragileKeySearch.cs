@@ -21,7 +21,10 @@ public sealed record FragileKeySearch(
 
     public bool HasTimeSeries => Series is not null;
 
-    /// <summary>Returns the search that this source needs; null if no key can be damaged.</summary>
+    /// <summary>
+    /// Returns the search for keys on this source that a slot migration would damage, such as time series with
+    /// compaction rules; null if it can have none.
+    /// </summary>
     public static FragileKeySearch? For(ClusterView view, Member source, SlotMoveMethod method, SlotSet leaving)
     {
         var (server, process) = (source.Server, source.Server.Info.RunId);
@@ -33,6 +36,7 @@ public sealed record FragileKeySearch(
         return server.HoldsKeys && (series ?? streams) is not null ? new(server.Slots, leaving, series, streams) : null;
     }
 
+    /// <summary>Searches the source for keys that the migration would damage, before any of them moves.</summary>
     /// <returns>The move, narrowed so that it damages no key; or the step's outcome if nothing can move now.</returns>
     public async Task<(MoveSlots? Move, StepOutcome? Outcome)> NarrowAsync(
         MoveSlots move, StepContext context, CancellationToken token)

@@ -35,7 +35,7 @@ public sealed record MoveSlots(
 
     public IReadOnlyList<ServerReference> Servers => [Source.Server, Target.Server];
 
-    /// <summary>See <see cref="SlotMove.Senders"/>.</summary>
+    /// <summary>How many sources may be sending slots to the target at once, sharing its free memory.</summary>
     public int Senders { get; init; } = 1;
 
     public ServerReference? Shared => Senders > 1 ? Target.Server : null;
@@ -45,7 +45,9 @@ public sealed record MoveSlots(
     /// </summary>
     public bool Reshapes { get; init; }
 
-    /// <summary>The refusal to report if keys move one by one and the target lacks a source's search index.</summary>
+    /// <summary>
+    /// The refusal to report if keys move one by one (MIGRATE) and the target lacks one of the source's search indexes.
+    /// </summary>
     public Refusal? MissingIndexRefusal { get; init; }
 
     /// <summary>

@@ -18,7 +18,10 @@ public static class JobObjects
     /// <summary>An option that makes an image without RedisRestore support fail.</summary>
     public const string InPlaceOption = "--in-place";
 
-    /// <summary>An option that makes an image fail if it would delete the keys of <c>spec.except</c>.</summary>
+    /// <summary>
+    /// A Job option that older images reject. Without it, they would ignore the restore's <c>spec.except</c> and delete
+    /// the keys that it protects.
+    /// </summary>
     public const string ExceptOption = "--needs-a-newer-job-image-for-except";
 
     /// <summary>The user ID of the operator's image.</summary>
@@ -203,14 +206,18 @@ public static class JobObjects
         Resources = settings.Resources ?? Resources("100m", $"{128 + (12 * Math.Max(0, shards - 3))}Mi"),
     };
 
-    /// <summary>Returns a field that the task needs and an image of commit f3a98a99 lacks; null if none.</summary>
+    /// <summary>
+    /// Returns a field that the Job's task uses and that older Job images (as of commit f3a98a99) do not support; null
+    /// if there is none.
+    /// </summary>
     static string? FindFieldNeedingNewImage(JobTask task) => task switch
     {
         { Source: null, Store.S3.KmsKeyId: not null } => "s3.kmsKeyId",
         { Source: null, Store.S3.ServerSideEncryption: not null } => "s3.serverSideEncryption",
         { Store.Azure.Endpoint: not null } => "azure.endpoint",
 
-        // An older image would report the store without these fields, and a restore relies on that report.
+        // An older image would leave these fields out when it reports which store it wrote to, and a later restore uses
+        // that report to reach the store.
         { Source: null, Store.S3.CredentialsSecret: { } keys }
             when (keys.AccessKeyIdKey ?? keys.SecretAccessKeyKey ?? keys.SessionTokenKey) is not null =>
             "s3.credentialsSecret",

@@ -41,7 +41,8 @@ public static class LoaderObjects
     }
 
     /// <summary>
-    /// Builds a Job's loader container. One archived shard may be as large as the entire new cluster.
+    /// Builds the sidecar in which a Job loads data files into temporary servers. A point-in-time restore into a new
+    /// cluster gets the memory of all its shards by default, as one archived shard may be that large.
     /// </summary>
     internal static V1Container BuildSidecar(
         V1Container main, RedisClusterSpec spec, JobTask task, JobSettings settings)

@@ -1,9 +1,15 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Applies the user's annotations, environment and scheduling to the pod of a Job or a follower.</summary>
+/// <summary>
+/// Applies the user's annotations, environment and scheduling to the pod of a Job, or of the follower that copies
+/// another Redis.
+/// </summary>
 static class PodOverrides
 {
-    /// <summary>Builds the template. The loader gets no variables, as it runs commands from untrusted files.</summary>
+    /// <summary>
+    /// Builds the pod template. The user's variables go only to the main container, as the loader sidecar runs commands
+    /// from untrusted files.
+    /// </summary>
     public static V1PodTemplateSpec Apply(
         RedisClusterSpec? spec, IPodSettings given, IReadOnlyDictionary<string, string> labels, V1PodSpec pod)
     {

@@ -20,7 +20,8 @@ static class ReplayResources
         var servers = $"{spec.Image} {ModuleVariable.Of(spec.Modules)} {ReplaySettings.Write(config)}";
         var restore = ContentHash.Of($"{task.InPlace?.Run ?? cluster.Metadata.Uid} {servers}");
 
-        // Do not use the loader's default limit: for a new cluster, that may be more than its node has.
+        // The loader sidecar's default limit is not used here: for a new cluster it is the memory of all shards, which
+        // may be more than the node has.
         var serverLimit = RedisConfig.MemoryLimit(spec.Resources);
         var given = RedisConfig.MemoryLimit(settings.Resources);
         var memory = given > serverLimit ? given : serverLimit ?? given;

@@ -33,7 +33,7 @@ public static class StoreAffinity
         return pod;
     }
 
-    /// <summary>The values of <see cref="RedisClusterLabels.Store"/> on the archivers among these pods.</summary>
+    /// <summary>Returns the labels that identify the backup PVCs mounted by the archivers among these pods.</summary>
     public static IReadOnlyList<string> MountedBy(IEnumerable<V1Pod> pods) =>
     [
         .. from pod in pods

@@ -1,8 +1,8 @@
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The text whose hash identifies a store in reports. RedisBackups keep that hash and older images compute it, so the
-/// text must stay exactly as the records' ToString printed it at commit f3a98a99.
+/// Describes a backup store as text, whose hash identifies the store in Jobs' reports. RedisBackups keep that hash and
+/// older images compute it, so the text must stay exactly as the records' ToString printed it at commit f3a98a99.
 /// </summary>
 static class StoreFingerprint
 {
@@ -15,7 +15,7 @@ static class StoreFingerprint
                 + $"CaSecret = {Secret(s3.CaSecret?.Name)} }}"
             : "";
 
-        // Another key or endpoint may lead to another account.
+        // The endpoint and the key within the Secret are included, as either may select another Azure account.
         var container = store.Azure is { } azure
             ? $"BackupContainer {{ Container = {azure.Container}, "
                 + $"CredentialsSecret = {Secret(azure.CredentialsSecret?.Name)} }}"

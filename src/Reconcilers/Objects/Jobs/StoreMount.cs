@@ -14,7 +14,10 @@ public sealed record StoreMount(string Directory, string KeyFile, string RootsFi
         "/etc/slotwise/undo-roots/ca.crt",
         "UNDO_");
 
-    /// <summary>Reads a variable for the undo store, never falling back to the first store's credentials.</summary>
+    /// <summary>
+    /// Reads an environment variable for the store that gets the undo backup, taken before an exact restore. It falls
+    /// back to the unprefixed variable, unless that holds credentials of the store being restored from.
+    /// </summary>
     public static string? ReadForUndo(JobTask task, string variable, Func<string, string?> environment) =>
         environment(ForUndo(task).Prefix + variable)
         ?? (JobObjects.CredentialVariables(task.Store).Any(login => login.Name == variable)

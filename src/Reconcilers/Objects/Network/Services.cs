@@ -74,7 +74,7 @@ public enum ServiceTargets
 {
     Ready,
 
-    /// <summary>Those with <see cref="ClusterMetadata.ServingLabel"/>, ready or not.</summary>
+    /// <summary>The pods that the operator has labelled as having a serving server, ready or not.</summary>
     Labelled,
     All,
 }

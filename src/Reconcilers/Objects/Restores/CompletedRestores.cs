@@ -24,9 +24,9 @@ public sealed record CompletedRestores(string Hashes)
     }
 
     /// <summary>
-    /// Adds a completed restore. If release 4 hashes its spec differently, that hash is added too, so that a rollback
-    /// does not repeat the restore without <c>spec.except</c>. A copy with a minus, which release 4 ignores, cancels it
-    /// for later releases.
+    /// Adds a completed restore. Operator release 4 hashes the spec without newer fields such as <c>spec.except</c>. If
+    /// that hash differs, it is added too, so that a downgraded operator does not repeat the restore. It is followed by
+    /// a copy with a minus sign, which cancels it for later releases and which release 4 ignores.
     /// </summary>
     public CompletedRestores Add(RestoreRun run)
     {

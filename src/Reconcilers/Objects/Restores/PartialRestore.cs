@@ -17,8 +17,8 @@ public sealed record PartialRestore(
     string? UndoBackup)
 {
     /// <summary>
-    /// Whether a <see cref="PartialRestoreMarker"/> was seen on a server. From then on, a missing marker proves
-    /// nothing: servers may have lost it with their keys.
+    /// Whether the restore may have changed keys: a server was seen with the function library that marks an incomplete
+    /// restore. From then on, a missing marker proves nothing: servers may have lost it with their keys.
     /// </summary>
     public bool HasBegun { get; init; }
 

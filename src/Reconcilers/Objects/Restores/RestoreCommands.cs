@@ -8,6 +8,7 @@ public static class RestoreCommands
         (spec.Slots is { } slots ? $" --slots {SlotSet.Parse(slots)}" : Repeat("--keys", spec.Keys))
         + Repeat("--except", spec.Except);
 
+    /// <summary>Returns the CLI command for a restore in the mode Exact.</summary>
     /// <param name="id">The ID to restore; null for the newest backup or point in time.</param>
     public static string Exact(NamespacedName cluster, string? id, string keyOptions) =>
         $"{From(cluster, id)}{keyOptions} --mode Exact";

@@ -6,8 +6,8 @@ using Slotwise.Kubernetes.Apply;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// One run of a RedisRestore. It is part of the <see cref="WriteRecord"/>, so a cluster has one at a time. When the run
-/// finishes, the RedisRestore gets a copy as an annotation.
+/// One execution of a RedisRestore. It is stored in the cluster's <see cref="WriteRecord"/>, which holds only one at a
+/// time. When the run finishes, the RedisRestore gets a copy as an annotation.
 /// </summary>
 /// <param name="SpecHash">A hash of the RedisRestore's spec; see <see cref="SpecHashOf"/>.</param>
 /// <param name="Id">An ID that is unique even among the runs of the same resource.</param>
@@ -21,7 +21,9 @@ public sealed record RestoreRun(
         Lasts.WithObject,
         new(Parse, run => JsonSerializer.Serialize(run, JobJson.Default.RestoreRun)));
 
-    /// <summary>The spec's hash as release 4 computes it; null unless the spec has fields that it ignores.</summary>
+    /// <summary>
+    /// The spec's hash as operator release 4 computes it, ignoring newer fields; null if the spec uses none of them.
+    /// </summary>
     [JsonPropertyName("releasedOrder")]
     public string? LegacySpecHash { get; init; }
 
@@ -41,12 +43,15 @@ public sealed record RestoreRun(
 
     public RestorePreview? Preview { get; init; }
 
-    /// <summary>Why a run in the mode Missing may be a repetition, so that it needs an approval.</summary>
+    /// <summary>
+    /// Why the user must approve a restore in the mode Missing, which only adds keys: it may repeat an earlier one.
+    /// </summary>
     [JsonPropertyName("doubt")]
     public string? ApprovalReason { get; init; }
 
     /// <summary>
-    /// Whether the run awaits approval without a Job. It blocks nothing, so its checks are repeated after approval.
+    /// Whether the restore waits for the user's approval with no Job running. The cluster may change meanwhile, so the
+    /// restore's checks are repeated after approval.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     [JsonPropertyName("isResting")]
@@ -69,7 +74,8 @@ public sealed record RestoreRun(
     public string JobRules => InPlacePermissions.ForStage(new(Id, Stage, Preview?.Source ?? ""), IsExact);
 
     /// <summary>
-    /// The annotation value that approves this run. The prefix keeps YAML from parsing it as a number.
+    /// The annotation value with which the user approves this restore. The prefix keeps YAML from parsing it as a
+    /// number.
     /// </summary>
     [JsonIgnore]
     public string ApprovalToken => $"yes-{ContentHash.Of($"{Id} {Preview?.Source}")[..10]}";
@@ -87,7 +93,10 @@ public sealed record RestoreRun(
         };
     }
 
-    /// <summary>Returns the finished run, or null. It is an annotation, so it survives a namespace restore.</summary>
+    /// <summary>
+    /// Returns the record of a finished restore; null if it is unfinished. The record is an annotation rather than
+    /// status, so it survives when the namespace is restored from a Kubernetes backup.
+    /// </summary>
     public static RestoreRun? FinishedRunOf(RedisRestore restore) =>
         Annotation.Read(restore) is { Stage: RestoreStage.Ended, Result: not null } run
         && run.Name == restore.Metadata.Name && run.SpecHash == SpecHashOf(restore)

@@ -55,7 +55,7 @@ public static class HandoverLimits
     /// </summary>
     public const string DismissedTitle = "dismissed {title}";
 
-    /// <summary>The limits as shell variables, for shard.sh.</summary>
+    /// <summary>The lag and time limits for handing over a master, as shell variables for the pods' shard.sh.</summary>
     public static string Script { get; } = string.Create(CultureInfo.InvariantCulture, $"""
         max_lag={MaxFinalLag}
         voter_memory={VoterCooldownFactor}

@@ -27,7 +27,8 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("node_mark", StringComparison.Ordinal);
 
     /// <summary>
-    /// Whether gate.sh also protects the address of the pod's Service (<see cref="StartAddresses"/>).
+    /// Whether gate.sh, which delays a server's start while replicas could copy it empty, also checks for replicas that
+    /// replicate from the address of the pod's Service.
     /// </summary>
     public bool SupportsServices { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("services_of", StringComparison.Ordinal);
@@ -36,7 +37,7 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public bool SupportsNewRoots =>
         files.GetValueOrDefault(ConfigMaps.ProbeScript, "").Contains("trust_new_roots", StringComparison.Ordinal);
 
-    /// <summary>Whether start.sh obeys <see cref="KillForkMarker"/>.</summary>
+    /// <summary>Whether start.sh kills a server's running fork when the server's process title requests that.</summary>
     public bool SupportsKillFork { get; } =
         files.GetValueOrDefault(ConfigMaps.StartScript, "").Contains(KillForkMarker, StringComparison.Ordinal);
 

@@ -19,7 +19,10 @@ public static class ScriptMigrations
     /// </summary>
     const string TestedGateHash = "d71f888e407de53e";
 
-    /// <summary>The hashes of gate.sh in formats 2 to 5. Format 1 lacks functions that the current one calls.</summary>
+    /// <summary>
+    /// The hashes of the earlier gate.sh versions that can be replaced with the current one: script formats 2 to 5. The
+    /// scripts of format 1 lack functions that the current gate.sh calls.
+    /// </summary>
     static readonly string[] ReplaceableGateHashes =
         ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2", "300dfeda3c3d123c", "1e3f0f8ffa35ddc9"];
 

@@ -11,7 +11,9 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
 {
     const string Prefix = "scripts-";
 
-    /// <summary>Whether a migration has replaced the set's gate.sh, which some pods may not have yet.</summary>
+    /// <summary>
+    /// Whether the operator has just upgraded this set's gate.sh, so that some pods may still mount the old one.
+    /// </summary>
     public bool HasNewGate { get; init; }
 
     /// <summary>When the new gate.sh was written to the ConfigMap; null until then.</summary>

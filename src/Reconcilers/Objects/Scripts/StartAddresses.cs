@@ -8,7 +8,9 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="AreAnnounced">Whether a starting server announces its Service address.</param>
 public sealed record StartAddresses(string ClusterUid, IReadOnlyDictionary<string, string> ByPod, bool AreAnnounced)
 {
-    /// <summary>The lines for shard.sh; empty if there are no addresses and none is announced.</summary>
+    /// <summary>
+    /// The pods' Service addresses as variables for shard.sh; empty if there are none and servers do not announce them.
+    /// </summary>
     public string Script => ByPod.Count == 0 && !AreAnnounced ? "" : $"""
         services_of={ClusterUid}
         services={string.Concat(ByPod.Select(entry => $",{entry.Key}={entry.Value}"))}

@@ -77,7 +77,9 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
     /// <summary>The IDs of all certificates that these settings refer to.</summary>
     public IEnumerable<string> Ids => Authorities.Split('-').Union([Certificate]);
 
-    /// <summary>The settings as directives. They can be set on one server independently of the others.</summary>
+    /// <summary>
+    /// These TLS settings as Redis directives. Each server can get them independently of other servers.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Directives =>
     [
         new(CertificateFile, $"{FilePrefix}{Certificate}.crt"),

@@ -57,11 +57,14 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     /// <summary>Returns the CA file of one certificate, or of several whose IDs are joined by hyphens.</summary>
     public string? RootsOf(string ids) => Read(CredentialKeys.Roots.For(ids));
 
-    /// <summary>Whether a CA file was trimmed to the servers' own roots.</summary>
+    /// <summary>
+    /// Whether a CA file was cut down to the CAs that signed the servers' certificates, to save space.
+    /// </summary>
     public bool IsTrimmed(string ids) => RootsOf(ids)?.StartsWith(TrimmedHeader, StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// Names a CA file: the IDs joined by hyphens, repeating the first until no trimmed file has that name.
+    /// Returns the name of the CA file for these certificates: their IDs joined by hyphens. If a file of that name was
+    /// trimmed to save space, the first ID is appended until the name is that of no trimmed file.
     /// </summary>
     public string NameOfRoots(IReadOnlyList<string> ids) =>
         string.Join('-', ids) is var name && IsTrimmed(name) ? NameOfRoots([.. ids, ids[0]]) : name;
@@ -168,7 +171,10 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             : presented[0].FindIssuers([.. trusted, .. presented.Skip(1)]).FindAll(trusted.Contains);
     }
 
-    /// <summary>Returns all CAs of a certificate. If its file was trimmed, they come from combined CA files.</summary>
+    /// <summary>
+    /// Returns all CAs of a certificate. If its CA file was trimmed to save space, they are recovered from the CA files
+    /// that it shares with other certificates.
+    /// </summary>
     IEnumerable<PemCertificate> AllRootsOf(string id) =>
         _given?.Id == id ? PemCertificate.ParseAll(_given.Authorities)
         : !IsTrimmed(id) ? PemCertificate.ParseAll(RootsOf(id) ?? "")
@@ -178,13 +184,19 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
             from root in PemCertificate.ParseAll(file.Value)
             select root);
 
-    /// <summary>Merges the certificates' CAs. If too large, all but the first add only their own issuers.</summary>
+    /// <summary>
+    /// Merges the CA bundles of these certificates. If the result is too large, only the first keeps its entire bundle,
+    /// and the others contribute just the CAs that signed them.
+    /// </summary>
     string MergeRoots(string[] ids) =>
         PemCertificate.Join(ids.SelectMany(AllRootsOf)) is { Length: <= MaxRootsLength } all
             ? all
             : PemCertificate.Join(AllRootsOf(ids[0]).Concat(ids.SelectMany(OwnRootsOf)));
 
-    /// <summary>Trims CA files until everything fits, ending with those that servers may still start with.</summary>
+    /// <summary>
+    /// Cuts CA files other than the wanted one down to the servers' own CAs, until all files fit into the Secret. Those
+    /// of the presented certificate are cut last, as servers may still start with them.
+    /// </summary>
     void TrimToFit(string wanted, string? presented)
     {
         var others = from name in _byName.Keys

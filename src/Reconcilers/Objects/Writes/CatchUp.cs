@@ -8,7 +8,10 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="Since">When the follower requested the catch-up.</param>
 public sealed record CatchUp(DateTimeOffset Since, CatchUpStage Stage)
 {
-    /// <summary>Whether the keys may be partly restored, by this catch-up or by an unfinished earlier one.</summary>
+    /// <summary>
+    /// Whether the standby's keys may be only partly restored, by this copy of its source's restore or by an unfinished
+    /// earlier one.
+    /// </summary>
     [JsonPropertyName("mayBeHalf")]
     public bool MayBePartial { get; init; }
 }
@@ -19,12 +22,16 @@ public enum CatchUpStage
     /// <summary>Clients can still read, while the pods receive an ACL file that locks them out at a restart.</summary>
     Preparing,
 
-    /// <summary>The servers lock clients out, and the masters get function libraries that mark a restore.</summary>
+    /// <summary>
+    /// The servers lock clients out, and each master gets a function library that marks its keys as partly restored.
+    /// </summary>
     Closing,
 
-    /// <summary>The follower may write.</summary>
+    /// <summary>Clients are locked out, and the follower pod may write the source's restored keys.</summary>
     Copying,
 
-    /// <summary>The keys are complete, and the markers of the unfinished restore must be removed.</summary>
+    /// <summary>
+    /// All restored keys have been copied. The masters' markers of an incomplete restore have yet to be removed.
+    /// </summary>
     Opening,
 }

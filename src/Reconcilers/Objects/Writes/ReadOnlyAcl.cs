@@ -6,7 +6,10 @@ public static class ReadOnlyAcl
     /// <summary>An ACL selector that marks a user as read-only. These constants omit the closing bracket.</summary>
     const string ReadOnlySelector = ReadOnlyMarker.ReadOnlySelector;
 
-    /// <summary>An ACL selector that marks a user for whom modules' write commands are denied by name.</summary>
+    /// <summary>
+    /// An ACL selector used only as a marker: it shows that the user is read-only, with each write command of the
+    /// modules denied individually.
+    /// </summary>
     const string ModuleSelector = "(~slotwise-module-reads";
 
     /// <summary>An ACL selector that marks a user who may not even read, as the keys are partly restored.</summary>
@@ -16,7 +19,10 @@ public static class ReadOnlyAcl
 
     public static bool DeniesReads(AclUser reported) => HasMarker(reported, NoReadSelector);
 
-    /// <summary>Whether the user that a server reports is restricted exactly as the record requires.</summary>
+    /// <summary>
+    /// Whether an ACL user, as a server reports it, has exactly the read and write restrictions that are recorded for
+    /// the cluster.
+    /// </summary>
     public static bool Matches(AclUser reported, WriteRecord record, ModuleStages modules) =>
         Credentials.IsSystemUser(reported)
         || (IsReadOnly(reported) == record.IsReadOnly

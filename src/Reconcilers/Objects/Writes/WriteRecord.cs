@@ -18,37 +18,50 @@ public sealed record WriteRecord
 
     public FollowStage Stage { get; init; }
 
-    /// <summary>The last <c>spec.follow</c>, without promote. The follower continues if the field is removed.</summary>
+    /// <summary>
+    /// The last <c>spec.follow</c>, without its <c>promote</c> field. It is kept so that the standby goes on copying
+    /// its source if <c>spec.follow</c> is removed.
+    /// </summary>
     public RedisClusterFollow? Follow { get; init; }
 
-    /// <summary>Identifies the period in which this standby has been read-only (<c>FollowReport.Run</c>).</summary>
+    /// <summary>
+    /// The ID of this standby's current period of copying its source while read-only. The follower pod's reports carry
+    /// the same ID (<c>FollowReport.Run</c>).
+    /// </summary>
     public string? Run { get; init; }
 
     public DateTimeOffset? FollowsSince { get; init; }
 
-    /// <summary>A human-readable description of how the cluster was promoted.</summary>
+    /// <summary>A human-readable description of how this standby was promoted to a writable cluster.</summary>
     public string? Result { get; init; }
 
     public bool WasForced { get; init; }
 
-    /// <summary>After the promotion: the follower's last message that the source was, or may be, writable.</summary>
+    /// <summary>
+    /// The follower pod's last warning that the former source was, or may be, still writable after this standby was
+    /// promoted.
+    /// </summary>
     [JsonPropertyName("foundOpen")]
     public string? WritableSourceWarning { get; init; }
 
-    /// <summary>The switchover token with which this cluster made its source read-only.</summary>
+    /// <summary>The number that identifies the switchover in which this standby made its source read-only.</summary>
     public int? SourceToken { get; init; }
 
-    /// <summary>The former source RedisCluster, which must stay read-only if it is recreated.</summary>
+    /// <summary>
+    /// The RedisCluster that this one copied before its promotion. If it is recreated, it must stay read-only.
+    /// </summary>
     [JsonPropertyName("former")]
     public SourceCluster? FormerSource { get; init; }
 
-    /// <summary>The switchover token with which a follower last made this cluster read-only.</summary>
+    /// <summary>
+    /// The number that identifies the last switchover in which a standby made this cluster read-only.
+    /// </summary>
     public int? OwnToken { get; init; }
 
-    /// <summary>Whether no key has changed since <see cref="OwnToken"/> made the cluster read-only.</summary>
+    /// <summary>Whether no key has changed since a switchover to a standby made this cluster read-only.</summary>
     public bool IsUnchanged { get; init; }
 
-    /// <summary>Whether <see cref="OwnToken"/> keeps the cluster read-only, even if the spec is reverted.</summary>
+    /// <summary>Whether a switchover to a standby keeps this cluster read-only, even if the spec is reverted.</summary>
     public bool IsHandedOver { get; init; }
 
     /// <summary>The running RedisRestore, or else the last one.</summary>
@@ -63,7 +76,8 @@ public sealed record WriteRecord
     public CompletedRestores? CompletedRestores { get; init; }
 
     /// <summary>
-    /// Whether the record only tracks restores that never blocked writes, so ACL users are untouched.
+    /// Whether clients' writes were never blocked: this record exists only to track restores, and ACL users are left
+    /// untouched.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     [JsonPropertyName("wasAlwaysOpen")]
@@ -73,7 +87,10 @@ public sealed record WriteRecord
     [JsonIgnore]
     public bool DeniesReads => PartialRestore is not null || CatchUp is { Stage: > CatchUpStage.Preparing };
 
-    /// <summary>Whether a starting server denies reads to clients until the operator allows them.</summary>
+    /// <summary>
+    /// Whether a server that starts now denies reads to clients, as its keys may be partly restored. The operator
+    /// allows reads later.
+    /// </summary>
     [JsonIgnore]
     public bool StartsUnreadable => PartialRestore is not null || CatchUp is not null
         || Restore is { IsExact: true, NeedsJob: true, Stage: >= RestoreStage.Preparing };
@@ -111,7 +128,9 @@ public enum FollowStage
     None,
     Following,
 
-    /// <summary>The cluster is promoted, but the follower's bookkeeping keys have yet to be deleted.</summary>
+    /// <summary>
+    /// The standby is promoted, but the keys in which the follower pod tracked its progress have yet to be deleted.
+    /// </summary>
     Cleaning,
     Promoted,
 }
