@@ -46,7 +46,7 @@ static class Workers
     public static Task Start(Action work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <inheritdoc cref="RetryAsync{T}"/>
+    /// <summary>Retries work that a failover or a store outage has interrupted.</summary>
     public static Task RetryAsync(Func<Task> work, TransferProgress progress, CancellationToken token)
     {
         return RetryAsync<bool>(WorkAsync, progress, token);

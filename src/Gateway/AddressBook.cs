@@ -5,7 +5,7 @@ namespace Slotwise.Gateway;
 /// <summary>Translates a server's hostname or IP to its pod, and then to that pod's external address.</summary>
 sealed class AddressBook(SettingsFile settings, ServerFinder finder) : IAddressBook
 {
-    /// <summary>How long an IP that a refresh did not resolve is cached, so that it delays no other reply.</summary>
+    /// <summary>How long an IP that matches no pod is remembered, so that not every reply awaits a refresh.</summary>
     static readonly TimeSpan UnknownFor = TimeSpan.FromSeconds(10);
 
     readonly Dictionary<string, long> _unknownSince = [];

@@ -40,7 +40,7 @@ sealed class ServerFinder
 
     public bool HasReachedServer => _map != ServerMap.Empty;
 
-    /// <summary>Whether no server responded in the last round.</summary>
+    /// <summary>Whether the gateway reached none of the cluster's servers in its last poll.</summary>
     public bool IsCutOff => _isCutOff;
 
     /// <summary>Runs until the gateway stops.</summary>
@@ -175,7 +175,8 @@ sealed class ServerFinder
         }
     }
 
-    /// <returns>Why no server responded there; null if one did, or if all are known.</returns>
+    /// <summary>Resolves a DNS name, and queries some of its addresses at which no server is known.</summary>
+    /// <returns>An error if the lookup or all queries failed; otherwise null.</returns>
     async Task<string?> SearchAtAsync(string name)
     {
         IPAddress[] addresses;

@@ -38,9 +38,9 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     public void RecordUse() => _usedAt = TimeProvider.System.GetTimestamp();
 
     /// <summary>
-    /// Connects a client. Those queued behind a timed-out dial fail too, so none waits for a lost server.
+    /// Opens a server connection for a client. After a timeout, queued attempts fail too, so none waits on a lost pod.
     /// </summary>
-    /// <exception cref="RedisException">The pod's server is unreachable, or is not that member.</exception>
+    /// <exception cref="RedisException">The pod's server is unreachable, or does not have that node ID.</exception>
     public async Task<Stream> ConnectAsync(NodeId? member, CancellationToken cancellationToken)
     {
         var queuedAt = TimeProvider.System.GetTimestamp();

@@ -123,7 +123,8 @@ sealed class ServerVerifier : IAsyncDisposable
             }
             catch (RedisServerException)
             {
-                // An error such as LOADING or BUSY still proves that it is the same process.
+                // Even an error such as LOADING or BUSY on this old connection proves that the server has not
+                // restarted.
                 return new Answer(proof, Serves: false);
             }
             catch (RedisConnectionException error) when (error is not RedisTimeoutException)

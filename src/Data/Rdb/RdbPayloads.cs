@@ -21,7 +21,7 @@ static class RdbPayloads
             _ => "there are hash fields with TTLs, which these servers lack: use Redis 7.4, Valkey 9 or later",
         });
 
-    /// <summary>Like <see cref="Copy"/>, but without the type byte.</summary>
+    /// <summary>Converts a value to the given RDB type and writes it, without the leading type byte.</summary>
     public static ulong? CopyAs(RdbValue value, RdbType written, Stream to)
     {
         var (input, type) = value;

@@ -33,7 +33,10 @@ enum RdbType
     Stream5 = 27,
     Array = 28,
 
-    /// <summary>See <see cref="HashTemplates"/>. RESTORE rejects the two types that refer to one by number.</summary>
+    /// <summary>
+    /// The first of four types for Redis 8.10 hashes that share their field names through a template. RESTORE rejects
+    /// the two types that refer to a template by number.
+    /// </summary>
     TemplateListpack = 29,
     TemplateListpackByNumber = 30,
     TemplateArray = 31,

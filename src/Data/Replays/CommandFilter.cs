@@ -29,7 +29,7 @@ sealed class CommandFilter(Stream to)
     /// <summary>The commands to wrap in a script that logs the key of each failure.</summary>
     public IReadOnlyCollection<string> Traced { get; init; } = [];
 
-    /// <summary>Called before a command that a server only executes in cluster mode.</summary>
+    /// <summary>Called before a command that deletes the keys of slots, which only works in cluster mode.</summary>
     public Action OnEmptiedSlots { get; init; } = () => { };
 
     /// <summary>Called with the name and key of each command whose result depends on the time of its replay.</summary>
@@ -186,7 +186,7 @@ sealed class CommandFilter(Stream to)
             commands.CopyArguments(count, to: null);
         }
 
-        // The key is excluded, because it may have the same name as an option.
+        // Whether an XADD option precedes a number. The key (head[0]) is excluded: it may be named like an option.
         bool TakesNumber(byte[] word) => word != head[0]
             && (word is [(byte)'=' or (byte)'~'] || Is(word, "MAXLEN") || Is(word, "MINID") || Is(word, "LIMIT"));
     }

@@ -24,7 +24,7 @@ sealed class ReplayFile
 
     public bool NeedsClusterMode { get; private set; }
 
-    /// <inheritdoc cref="CommandFilter.ModuleData"/>
+    /// <summary>The modules whose data outside of keys, such as search indexes, was skipped.</summary>
     public SortedSet<string> ModuleData => _commands.ModuleData;
 
     public UncertainKeys Uncertain { get; } = new(KeyChoice.None);

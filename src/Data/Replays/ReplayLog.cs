@@ -24,7 +24,7 @@ sealed class ReplayLog
     /// <summary>The failed commands, by uppercase name.</summary>
     public SortedDictionary<string, FailedCommand> Failures { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Called with the command and the key of each failure that trace.lua has logged.</summary>
+    /// <summary>Called with the name and key of each failed command that the wrapper script trace.lua logged.</summary>
     public Action<string, byte[]> OnTraced { get; init; } = (_, _) => { };
 
     public bool HasSaved { get; private set; }

@@ -5,8 +5,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Replays;
 
 /// <summary>
-/// Controls a temporary server that receives a base and a stream as a replica. Only a replica keeps every key and hash
-/// field until the stream deletes it. A server that loads a file treats an expired field as absent.
+/// Controls a temporary server that receives an RDB snapshot and later writes as a replica. Only a replica keeps every
+/// key and hash field until the stream deletes it. A server that loads a file treats an expired field as absent.
 /// </summary>
 sealed class ReplayReplica(StandInMaster master, Server control, CancellationToken token)
 {
@@ -73,7 +73,7 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
                 count += slots.Contains(SlotHash.Of(key)) ? 1 : 0;
             }
 
-            // Apply the deletions now, because SCAN may return a key again while the table shrinks.
+            // Wait until the DELs are applied, or SCAN may return a key again while the hash table shrinks.
             CatchUp(stream);
         }
 

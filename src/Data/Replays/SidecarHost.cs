@@ -7,7 +7,7 @@ public sealed class SidecarHost(string volume) : FolderHost
 {
     public const string FolderName = "replay";
 
-    /// <summary>The script starts a server when this file appears.</summary>
+    /// <summary>The name of the file whose creation makes loader.sh, in the sidecar, start a server.</summary>
     public const string Request = "start";
 
     public const string ExitCode = "exit-code";

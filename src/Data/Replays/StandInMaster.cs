@@ -29,7 +29,7 @@ sealed class StandInMaster : IDisposable
 
     public int BusPort => ((IPEndPoint)_bus.LocalEndpoint).Port;
 
-    /// <summary>The replication offset: the number of bytes sent after the base.</summary>
+    /// <summary>The replication offset: the number of bytes sent to the replica after the RDB snapshot.</summary>
     public long Offset { get; private set; }
 
     /// <summary>Waits until a replica has authenticated and sent PSYNC.</summary>
@@ -64,7 +64,7 @@ sealed class StandInMaster : IDisposable
         Offset += commands.Length;
     }
 
-    /// <summary>Throws if the replica disconnected. It does so if it cannot load the base, and would retry.</summary>
+    /// <summary>Throws if the replica disconnected, as it does (and then retries) if it cannot load the RDB.</summary>
     public void AssertLinked()
     {
         Span<byte> acknowledgements = stackalloc byte[4096];

@@ -16,7 +16,7 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
 
     public DateTimeOffset? Time { get; init; }
 
-    /// <summary>Whether <c>latest</c> may resolve to an archived second.</summary>
+    /// <summary>Whether <c>latest</c> may resolve to a point in time from the continuous archive.</summary>
     public bool WantsNewestSecond { get; init; }
 
     /// <summary>The cluster whose latest backup is restored.</summary>
@@ -28,13 +28,19 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
 
     public ReplayLimits ReplayLimits { get; init; } = new();
 
-    /// <inheritdoc cref="MomentReplay.Restore"/>
+    /// <summary>
+    /// An ID that all pods of one restore share, so that they can reuse the shards that an earlier pod replayed into
+    /// the store. If null, the replayed shards stay on local disk.
+    /// </summary>
     public string? RestoreId { get; init; }
 
     /// <summary>Returns a name without spaces that is stable for the same source data.</summary>
     internal static string NameOf(Manifest? backup, CheckedFiles files) => backup?.Id ?? $"files-{files.Checksum:x16}";
 
-    /// <summary>Replays a second. Without a replay host it throws, and the operator starts a Job with one.</summary>
+    /// <summary>
+    /// Rebuilds the data of a point in time by replaying archived writes on a temporary server. Throws if this pod
+    /// cannot run one, and the operator then starts a Job that can.
+    /// </summary>
     internal ReplayedMoment Replay(
         HistoryMoment moment, KeyChoice choice, TransferProgress progress, CancellationToken token)
     {

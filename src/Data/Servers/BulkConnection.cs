@@ -66,7 +66,7 @@ sealed class BulkConnection : IDisposable
             : reply.Number;
     }
 
-    /// <inheritdoc cref="RespInput.ReadBlob"/>
+    /// <summary>Reads a bulk string after its header. Skips what does not fit the target, and the CR LF.</summary>
     public void ReadBlob(long length, Span<byte> target) => _input.ReadBlob(length, target);
 
     public int Read(Span<byte> buffer) => _input.Read(buffer);

@@ -46,7 +46,8 @@ sealed class KeyReader : IDisposable
     public static bool IsRedis6(RedisInfo info) => info.RedisVersion.StartsWith("6.", StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns the RDB type table. A payload's version comes last, but the types depend only on Redis versus Valkey.
+    /// Returns an RDB version that decodes the type bytes of this server's DUMP payloads. The real version comes only
+    /// at a payload's end, but the type numbers depend only on Redis versus Valkey.
     /// </summary>
     public static RdbVersion TypesOf(RedisInfo info) => new(info.IsValkey ? 80 : 0);
 
@@ -147,7 +148,10 @@ sealed class KeyReader : IDisposable
         return refused;
     }
 
-    /// <summary>Reads without transactions. An equal offset before and after proves that no write intervened.</summary>
+    /// <summary>
+    /// Reads each group of keys between two reads of the replication offset, instead of in a transaction. Equal offsets
+    /// prove that no write intervened.
+    /// </summary>
     void ReadBetweenPositions(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> confirm)
     {
         RequestPosition();
@@ -189,7 +193,7 @@ sealed class KeyReader : IDisposable
         }
     }
 
-    /// <summary>Returns the base time for the TTL replies, in Unix milliseconds.</summary>
+    /// <summary>Returns what turns a TTL reply into Unix milliseconds: the time on Redis 6 (PTTL), or else 0.</summary>
     long ReadTime() => !_isRedis6 ? 0
         : _connection.ReadReply().Type == RespType.Error ? _connection.Server.Platform.Now.ToUnixTimeMilliseconds()
         : (ReadDigits() * 1000) + (ReadDigits() / 1000);

@@ -11,13 +11,13 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     public IEnumerable<KeyValuePair<string, string>> UserLibraries =>
         Codes.Where(library => !FollowKeys.IsOwnLibrary(Encoding.Latin1.GetBytes(library.Value)));
 
-    /// <summary>The id in <see cref="PartialRestoreMarker.TraceLibrary"/>; null without one.</summary>
+    /// <summary>The ID of the last restore in mode Exact, from the function library it left. Null if none.</summary>
     public string? LastRestore =>
         Codes.GetValueOrDefault(PartialRestoreMarker.TraceLibrary)?.Split('\'') is [.., var id, _] ? id : null;
 
     /// <summary>
-    /// Whether the server belongs to a RedisCluster. A restore or promotion adds a library there, so its follower must
-    /// be allowed to list libraries from the start instead of failing later.
+    /// Whether FUNCTION LIST must be permitted even if the server has no libraries. That holds for a RedisCluster's
+    /// server: a restore or promotion adds a library there, so replicating from it would otherwise fail later.
     /// </summary>
     public static bool MustBeListed(RedisInfo info) =>
         info.ConfigFile.StartsWith($"{PodPaths.Run}/", StringComparison.Ordinal);
@@ -36,8 +36,8 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
     }
 
     /// <summary>
-    /// Returns a command that marks a master as having all keys of the source, whose writes a switchover stopped with
-    /// this token. The mark is a function library, so it is lost together with the keys.
+    /// Returns a command that records on a master that it has all keys of a switchover's source, which was made
+    /// read-only with this token. The record is a function library, so it is lost together with the keys.
     /// </summary>
     public static RedisCommand WriteReceipt(int token) => new("FUNCTION", "LOAD", "REPLACE", ReceiptOf(token));
 
@@ -53,7 +53,7 @@ sealed record Libraries(IReadOnlyDictionary<string, string> Codes)
 
         foreach (var master in masters)
         {
-            // Keep the operator's restore marks, which this cluster's own standbys need.
+            // Do not delete the libraries that mark a restore: this cluster's own standbys detect restores by them.
             var present = Read(master, token).Codes
                 .ExceptBy([PartialRestoreMarker.Library, PartialRestoreMarker.TraceLibrary], one => one.Key);
             foreach (var other in present.Except(wanted))

@@ -22,7 +22,8 @@ sealed record GateClientName(string Run, long Follower)
     {
         var list = await server.SendAsync([new("CLIENT", "LIST", "TYPE", "normal")], Blocking.ReplyTimeout, token);
 
-        // CLIENT KILL skips the calling connection. If not even that one is listed, the source rejected the names.
+        // The list should include this connection, which CLIENT KILL skips. If it is empty, the source rejected CLIENT
+        // SETNAME, so earlier connections cannot be found.
         RedisCommand[] kills =
         [
             .. from line in $"{list[0]}".Split('\n')

@@ -6,13 +6,13 @@ namespace Slotwise.Data.Sources;
 /// <param name="Bytes">The memory of the keys to migrate.</param>
 public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<string> Warnings)
 {
-    /// <summary>The source's configuration and usage. Null if reported by an image of commit f3a98a99.</summary>
+    /// <summary>The source's configuration and usage. Null if the check ran in an image of commit f3a98a99.</summary>
     public SourceTraits? Traits { get; init; }
 
     /// <summary>Whether the source's writes cannot be blocked, and it was written to during the check.</summary>
     public bool HasWriters { get; init; }
 
-    /// <summary>See <see cref="FollowReport.IsShared"/>.</summary>
+    /// <summary>Whether other applications may use the source: only some of its keys are to be migrated.</summary>
     public bool IsShared { get; init; }
 }
 
@@ -93,7 +93,7 @@ public static class SourceCheck
             Traits = traits,
             IsShared = isShared,
 
-            // The source counts the writes of all its applications together.
+            // Skip this on a source that other applications share, as its counters include their writes too.
             HasWriters = staysOpen && !isShared && HasWriters(shards, platform, token),
         };
     }

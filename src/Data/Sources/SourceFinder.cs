@@ -120,8 +120,9 @@ sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, Cancella
         && !_known.Any(shard => nodes.Contains(shard.Id, StringComparison.Ordinal));
 
     /// <summary>
-    /// Reconnects to the known cluster. A source can be recreated, but never as a RedisCluster: a RedisCluster at its
-    /// address is the promoted standby.
+    /// Reconnects to the previously known source cluster after the user's address has come to lead to another. If the
+    /// known one is gone, the other is accepted as a recreated source, unless it is a RedisCluster: that is our own
+    /// standby after its promotion.
     /// </summary>
     /// <returns>Null if the cluster at the user's address has replaced the known one.</returns>
     Server? ReturnToKnownCluster()

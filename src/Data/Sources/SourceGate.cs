@@ -21,7 +21,8 @@ sealed class SourceGate : IDisposable
     readonly List<(Server Server, int Value, string Lag)> _servers = [];
     readonly CancellationToken _token;
 
-    /// <param name="name">The connection name, or null for a gate that only closes the source permanently.</param>
+    /// <summary>Connects to all servers of the source, in order to block or unblock their writes.</summary>
+    /// <param name="name">The connections' client name, or null if writes are only to be blocked permanently.</param>
     public SourceGate(
         IReadOnlyList<SourceShard> shards, GateClientName? name, IPlatform platform, CancellationToken token)
         : this(shards.SelectMany(shard => shard.Servers), name, platform, token)
@@ -39,14 +40,14 @@ sealed class SourceGate : IDisposable
     public TransferException? ConnectError { get; private set; }
 
     /// <summary>
-    /// See <see cref="FollowReport.WritableSourceWarning"/>; null if <see cref="ClosePermanently"/> found no writable
-    /// server.
+    /// A warning that a master had restarted and accepted writes until <c>ClosePermanently</c> blocked them again. Null
+    /// if it found no writable master.
     /// </summary>
     public string? WritableWarning { get; private set; }
 
     /// <summary>
-    /// The source's UID if it is a RedisCluster, or else null. Its operator keeps such a source closed once the
-    /// switchover token is set.
+    /// The source's UID if it is a RedisCluster, or else null. Its own operator keeps such a source read-only once the
+    /// switchover has blocked its writes permanently.
     /// </summary>
     public string? Uid => _servers is [var first, ..] ? UidOf(first.Server.Info) : null;
 
@@ -74,8 +75,8 @@ sealed class SourceGate : IDisposable
     }
 
     /// <summary>
-    /// Reads the users' ACL commands on Redis 6 servers. Scripts there ignore min-replicas-to-write, so closing must
-    /// also revoke EVAL.
+    /// Reads each ACL user's allowed commands on Redis 6 servers. Scripts there ignore min-replicas-to-write, so
+    /// blocking writes must also revoke EVAL.
     /// </summary>
     public SortedDictionary<string, string> ReadPermissions()
     {
@@ -92,10 +93,13 @@ sealed class SourceGate : IDisposable
         return permissions;
     }
 
-    /// <summary>Tests the permissions by setting the current values, so that all servers are closed or none.</summary>
+    /// <summary>
+    /// Throws unless writes can be blocked on all servers, so that a switchover does not block only some. It tests the
+    /// permissions by setting the current values again.
+    /// </summary>
     public void AssertMayClose(IReadOnlyDictionary<string, string> permissions)
     {
-        // Do not set min-replicas-to-write itself: a delayed request would reopen a server that was closed meanwhile.
+        // Test with max-lag: resending min-replicas-to-write could arrive late, and undo a block set meanwhile.
         Change((server, _, lag) =>
             [ServerCommands.ConfigSet(MaxLag, lag), .. SetPermissions(server, permissions, _ => "")]);
         if (IsSlotwise && !AnyReplyContains(
@@ -106,7 +110,7 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>Throws unless standalone servers can save their config, as they accept writes at startup.</summary>
+    /// <summary>Throws unless standalone servers can save their config, or a restart would unblock writes.</summary>
     public void AssertStaysClosed()
     {
         var single = Servers.Where(server => !IsSlotwise && !IsInCluster(server)).ToList();
@@ -122,9 +126,13 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>Closes the servers tentatively, so that they can still be reopened.</summary>
-    /// <param name="follower">Encoded in the setting, so that an earlier follower cannot reopen the servers.</param>
-    /// <returns>The run IDs of servers that another cluster's follower closed a moment earlier.</returns>
+    /// <summary>
+    /// Blocks writes on the servers by raising min-replicas-to-write, in a way that can still be undone.
+    /// </summary>
+    /// <param name="follower">
+    /// This process's sequence number. It is encoded in the value, so that an earlier process cannot undo the block.
+    /// </param>
+    /// <returns>The run IDs of servers that another cluster's follower blocked a moment earlier.</returns>
     public string[] Close(IReadOnlyDictionary<string, string> permissions, long follower)
     {
         var found = Change((server, value, lag) =>
@@ -134,13 +142,13 @@ sealed class SourceGate : IDisposable
             return CloseCommands(server, Math.Max(value, marker), lag, permissions);
         });
 
-        // A lower value is a fence, which the source's operator may set and remove at any time.
+        // Ignore lower values: the source's operator sets and removes those at any time, to fence cut-off masters.
         var changed =
             _servers.Where((one, index) => found[index] >= ReadOnlyMarker.Tentative && found[index] != one.Value);
         return [.. changed.Select(one => one.Server.Info.RunId)];
     }
 
-    /// <summary>Reopens the servers that the report lists, unless they are closed permanently.</summary>
+    /// <summary>Unblocks writes on the servers that the follower has blocked, unless that is permanent.</summary>
     /// <remarks>
     /// It also rewrites their config files, to which a Sentinel or a later attempt may have saved the setting.
     /// </remarks>
@@ -161,7 +169,7 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>Lists the servers still closed, as a close request may arrive after <see cref="Open"/>.</summary>
+    /// <summary>Lists the servers that are still read-only, as a delayed block may arrive after the unblock.</summary>
     public List<string> FindClosedBy(long follower) =>
     [
         .. from server in Servers
@@ -170,11 +178,11 @@ sealed class SourceGate : IDisposable
     ];
 
     /// <summary>
-    /// Sets the switchover token on standalone servers and saves it to their config files, since they accept writes
-    /// right at startup. Throws if such a server has restarted or was reopened since it was closed. A failure to save
-    /// does not abort the switchover, because neither side accepts writes at this point.
+    /// Makes the write block permanent on standalone servers: sets min-replicas-to-write to the switchover's token, and
+    /// saves it to their config files, since they accept writes right at startup. Throws if one has restarted or become
+    /// writable. A failure to save does not abort the switchover, because neither side accepts writes at this point.
     /// </summary>
-    /// <returns>See <see cref="FollowReport.UnsavedConfigWarning"/>.</returns>
+    /// <returns>A warning that names a server that could not save its config file, or null.</returns>
     public string? Seal(int token)
     {
         var sealing = Servers.Where(server => !IsSlotwise && !IsInCluster(server));
@@ -190,25 +198,27 @@ sealed class SourceGate : IDisposable
         return failures.Await().OfType<string>().FirstOrDefault();
     }
 
-    /// <summary>Rewrites the config files of the servers that <see cref="Seal"/> applies to.</summary>
+    /// <summary>Runs CONFIG REWRITE on the standalone servers, so that they stay read-only after a restart.</summary>
     /// <returns>False if a rewrite failed and should be retried.</returns>
     public bool TrySave() => Servers.Where(server => !IsInCluster(server) && MayRewrite(server))
         .All(server => !server.Send([ConfigRewrite.Command], _token)[0].IsError);
 
-    /// <summary>Whether another switchover has closed the source, permanently or tentatively.</summary>
+    /// <summary>Whether another switchover has blocked the source's writes, permanently or not.</summary>
     public bool IsClosedByAnother(FollowReport own) => IsKeptClosed() || _servers.Exists(one =>
     {
         var isClosedByUs = own.ClosedServers?.Contains(one.Server.Info.RunId) == true;
         return one.Value >= (isClosedByUs ? ReadOnlyMarker.FirstToken : ReadOnlyMarker.Tentative);
     });
 
-    /// <summary>Closes permanently: sets the token on closed servers, and closes restarted or new ones.</summary>
-    /// <param name="wasClosed">Whether a run ID was seen closed. If it is open now, the user reopened it.</param>
-    /// <param name="uid">The UID of the RedisCluster that this process has closed, if any.</param>
-    /// <returns>False for a RedisCluster that this follower does not need to close.</returns>
+    /// <summary>
+    /// Blocks writes permanently, also on restarted or new servers, by setting min-replicas-to-write to the token.
+    /// </summary>
+    /// <param name="wasClosed">Whether a run ID was seen blocked. If it is writable now, the user did that.</param>
+    /// <param name="uid">The UID of the RedisCluster whose writes this process has blocked, if any.</param>
+    /// <returns>False for a RedisCluster that this follower does not need to block.</returns>
     public bool ClosePermanently(int token, Func<string, bool> wasClosed, string? uid)
     {
-        // If no server is closed, the source's address may already lead to the promoted cluster.
+        // If no server is read-only, the source's address may already lead to the promoted standby.
         var mayBeAnotherCluster = Uid != uid && !HasMarker;
         if (IsSlotwise && (IsKeptClosed() || mayBeAnotherCluster))
         {
@@ -225,12 +235,13 @@ sealed class SourceGate : IDisposable
             .ToList();
         WritableWarning = open.Select(DescribeOpen).FirstOrDefault();
 
-        // A server that was open may have accepted writes, so it must not get the switchover's own token.
+        // A writable server may have writes that were never copied, so it gets token + 1 to set it apart.
         Change((server, value, lag) =>
             due.Contains(server)
                 ? CloseCommands(server, value < ReadOnlyMarker.Tentative ? token + 1 : token, lag, permissions) : []);
 
-        // Killing its connection makes an operator reconcile at once. Rewrites may fail, so errors are ignored.
+        // Make the block last: kill the connection of the source's operator so that it reconciles at once, or else
+        // rewrite the config files. A rewrite may fail, so errors are ignored.
         foreach (var server in IsSlotwise ? due.Take(1) : due.Where(MayRewrite))
         {
             server.Send([IsSlotwise ? WakeOperator : ConfigRewrite.Command], _token);
@@ -240,7 +251,7 @@ sealed class SourceGate : IDisposable
         return true;
     }
 
-    /// <summary>Throws if a server has restarted or was reopened, or if the masters are not these run IDs.</summary>
+    /// <summary>Throws if a server has restarted or is writable, or if the masters are not these run IDs.</summary>
     /// <remarks>During a Sentinel failover, two masters accept writes for a few seconds.</remarks>
     public Task AssertClosedAsync(string?[] masters) => Task.WhenAll(_servers.Select(async one =>
     {
@@ -254,7 +265,10 @@ sealed class SourceGate : IDisposable
         AssertReadOnly(one.Server, replies[0]);
     }));
 
-    /// <summary>Lists the masters that would lose keys if closed. See <see cref="ClusterInfo.HasSlotTasks"/>.</summary>
+    /// <summary>
+    /// Lists the masters with a native slot migration (Redis 8.4+) in progress. Raising min-replicas-to-write would
+    /// make the migration's target drop the keys that it receives.
+    /// </summary>
     public List<Server> FindMovingSlots()
     {
         var answers = _servers.Select(one => one.Server)
@@ -267,7 +281,7 @@ sealed class SourceGate : IDisposable
         return [.. Task.WhenAll(answers).Await().OfType<Server>()];
     }
 
-    /// <summary>Whether the source's own operator now keeps it read-only, without min-replicas-to-write.</summary>
+    /// <summary>Whether the source is a RedisCluster whose own operator now blocks its writes, by ACL.</summary>
     public bool IsKeptClosed() => IsSlotwise && AclContains(ReadOnlyMarker.HandedOverSelector);
 
     public bool AclContains(string text) => AnyReplyContains(ServerCommands.AclList, text);
@@ -326,8 +340,8 @@ sealed class SourceGate : IDisposable
         _servers.Exists(one => $"{one.Server.Run(list, _token)}".Contains(text, StringComparison.Ordinal));
 
     /// <summary>
-    /// Runs commands on each server, without a transaction, which a server at maxmemory would reject. So the commands
-    /// must raise min-replicas-to-write first, and lower it last.
+    /// Runs commands on each server, without a transaction, which a server at maxmemory would reject. As they are not
+    /// atomic, they must block writes (raise min-replicas-to-write) as their first step, or unblock as their last.
     /// </summary>
     /// <returns>Each server's previous min-replicas-to-write, or null if it got no commands.</returns>
     int?[] Change(Func<Server, int, string, RedisCommand[]> commandsOf) =>
@@ -347,7 +361,7 @@ sealed class SourceGate : IDisposable
             server.Check("CONFIG SET or ACL SETUSER", reply);
         }
 
-        // This process may have stalled while another closed the server permanently. If so, put that token back.
+        // If another process blocked writes permanently while this one stalled, put back the value just overwritten.
         var found = ReadOnlyMarker.Read(GetMarker.Read(replies[0]));
         if (found >= ReadOnlyMarker.FirstToken)
         {

@@ -70,7 +70,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     /// <summary>Polls the server, and throws unless it is still a serving master.</summary>
     public void Poll()
     {
-        // Read the slots after the offset, so that any migration that deleted a key before that offset is seen.
+        // Send CLUSTER NODES after INFO, so it shows any slot migration that deleted a key before INFO's offset.
         RedisCommand[] commands = IsInCluster ? [AllInfo, ClusterCommands.Nodes, ClusterCommands.Info] : [AllInfo];
         var at = server.Platform.Now;
         var replies = server.Send(commands, token).Zip(commands, (one, to) => server.Check(to.Name, one)).ToList();

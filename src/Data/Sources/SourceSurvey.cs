@@ -1,6 +1,6 @@
 namespace Slotwise.Data.Sources;
 
-/// <summary>Reads the <see cref="SourceTraits"/> from one master, for both a plan and the follower.</summary>
+/// <summary>Reads from a source's master the features that applications may rely on, such as ACL users.</summary>
 static class SourceSurvey
 {
     const int MaxUsers = 100;
@@ -47,7 +47,7 @@ static class SourceSurvey
             Users = users.IsError ? null : [.. names.Take(MaxUsers)],
             SearchIndexes = indexes.IsError && info.Modules.Contains("search") ? null : indexes.Items.Length,
 
-            // The source's MULTI count includes Slotwise's own transactions, so it is not usable.
+            // Always list MULTI: commandstats cannot show whether clients use it, as it counts Slotwise's own too.
             UnseenCommands = master.IsInCluster ? [] : [.. unseen, "any MULTI"],
         };
     }

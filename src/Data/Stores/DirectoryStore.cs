@@ -145,7 +145,7 @@ sealed class DirectoryStore(string root) : IRangeStore
         static bool StillExists(FileInfo file) => (int)file.Attributes != -1;
     }
 
-    /// <summary>Whether a folder is unrelated to the listing, such as a backup of orders-eu for "orders-".</summary>
+    /// <summary>Whether a folder cannot be what a listing wants, such as a backup of orders-eu for "orders-".</summary>
     static bool IsForeign(string folder, string prefix) => BackupId.Parse(folder) is { } id
         ? prefix.EndsWith('-') && prefix != $"{id.Owner.Name}-"
         : !prefix.StartsWith(HistoryNames.Prefix, StringComparison.Ordinal);

@@ -66,7 +66,7 @@ sealed class S3Upload(AmazonS3Client client, RemoteCalls calls, string bucket, s
         }
     }
 
-    /// <inheritdoc cref="PartSender"/>
+    /// <summary>Uploads the part with this zero-based index, and returns the store's ID for it.</summary>
     public string Send(int index, ArraySegment<byte> part, CancellationToken token)
     {
         var digest = DigestOf(part);

@@ -18,26 +18,29 @@ public static class RedisClusterAnnotations
     public static readonly Annotation<string> ApproveRebalance =
         new("slotwise.dev/approve-rebalance", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>Lets the follower replace the cluster's keys once. The condition Following gives the value.</summary>
+    /// <summary>
+    /// Approves once that replication from the source overwrites this standby's keys. The value is the code in the
+    /// message of the condition Following.
+    /// </summary>
     public static readonly Annotation<string> ReplaceKeys =
         new("slotwise.dev/replace-keys", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>Opens a partly restored cluster to clients. The HalfRestored message gives the value.</summary>
+    /// <summary>Lets clients use a half-restored cluster. The value is the code in the HalfRestored message.</summary>
     public static readonly Annotation<string> AcceptHalfRestore =
         new("slotwise.dev/accept-half-restore", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.Text);
 
-    /// <summary>The comma-separated IDs of held backups that retention may now delete.</summary>
+    /// <summary>The comma-separated IDs of backups kept from before a loss of keys that may now be deleted.</summary>
     public static readonly Annotation<IReadOnlyList<string>> ReleaseBackups = new(
         "slotwise.dev/release-backups",
         StoredOn.RedisCluster,
         Lasts.UntilUserRemoves,
         Codecs.List<string>(",", new(id => id.Trim(), id => id)));
 
-    /// <summary>Makes the archiver take a new base of each shard whose base is older than this time.</summary>
+    /// <summary>Makes continuous backup take a new RDB snapshot of each shard whose last is older than this.</summary>
     public static readonly Annotation<DateTimeOffset?> BasesAfter =
         new("slotwise.dev/bases-after", StoredOn.RedisCluster, Lasts.UntilUserRemoves, Codecs.RoundedTime);
 
-    /// <summary>Makes a cluster writable again after a switchover. The condition ReadOnly gives the value.</summary>
+    /// <summary>Makes a switchover's former source writable again. The value is in the ReadOnly condition.</summary>
     public static readonly Annotation<int?> Reopen = new(
         "slotwise.dev/reopen",
         StoredOn.RedisCluster,

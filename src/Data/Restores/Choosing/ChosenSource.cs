@@ -24,7 +24,7 @@ public sealed record ChosenSource
     internal ChosenSource With(RestoreChoice choice) =>
         this with { Point = choice.Point, Skipped = choice.Skipped };
 
-    /// <summary>Returns the time of its last write, or null unless its cluster has this name and namespace.</summary>
+    /// <summary>Returns the data's last write time, or null if its cluster had another name or namespace.</summary>
     internal DateTimeOffset? FindWrittenAt(string ns, string name) =>
         Point is { } point && point.Namespace == ns && point.Owner.Name == name ? point.WrittenAt : null;
 }

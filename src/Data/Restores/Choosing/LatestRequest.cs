@@ -6,7 +6,7 @@ namespace Slotwise.Data.Restores.Choosing;
 /// <summary>A request for a cluster's newest data: the ID or time <c>latest</c>, or <c>before-loss</c>.</summary>
 public sealed record LatestRequest
 {
-    /// <summary>Whether an archived second is acceptable. Otherwise only a backup is.</summary>
+    /// <summary>Whether the result may be a point in time from the continuous archive, and not only a backup.</summary>
     public bool AcceptsSeconds { get; init; }
 
     /// <summary>A cluster name or history ID, or null if the store has only one cluster.</summary>
@@ -27,7 +27,7 @@ public sealed record LatestRequest
     /// <summary>Whether a source without keys is acceptable, as it is for commands that change no cluster.</summary>
     public bool AcceptsEmpty { get; init; }
 
-    /// <summary>How the user can ask for a second, if there is a history and no backup.</summary>
+    /// <summary>How to request a point-in-time restore, for a store with archived writes but no backup.</summary>
     public string SecondsRemedy { get; init; } = "slotwise restore --time restores a second of a history";
 
     internal bool Matches(BackupOwner owner) =>

@@ -1,6 +1,9 @@
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Explains how an earlier exact restore affects a choice, and how to get the keys that it lacks.</summary>
+/// <summary>
+/// Builds warnings for a restore whose choice of backup is affected by an earlier restore that replaced keys (mode
+/// Exact). They say how to get the keys that the chosen backup lacks.
+/// </summary>
 static class RestoreAdvice
 {
     /// <param name="skipped">The newest point that a restore has undone.</param>
@@ -42,7 +45,7 @@ static class RestoreAdvice
         return $"{newest}. The store has no record that this restore changed a key: to go further back, name an "
             + (earlier is null ? "id or a time" : $"id or a time, such as {earlier.Id}");
 
-        // The user has returned to the pinned backup, so they no longer want that restore.
+        // The user has since gone back to the backup made just before that restore, so they no longer want its effect.
         bool WasRolledBack() =>
             timeline.IsUndone(pinned.TakenAt.AddTicks(1)) || pinned.ReplacedBy?.WrittenAt >= pinned.TakenAt;
     }

@@ -49,7 +49,7 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
             throw NotFound(request, store, points);
         }
 
-        // The last complete second and the mixed moment after it count as one candidate.
+        // A history may end with a point that combines each shard's newest second. It replaces the chosen second.
         chosen = points.Find(one => one.Mixed is not null && chosen.IsSecond && one.Owner == chosen.Owner
             && !timeline.IsUndone(one.At)) ?? chosen;
         if (chosen.IsSecond)
@@ -130,7 +130,7 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
         return new TransferException(Failure.NoSuchBackup, lack + remedy + besides);
     }
 
-    /// <summary>Rejects an emptied point, as backups and archiving continue after a cluster loses all keys.</summary>
+    /// <summary>Throws if the chosen backup or time is after a loss of all keys, which is backed up as usual.</summary>
     void RefuseEmpty(List<RestorePoint> points)
     {
         if (Point.Mixed is { EndsEmpty: true }

@@ -19,25 +19,25 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
             return FindById(id).With(choice);
         }
 
-        // The ID and key count of a second in the middle of a history are only in its segment.
+        // A point in the middle of the archive has no ID or key count until the file that covers it is read.
         var (owner, ns, at) = choice.Point;
         var found = FindAt(at, owner.Name, ns, owner);
         return found.With(RestoreChoice.Review(found.Point!, request, contents));
     }
 
-    /// <summary>Opens a backup or an archived second by its ID.</summary>
+    /// <summary>Opens a backup, or a point in time from the continuous archive, by its ID.</summary>
     public ChosenSource FindById(string id) => HistoryCatalogue.IsMomentId(id)
         ? ChosenSource.Of(_histories.FindById(id))
         : ChosenSource.Of(_backups.Find(id));
 
-    /// <inheritdoc cref="HistoryCatalogue.Find"/>
+    /// <summary>Opens the archived data of exactly the given second, or throws. It never uses a nearby one.</summary>
     public ChosenSource FindAt(DateTimeOffset time, string? cluster, string? ns = null, BackupOwner? own = null) =>
         ChosenSource.Of(_histories.Find(time, cluster, ns, own));
 
-    /// <summary>Opens a backup or second, and compares it with the other restore points in the store.</summary>
+    /// <summary>Opens a restore point by its ID, and notes others that the user may have wanted instead.</summary>
     public ChosenSource Review(string id) => Review(FindById(id));
 
-    /// <inheritdoc cref="Review(string)"/>
+    /// <summary>Adds to an opened restore point the other points that the user may have wanted instead.</summary>
     public ChosenSource Review(ChosenSource found)
     {
         var request = new LatestRequest { Cluster = found.Point!.Owner.Name };
@@ -47,7 +47,7 @@ public sealed class RestoreFinder(IStore store, CancellationToken token)
         }
         catch (TransferException error) when (error.Reason == Failure.StoreRefused)
         {
-            // The credentials may only grant access to this one backup.
+            // The credentials may only grant access to this one backup, so warn instead of failing.
             return found.With(new(found.Point, SkippedPoints.OfRefusal(found.Point, error)));
         }
     }

@@ -8,7 +8,7 @@ namespace Slotwise.Data.Restores.Choosing;
 /// <param name="At">When the cluster had these keys.</param>
 sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset At)
 {
-    /// <summary>The ID, or null for a second whose segment has not been read.</summary>
+    /// <summary>The ID, or null for a point in time until the archive file that covers it has been read.</summary>
     public string? Id { get; init; }
 
     public bool IsSecond { get; init; }
@@ -16,27 +16,27 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     /// <summary>The number of keys, or null if unknown.</summary>
     public long? Keys { get; init; }
 
-    /// <summary>See <see cref="Servers.WriteDigest"/>; null if unknown.</summary>
+    /// <summary>A digest of the masters' write counters, which client writes change. Null if unknown.</summary>
     public string? Writes { get; init; }
 
     /// <summary>What its cluster was restored from. Null if unknown, or if the cluster was not restored.</summary>
     public DataOrigin? Origin { get; init; }
 
-    /// <summary>The times of its shards if they differ; otherwise null.</summary>
+    /// <summary>Set if this point combines shards archived up to different times, as while one was down.</summary>
     public MixedMoment? Mixed { get; init; }
 
-    /// <summary>The backups that retention held when this backup was made.</summary>
+    /// <summary>The backups exempt from retention when this one was made, as they precede a loss of keys.</summary>
     public IReadOnlyList<string> Held { get; init; } = [];
 
     /// <summary>The time of its last client write. An unmodified restored cluster is as old as its source.</summary>
     public DateTimeOffset WrittenAt => IsUnmodifiedCopy ? Origin!.WrittenAt : At;
 
-    /// <summary>The time of the last write, averaged over all slots.</summary>
+    /// <summary>The time of the last write. If the shards are from different times, the mean over all slots.</summary>
     public DateTimeOffset MeanWrittenAt => Mixed is null ? WrittenAt : HistoryTime.Of(Mixed.Mean);
 
     public bool IsPartialCopy => IsUnmodifiedCopy && Origin!.IsPartial;
 
-    /// <summary>Whether the cluster was restored, and no client had written to it by this point.</summary>
+    /// <summary>Whether the cluster came from a restore, and had no client write up to this restore point.</summary>
     public bool IsUnmodifiedCopy => Origin is not null && Origin.Writes == Writes;
 
     public static RestorePoint Of(Manifest backup) =>
@@ -53,8 +53,8 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
         Of(moment.History, moment.At) with { Id = moment.Id, Keys = moment.Keys, Writes = moment.Second.Writes };
 
     /// <summary>
-    /// Creates the point for a second. If no client had written by the end of the history, none had in any of its
-    /// seconds.
+    /// Creates the restore point for one second of a cluster's continuous archive. If no client had written to a
+    /// restored cluster by the end of the archive, none had by that second either, so it gets the same write digest.
     /// </summary>
     public static RestorePoint Of(ClusterHistory history, DateTimeOffset second) =>
         new(history.Owner, history.Namespace, second)
@@ -64,7 +64,10 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
             Writes = history.NewestWrites == history.RestoredFrom?.Writes ? history.NewestWrites : null,
         };
 
-    /// <summary>Lists a history's held seconds, its last complete second, and any mixed moment after that.</summary>
+    /// <summary>
+    /// Lists the restore points that an archive's metadata names: seconds kept from before a loss of keys, the last
+    /// second that all shards have, and any later point that combines each shard's newest second.
+    /// </summary>
     public static IEnumerable<RestorePoint> AllKnownOf(ClusterHistory history)
     {
         foreach (var held in history.Outline.Held)

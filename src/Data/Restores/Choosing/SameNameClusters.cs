@@ -9,7 +9,7 @@ namespace Slotwise.Data.Restores.Choosing;
 /// </summary>
 static class SameNameClusters
 {
-    /// <summary>Removes the clusters that ran concurrently with this one, if it has a history.</summary>
+    /// <summary>Drops the backups and archives of clusters that ran alongside this one, if it has an archive.</summary>
     public static StoreContents WithoutConcurrent(BackupOwner own, StoreContents store) =>
         store.Histories.FirstOrDefault(history => history.Owner == own) is { } ours
             ? store with

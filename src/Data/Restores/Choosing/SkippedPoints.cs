@@ -3,7 +3,7 @@ using Slotwise.Data.Catalogue;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>Describes restore points that the user may have wanted instead. Each is null if none exists.</summary>
-/// <param name="WithMoreKeys">Earlier points with over twice as many keys, or held points with more keys.</param>
+/// <param name="WithMoreKeys">Earlier points with over twice the keys, or larger ones kept from before a loss.</param>
 /// <param name="Newer">A point with writes that the chosen one lacks.</param>
 /// <param name="Undone">A point with such writes that a restore has deliberately replaced.</param>
 public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? Undone)
@@ -12,19 +12,23 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
 
     public static SkippedPoints None { get; } = new(null, null, null);
 
-    /// <summary>Describes a restore that ran right after the chosen point, whose effect the point lacks.</summary>
+    /// <summary>A warning that the chosen data is from just before an earlier restore, so lacks its changes.</summary>
     public string? MissedRestore { get; private init; }
 
-    /// <summary>Whether <see cref="Newer"/> names a backup, and not a history.</summary>
+    /// <summary>Whether the newer point that was skipped is a backup, and not from the continuous archive.</summary>
     public bool IsNewerABackup { get; private init; }
 
-    /// <summary>The ID of the point with the most keys, or else of the newer one. Null if unknown.</summary>
+    /// <summary>The ID to suggest instead: the skipped point with the most keys, else the newest, or null.</summary>
     public string? SuggestedId { get; private init; }
 
-    /// <summary>Writes to later clusters. They are reported even if the user named the source explicitly.</summary>
+    /// <summary>
+    /// Client writes that the chosen data lacks because they went to a cluster that was created later. They are
+    /// reported even if the user named the backup or time explicitly.
+    /// </summary>
     public SuccessorWrites? Successor { get; private init; }
 
-    /// <param name="secondsRemedy">How the user can ask for a second.</param>
+    /// <summary>Lists the warnings about restore points that the user may have wanted instead.</summary>
+    /// <param name="secondsRemedy">The hint on how to request a point-in-time restore.</param>
     public IEnumerable<string> Describe(string secondsRemedy)
     {
         var remedy = IsNewerABackup ? "for those, name its id" : secondsRemedy;
@@ -54,7 +58,7 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
             Successor = SuccessorWrites.Find(chosen, others, timeline),
         };
 
-        // The cluster was restored from older or fewer keys than its predecessor had.
+        // Whether a point of an earlier cluster has writes or keys that were not restored into the chosen cluster.
         bool WasLeftBehind(RestorePoint point)
         {
             if (chosen.Origin is not { } origin || point.At > createdAt)
@@ -90,7 +94,10 @@ public sealed record SkippedPoints(string? WithMoreKeys, string? Newer, string? 
             : $"{chosen} goes on from {chosen.Origin.Id}, and that is older than {other}";
     }
 
-    /// <summary>Goes back in time, collecting each point with far more keys than the last. Largest first.</summary>
+    /// <summary>
+    /// Finds earlier restore points with far more keys than the chosen one, largest first. Going back in time, each
+    /// must exceed the previous match.
+    /// </summary>
     static List<RestorePoint> FindWithMoreKeys(RestorePoint chosen, List<RestorePoint> others)
     {
         if (chosen.Keys is not { } maxKeys)

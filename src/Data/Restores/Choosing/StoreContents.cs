@@ -10,7 +10,7 @@ namespace Slotwise.Data.Restores.Choosing;
 sealed record StoreContents(
     string Location, IReadOnlyList<ListedBackup> Backups, IReadOnlyList<ClusterHistory> Histories)
 {
-    /// <summary>The error from reading the histories. If set, some or their last seconds may be missing.</summary>
+    /// <summary>The error from reading the continuous archives. If set, some may be missing or end too early.</summary>
     public TransferException? HistoryError { get; init; }
 
     public IEnumerable<Manifest> Manifests => Backups.Select(backup => backup.Manifest).OfType<Manifest>();

@@ -1,13 +1,15 @@
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Client writes to clusters that were created after the one that a backup or second is from.</summary>
-/// <param name="Id">The newest backup or second that has such writes.</param>
+/// <summary>
+/// Client writes that a restore would lose, as they went to a cluster created after the backup's own.
+/// </summary>
+/// <param name="Id">The newest backup or archived point in time that has such writes.</param>
 /// <param name="WasNamedBefore">
-/// Whether one of those clusters named the same source, so spec.restoreFrom may be a leftover in Git.
+/// Whether such a later cluster was restored from the same explicit ID, so spec.restoreFrom may be a leftover in Git.
 /// </param>
 public sealed record SuccessorWrites(string Id, string Warning, bool WasNamedBefore)
 {
-    /// <summary>Finds such writes, or returns null if there are none.</summary>
+    /// <summary>Finds client writes to clusters created after the chosen point's cluster. Null if none.</summary>
     internal static SuccessorWrites? Find(RestorePoint chosen, List<RestorePoint> points, Timeline timeline)
     {
         var later = points.FindAll(point => point is { Id: not null, IsUnmodifiedCopy: false }

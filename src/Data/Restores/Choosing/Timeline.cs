@@ -4,9 +4,9 @@ using Slotwise.Data.History.Reading;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
-/// Tracks which restore points of a cluster and its predecessors users have undone. An exact restore undoes everything
-/// since its source, and so does a new cluster with an explicitly named source. An undo can itself be undone. A restore
-/// of selected keys only counts for a later restore of the same keys.
+/// Tracks which restore points of a cluster, and of earlier ones with its name, have writes that users have undone. A
+/// restore in mode Exact undoes all writes since the time that it restores, as does a new cluster from an explicit ID
+/// or time. An undo can itself be undone. A restore of selected keys only counts for a later restore of the same keys.
 /// </summary>
 sealed class Timeline
 {
@@ -28,7 +28,7 @@ sealed class Timeline
             .ToList();
         _origins = restored.ToDictionary(point => point.Owner.CreatedAt, point => point.Origin!);
 
-        // A restore that stopped halfway may have been rolled back to its own pinned backup.
+        // Skip restores that revert nothing, such as the rollback of a half-done restore to the backup made before it.
         var inPlace =
             from pinned in Pinned
             let backTo = FindUndoTarget(pinned, wanted)
@@ -49,7 +49,7 @@ sealed class Timeline
 
     IEnumerable<Manifest> Pinned => _store.Manifests.Where(backup => backup.BeforeRestore is not null);
 
-    /// <summary>Whether the manifest is from commit 7130f71f, which recorded no digest or restore outcome.</summary>
+    /// <summary>Whether a pre-restore backup is from commit 7130f71f, which did not record what was replaced.</summary>
     public static bool HasUnknownOutcome(Manifest pinned) =>
         pinned is { Writes: null, RestoresTo: null, ReplacedBy: null };
 
@@ -63,7 +63,10 @@ sealed class Timeline
     public RestorePoint WithOrigin(RestorePoint point) =>
         point with { Origin = point.Origin ?? _origins.GetValueOrDefault(point.Owner.CreatedAt) };
 
-    /// <summary>Lists the known points up to a time, plus each history's last second that is not undone.</summary>
+    /// <summary>
+    /// Lists the known restore points up to the time limits, plus each continuous archive's last second within the
+    /// limit whose writes no restore has reverted.
+    /// </summary>
     public List<RestorePoint> ListPoints(DateTimeOffset backupsBefore, DateTimeOffset secondsUntil)
     {
         var known = _known.FindAll(point => point.IsSecond ? point.At <= secondsUntil : point.At < backupsBefore);
@@ -87,8 +90,8 @@ sealed class Timeline
     }
 
     /// <summary>
-    /// Returns the time to which a pinned backup's restore reverted the wanted keys, or null if it did not replace them
-    /// all. A restore from files or from another cluster does not undo earlier backups.
+    /// Given the backup made just before a restore, returns the time to which that restore reverted the wanted keys, or
+    /// null if it did not replace them all. A restore from files or another cluster does not undo earlier backups.
     /// </summary>
     static DateTimeOffset? FindUndoTarget(Manifest pinned, KeyChoice wanted)
     {
@@ -103,8 +106,8 @@ sealed class Timeline
     }
 
     /// <summary>
-    /// Returns the last time with the pinned backup's data. Writes are blocked before that backup, so later seconds can
-    /// have the same data.
+    /// Returns the last time at which the cluster still had the data of a pre-restore backup. Writes are blocked before
+    /// that backup, so later archived seconds can have the same data.
     /// </summary>
     DateTimeOffset FindLastUnchanged(Manifest pinned)
     {

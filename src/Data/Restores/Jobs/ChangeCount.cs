@@ -8,7 +8,7 @@ sealed class ChangeCount
     /// <summary>The number of source keys that also exist in the cluster.</summary>
     public long Present { get; set; }
 
-    /// <summary>The number of those keys that were compared and are equal.</summary>
+    /// <summary>The number of keys in both the source and the cluster that were compared and are equal.</summary>
     public long Equal { get; set; }
 
     /// <summary>The number of keys that have expired in the source, but still exist in the cluster.</summary>

@@ -4,8 +4,9 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Guards one attempt of an exact restore. Markers and deletions go through these connections, which the next attempt
-/// kills. So if two pods run, only one can remove the markers, and neither deletes a key without them.
+/// Guards one attempt of a restore that replaces keys. Deletions, and the function libraries that mark the restore as
+/// incomplete, go through these connections, which the next attempt kills. So if two pods run, only one can remove
+/// those markers, and neither deletes a key without them.
 /// </summary>
 sealed class ExactRestoreGuard(ConnectedCluster cluster, CancellationToken token)
 {

@@ -7,8 +7,8 @@ using Slotwise.Data.Servers;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Runs the Job of a RedisRestore. It opens its source once, and advances through the stages as the operator grants
-/// them. A replacement pod reads the same source, and repeats the interrupted stage.
+/// Runs the Job of a RedisRestore. It opens the backup once, and runs each stage (such as check, back up, write) when
+/// the operator permits it. A replacement pod reads the same backup, and repeats the interrupted stage.
 /// </summary>
 public sealed class InPlaceRestore(ServerList servers, RestoreSource source, string run)
 {
@@ -83,8 +83,8 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
             when (error is { IsTransient: false, Reason: not (Failure.ClusterUnavailable or Failure.ServerRefused) }
                 && !_mayWrite && grant.Stage < RestoreStage.Writing)
         {
-            // The operator will fail this run, so discard its files. Keep them if the run is writing or only paused:
-            // servers reject this Job once its permissions are revoked, but a late approval starts another.
+            // The operator will fail this restore, so delete its cached files. Keep them if it is writing or only
+            // paused: servers reject this Job once its permissions are revoked, but a late approval starts another.
             found.Discard();
             throw;
         }

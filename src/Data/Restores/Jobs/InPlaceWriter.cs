@@ -13,7 +13,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
         var leftOut = cluster.Masters.SelectMany(master => source.Functions.AddTo(master, token)).Distinct().ToList();
         var result = await import.WriteAsync(cluster, source.Files, token);
 
-        // The cluster may have renewed these keys' TTLs, so they are not reported as expired.
+        // Keys that expired in the backup may live on in the cluster with a new TTL, so they only get a warning.
         string[] outdated = result.Expired > 0
             ? [$"the source has {Plural.WithSeparators(result.Expired, "more key")} whose original TTL has expired"]
             : [];
@@ -26,7 +26,7 @@ sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource sourc
     }
 
     /// <summary>Replaces the selected keys. It deletes first, so old and new keys never coexist in memory.</summary>
-    /// <param name="onBegun">Called once the keys count as replaced. It may return a warning.</param>
+    /// <param name="onBegun">Called after the restore is marked as begun, before any deletion. It may warn.</param>
     public async Task<ImportResult> ReplaceAsync(Func<string?> onBegun)
     {
         await using var cluster = await link.ConnectAsync(token);

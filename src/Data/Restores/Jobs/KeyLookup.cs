@@ -19,7 +19,10 @@ sealed class KeyLookup(
     readonly List<byte[]> _expired = [];
     readonly (long All, long Missing)[] _sizes = new (long, long)[SlotSet.SlotCount];
 
-    /// <summary>Reads live values. It only uses this file's masters, since each is queried for every batch.</summary>
+    /// <summary>
+    /// Reads the cluster's current values. Every batch queries all the masters that it is given, so it gets only those
+    /// that own this file's slots.
+    /// </summary>
     readonly ComparisonSide _live = new(
         () => from shard in cluster.Shards
               where survey.Memory.Keys.Any(shard.Node.Slots.Contains)
@@ -151,7 +154,7 @@ sealed class KeyLookup(
         }
         catch (TransferException error) when (error.Reason == Failure.UnknownFormat)
         {
-            // A value of a newer, unknown type aborts the comparison of its batch.
+            // A live value has an RDB type too new to parse, so no key of this batch counts as equal.
             _live.Dispose();
             return 0;
         }

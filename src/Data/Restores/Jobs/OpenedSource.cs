@@ -7,7 +7,7 @@ using Slotwise.Data.Restores.Writing;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>Opens the chosen source of a restore: an archived second, a backup, or plain files.</summary>
+/// <summary>Opens the data that a restore reads: an archived point in time, a backup, or plain files.</summary>
 sealed class OpenedSource(RestoreSource source, ChosenSource chosen) : IDisposable
 {
     ReplayedMoment? _replayed;
@@ -34,9 +34,10 @@ sealed class OpenedSource(RestoreSource source, ChosenSource chosen) : IDisposab
         return [.. source.Open(_input, Backup, token).Where(file => file.Slots.Overlaps(slots))];
     }
 
-    /// <inheritdoc cref="ReplayedMoment.Discard"/>
+    /// <summary>Deletes the replayed RDB files cached in the store. Call it once no later pod will need them.</summary>
     public void Discard() => _replayed?.Discard();
 
+    /// <summary>Bundles the validated files with their name, function libraries and warnings.</summary>
     /// <param name="revertsAllKeys">Whether all keys are reverted to the source, apart from excluded ones.</param>
     public CheckedSource ToCheckedSource(CheckedFiles files, bool revertsAllKeys)
     {
@@ -54,7 +55,7 @@ sealed class OpenedSource(RestoreSource source, ChosenSource chosen) : IDisposab
     }
 }
 
-/// <summary>A source whose files were read and validated completely.</summary>
-/// <param name="Name">See <see cref="RestoreGrant.Source"/>.</param>
+/// <summary>The data to restore, after its files were read and validated completely.</summary>
+/// <param name="Name">The ID of the backup or point in time, or a name derived from the files' checksum.</param>
 sealed record CheckedSource(
     string Name, CheckedFiles Files, RestoredFunctions Functions, IReadOnlyList<string> Warnings);

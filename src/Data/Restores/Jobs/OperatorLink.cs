@@ -4,17 +4,20 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>Sends the <see cref="RestoreSignal"/>, and reads the <see cref="RestoreGrant"/>.</summary>
+/// <summary>
+/// A restore Job's channel to the operator, through the Redis servers. The Job reports its status in a client name, and
+/// reads from its ACL user which stage of the restore it may run.
+/// </summary>
 sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The timeout for a grant, which is longer than the operator waits for an approval.</summary>
+    /// <summary>How long to wait for the operator to permit a stage: longer than it waits for approval.</summary>
     static readonly TimeSpan GrantTimeout = TimeSpan.FromHours(2);
 
     public RestoreSignal Signal { get; set; } = new(run);
 
-    /// <summary>Sends the signal repeatedly until cancelled, reconnecting after failovers.</summary>
+    /// <summary>Reports the Job's status to the operator until cancelled, reconnecting after failovers.</summary>
     public async Task KeepSignallingAsync(Func<string> describeProgress, CancellationToken token)
     {
         var pipeline = new ResiliencePipelineBuilder()
@@ -35,14 +38,14 @@ sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
     public Task<ConnectedCluster> ConnectAsync(CancellationToken token) =>
         ConnectedCluster.OpenAsync(servers, platform, new TransferProgress(), token);
 
-    /// <summary>Waits for a stage, using separate connections.</summary>
+    /// <summary>Opens its own connections, and waits until the operator permits this stage of the restore.</summary>
     public async Task<RestoreGrant> AwaitAsync(RestoreStage stage, bool onReplicas, CancellationToken token)
     {
         await using var cluster = await ConnectAsync(token);
         return await AwaitAsync(cluster, stage, onReplicas, token);
     }
 
-    /// <summary>Waits until every master grants at least that stage.</summary>
+    /// <summary>Waits until every master's ACL shows that the operator permits this or a later restore stage.</summary>
     /// <param name="onReplicas">Whether to also wait for the replicas, whose ACLs may change later.</param>
     public async Task<RestoreGrant> AwaitAsync(
         ConnectedCluster cluster, RestoreStage stage, bool onReplicas, CancellationToken token)
@@ -59,7 +62,7 @@ sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
         return grants.MaxBy(grant => grant.Stage)!;
     }
 
-    /// <summary>Sends the signal over one connection, until that fails or the shard's master changes.</summary>
+    /// <summary>Keeps the Job's status in a client name on slot 0's master, until that fails or is replaced.</summary>
     async ValueTask SignalAsync(Func<string> describeProgress, CancellationToken token)
     {
         await using var cluster = await ConnectAsync(token);

@@ -16,18 +16,21 @@ namespace Slotwise.Data.Restores.Jobs;
 /// </summary>
 public sealed class Restore(Import import, RestoreSource restoreFrom)
 {
-    /// <summary>The prefix of the source in a marker if the user named the backup or second explicitly.</summary>
+    /// <summary>Precedes the backup's ID in the masters' progress marker if the user named an ID or a time.</summary>
     const string ExplicitIdPrefix = "id=";
 
-    /// <summary>Follows the source in a marker if only some of its keys are selected.</summary>
+    /// <summary>In the masters' progress marker, separates the backup's ID from a hash of the key selection.</summary>
     const string ChoiceSeparator = "+choice-";
 
     const string StartEmpty = "spec.restoreFrom.startEmptyIfNoBackup";
 
-    /// <summary>The source this process has started to write, in case a master fails during marker removal.</summary>
+    /// <summary>
+    /// The backup that this process has started to write. The masters' progress markers also name it, but a retry may
+    /// find none if a master failed while they were being removed.
+    /// </summary>
     string? _startedSource;
 
-    /// <summary>The digest of the masters' write counters after the last key.</summary>
+    /// <summary>A digest of the masters' write counters after the restore, to detect later client writes.</summary>
     string? _writes;
 
     /// <summary>The source that the ID or time resolved to.</summary>
@@ -47,8 +50,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     string? Cluster => restoreFrom.Cluster;
 
     /// <summary>
-    /// Whether the user deliberately discards later writes. A spec.restoreFrom left over from an earlier recovery does
-    /// not imply that.
+    /// Whether the user chose an ID or time, and so deliberately discards the writes after it. That is not assumed if
+    /// an earlier recovery used the same one, as spec.restoreFrom may just be left over.
     /// </summary>
     bool DiscardsLaterWrites => IsExplicit && Chosen.Skipped.Successor is not { WasNamedBefore: true };
 
@@ -164,7 +167,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         }
         catch (TransferException error) when (error.Reason == Failure.NoSuchBackup && isUntouched)
         {
-            // Also search for the cluster's own backups, because the source cluster's name may be mistyped.
+            // Before starting empty, also look for backups under this cluster's own name: the source's may be mistyped.
             var trace = StoreTraces.Find(Store, Cluster, token)
                 ?? (MayStartEmptyAs is null ? null : StoreTraces.Find(Store, MayStartEmptyAs, token));
             var hint = (MayStartEmptyAs, trace) switch

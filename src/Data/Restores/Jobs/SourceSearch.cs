@@ -11,18 +11,19 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
 
     readonly RestoreFinder _finder = new(source.Store, token);
 
-    /// <inheritdoc cref="InPlaceRestore.Namespace"/>
+    /// <summary>The namespace that the backup or archive must be from, or null for any.</summary>
     public string? Namespace { get; init; }
 
-    /// <inheritdoc cref="InPlaceRestore.Owner"/>
+    /// <summary>The cluster being restored, if the restore reads that cluster's own backups or archive.</summary>
     public BackupOwner? Owner { get; init; }
 
-    /// <inheritdoc cref="InPlaceRestore.LostAt"/>
+    /// <summary>When data was lost. The latest restore point must precede this time. Null for no limit.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
-    /// <param name="earlier">The ID that an earlier pod resolved, or empty for the first pod.</param>
+    /// <summary>Resolves the requested ID, time or <c>latest</c> to the data to restore.</summary>
+    /// <param name="earlier">The ID that an earlier pod of this restore resolved, or empty for the first pod.</param>
     public ChosenSource Find(string earlier) => source switch
     {
         { Id: null, Time: null } => ChosenSource.Files,

@@ -6,13 +6,15 @@ using Slotwise.Data.Restores.Choosing;
 namespace Slotwise.Data.Restores.Jobs;
 
 /// <summary>
-/// Records in the pinned backup what an exact restore replaces, so that <c>latest</c> skips that data and no other.
-/// A restore that stops before its first change has replaced nothing, so the backup is made without this record.
+/// Records in the pre-restore backup's manifest which data a restore in mode Exact replaces, so that <c>latest</c>
+/// skips that data and no other. It is added later, as a restore that stops before its first change has replaced
+/// nothing.
 /// </summary>
 static class UndoRecord
 {
+    /// <summary>Records in the pre-restore backup's manifest which keys the restore replaces, and from where.</summary>
     /// <param name="undo">
-    /// Locates the pinned backup in the store, since an earlier pod or an earlier partial restore may have made it.
+    /// Gives the store and cluster to search, since an earlier pod or half-done restore may have made that backup.
     /// </param>
     /// <returns>A warning, or null.</returns>
     public static string? Write(Backup undo, ChosenSource source, KeyChoice choice, CancellationToken token)
@@ -49,7 +51,7 @@ static class UndoRecord
             HasExcept = choice.Except is not [],
         };
 
-        // Commit efe4e315 reads only RestoresTo, and interprets it as a restore of all keys.
+        // The version of commit efe4e315 takes RestoresTo to mean that all keys were restored, so set it only then.
         return pinned with
         {
             ReplacedBy = replacement,

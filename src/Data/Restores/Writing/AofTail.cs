@@ -8,10 +8,10 @@ namespace Slotwise.Data.Restores.Writing;
 /// </summary>
 static class AofTail
 {
-    /// <summary>The tail length. It spans several commands, so that a heartbeat alone cannot match.</summary>
+    /// <summary>The bytes compared at an AOF's end: several commands, so that a heartbeat alone cannot match.</summary>
     const int Length = 1024;
 
-    /// <summary>Whether one file contains the other's last commands exactly once, followed by more.</summary>
+    /// <summary>Whether AOF <c>ahead</c> has the last bytes of <c>behind</c> exactly once, followed by more.</summary>
     public static bool Continues(IReadOnlyList<RdbFile> ahead, IReadOnlyList<RdbFile> behind, CancellationToken token)
     {
         if (ahead is [] || Scan(behind.TakeLast(1), _ => { }, token) is not { Length: Length } tail)
@@ -28,8 +28,8 @@ static class AofTail
     static int CountIn(ReadOnlySpan<byte> window, byte[] tail) =>
         window.IndexOf(tail) is >= 0 and var at ? window.LastIndexOf(tail) == at ? 1 : 2 : 0;
 
-    /// <param name="inspect">Called with windows that overlap by the tail length minus one.</param>
-    /// <returns>The tail.</returns>
+    /// <summary>Reads the parts of an AOF in order, and returns its last bytes (the tail).</summary>
+    /// <param name="inspect">Receives the data in windows that overlap enough to find a tail that spans two.</param>
     static byte[] Scan(IEnumerable<RdbFile> parts, Action<ReadOnlySpan<byte>> inspect, CancellationToken token)
     {
         var window = new byte[64 << 10];

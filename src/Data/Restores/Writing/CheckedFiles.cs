@@ -3,10 +3,10 @@ namespace Slotwise.Data.Restores.Writing;
 /// <summary>The files of an import, after each was read and validated.</summary>
 sealed record CheckedFiles(ImportTarget Target, FileSurvey[] Surveys, bool FillNewCluster)
 {
-    /// <summary>See <see cref="FileSelection.Warnings"/>.</summary>
+    /// <summary>Warnings from choosing the files, such as that one was skipped as an older copy of another.</summary>
     public IReadOnlyList<string> SelectionWarnings { get; init; } = [];
 
-    /// <summary>See <see cref="FileSelection.GapWarnings"/>.</summary>
+    /// <summary>Warnings that the files lack some shards or keys of the cluster that wrote them.</summary>
     public IReadOnlyList<string> GapWarnings { get; init; } = [];
 
     public long Keys => Surveys.Sum(survey => survey.Keys);

@@ -28,7 +28,7 @@ sealed class ChunkedValueWriter(KeyWriter writer, byte[] key, KeyTimes times, Rd
     public static bool IsDraft(ReadOnlySpan<byte> key) =>
         key.Length > DraftPrefix.Length && Ascii.Equals(key[..DraftPrefix.Length], DraftPrefix);
 
-    /// <summary>Deletes the drafts of killed writers without waiting for them to expire.</summary>
+    /// <summary>Deletes the temporary keys in which killed writers built large values, before they expire.</summary>
     public static async Task RemoveDraftsAsync(Server master, CancellationToken token)
     {
         var cursor = "0";
@@ -60,7 +60,8 @@ sealed class ChunkedValueWriter(KeyWriter writer, byte[] key, KeyTimes times, Rd
                 Failure.Interrupted, $"{_connection.Server} has dropped a part of a large value: check its memory");
         }
 
-        // Send these in one write, so no draft is left without a TTL. A draft that expires here cannot be renamed.
+        // Send these in one write, so that a crash cannot leave the temporary key without a TTL. If the value's own
+        // expiry has passed, PEXPIREAT deletes that key, and the rename fails harmlessly.
         _connection.WriteCommand(
             times.Expiry is { } expiry ? ["PEXPIREAT", _draft, expiry] : ["PERSIST", _draft]);
         _connection.WriteCommand(writer.Replaces ? "RENAME" : "RENAMENX", _draft, key);
@@ -137,7 +138,7 @@ sealed class ChunkedValueWriter(KeyWriter writer, byte[] key, KeyTimes times, Rd
             return;
         }
 
-        // A transaction, so that the draft never exists without its expiry.
+        // Use a transaction, so that the temporary key with the partial value never exists without a TTL.
         _connection.WriteCommand("MULTI");
         _connection.WriteCommand([CommandsOf(value.Type)!.Value.Add, _draft, .. _part]);
         _connection.WriteCommand("EXPIRE", _draft, DraftTtlSeconds);

@@ -11,7 +11,7 @@ sealed class DuplicateFiles(FileSurvey first, FileSurvey second, ImportTarget ta
     /// <summary>The tolerance for file times. Zip rounds to 2 s, and copying a small folder sets all at once.</summary>
     static readonly TimeSpan TimeTolerance = TimeSpan.FromSeconds(2);
 
-    /// <summary>A master's file is assumed to be ahead of its replica's only if copied within this time.</summary>
+    /// <summary>A master's AOF is assumed to be newer than its replica's only if their times differ by less.</summary>
     static readonly TimeSpan MaxCopyTimeGap = TimeSpan.FromHours(1);
 
     readonly Provenance _first = first.File.Provenance;
@@ -54,7 +54,10 @@ sealed class DuplicateFiles(FileSurvey first, FileSurvey second, ImportTarget ta
         return MayBeSkipped(isFirst: true) && MayBeSkipped(isFirst: false) ? PickByHeuristics() : null;
     }
 
-    /// <summary>Whether a file is mostly a duplicate. An application may write a few keys to all its masters.</summary>
+    /// <summary>
+    /// Whether a file may be skipped as a copy: it is of the same shard, or the other has most of its keys. A few
+    /// shared keys prove nothing, as an application may write them to all its masters.
+    /// </summary>
     bool MayBeSkipped(bool isFirst) =>
         HaveSameShard || (isFirst ? first.Sketch.IsMostlyIn(second.Sketch) : second.Sketch.IsMostlyIn(first.Sketch));
 

@@ -20,7 +20,8 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     public KeyTally Tally { get; } = new(choice, file.Provenance.OmittedKeys);
 
     /// <summary>
-    /// The number of unexpired keys that are skipped for being in <see cref="ShardMembership.ForeignSlots"/>.
+    /// The number of unexpired keys that are skipped because their slots belonged to another shard of the cluster that
+    /// wrote the file.
     /// </summary>
     public long ForeignKeys { get; private set; }
 
@@ -106,7 +107,7 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     }
 
     /// <summary>Counts a key during the validation read.</summary>
-    /// <returns>The same as <see cref="SlotOf"/>.</returns>
+    /// <returns>The key's slot, or null if the key is not imported.</returns>
     public int? CountAndGetSlot(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
     {
         var slot = SlotHash.Of(key);

@@ -70,7 +70,7 @@ public sealed class Import(ServerList servers)
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // Listing the servers may also throw Kubernetes errors.
+            // Catch every type of error, because listing the servers may also throw Kubernetes errors.
             return $"the import is incomplete, and the number of keys that were written is unknown. {Remedy}";
         }
     }
@@ -178,7 +178,10 @@ public sealed class Import(ServerList servers)
         }
     }
 
-    /// <summary>Whether a master's evictions are tolerated. The import cannot cause them if it sends no key.</summary>
+    /// <summary>
+    /// Whether a master may evict keys during the import: the user allows it, it is a new cache, or it gets no keys, so
+    /// the import cannot be the cause.
+    /// </summary>
     bool MayEvict(Shard shard, CheckedFiles files) =>
         AllowsEviction || MemoryFit.IsNewCache(shard, files) || !files.HaveKeysIn(shard.Node.Slots);
 
@@ -190,7 +193,7 @@ public sealed class Import(ServerList servers)
         }
         catch (TransferException error) when (error.Reason == Failure.DoesNotFit && IsInPlace)
         {
-            // The master is full, but the restore may free its memory or send it no keys.
+            // Probe again, ignoring maxmemory: the restore may still free this master's memory, or send it no keys.
             return Probe(ignoresMemory: true);
         }
 

@@ -1,7 +1,7 @@
 namespace Slotwise.Data.Restores.Writing;
 
 /// <summary>Counts the keys of one file by whether they match the user's selection.</summary>
-/// <param name="omittedKeys">See <see cref="Catalogue.Provenance.OmittedKeys"/>.</param>
+/// <param name="omittedKeys">The unselected keys that a point-in-time replay has already left out of the file.</param>
 sealed class KeyTally(KeyChoice choice, long omittedKeys)
 {
     const string DatabaseField = "--database or spec.restoreFrom.database";
@@ -12,7 +12,10 @@ sealed class KeyTally(KeyChoice choice, long omittedKeys)
     readonly List<KeyChoice> _unmatched = [.. choice.Patterns.Select(pattern => new KeyChoice(null, [pattern]))];
     readonly ulong _chosen = (ulong)(choice.Database ?? 0);
 
-    /// <summary>Whether the database has keys. Expired ones count, as for patterns, so a restore can resume.</summary>
+    /// <summary>
+    /// Whether the file has keys in the selected database. Expired ones count, so that a resumed restore does not fail
+    /// because its keys have expired meanwhile.
+    /// </summary>
     bool _hasChosenDatabase = omittedKeys > 0;
 
     public long LeftBehind { get; private set; } = omittedKeys;

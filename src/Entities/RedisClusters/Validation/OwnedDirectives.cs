@@ -51,7 +51,7 @@ public static class OwnedDirectives
 
     static readonly FrozenSet<string> Set = Names.ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>All owned directives that current servers have, with the prefixes expanded.</summary>
+    /// <summary>The directives that users may not set, with prefixes such as tls- expanded to today's names.</summary>
     public static IReadOnlyList<string> Known { get; } =
     [
         .. Names,

@@ -8,7 +8,7 @@ public static partial class RedisClusterRules
         {
             Id = "storage-presence",
 
-            // At the root, as only the status shows whether volumes are still being added, which can be reverted.
+            // The rule is on the whole resource because it reads the status: until all volumes exist, storage may go.
             Path = "",
             Cel = "has(self.spec.storage) || !has(oldSelf.spec.storage) "
                 + "|| (has(self.status) && !has(self.status.volumeSize))",
