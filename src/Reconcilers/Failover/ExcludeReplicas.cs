@@ -71,15 +71,15 @@ public static class ExcludeReplicas
             return isExcluded ? null : new ForbidElection(member.Reference, reason, member.Server.IsMaster);
         }
 
-        // A node that shuts down runs its pods' preStop hooks without deleting the pods.
+        // The preStop hook sets the flag too, and a node that shuts down runs the hook without deleting the pod.
         return isExcluded && !MayBeOlderUnrecorded(view, member) && !view.IsShuttingDown(member.Pod)
             ? new AllowElection(view.Observation.Key.Namespace, member.Reference)
             : null;
     }
 
     /// <summary>
-    /// Whether an upgraded master may have started and failed since the member annotations were written. The reconcile
-    /// that excludes a replica writes them last, and that write can be lost.
+    /// Whether the replica's unresponsive master may have been upgraded to a newer version unnoticed. The StatefulSet's
+    /// member annotations would show that, but a reconcile writes them last, and that write can be lost.
     /// </summary>
     static bool MayBeOlderUnrecorded(ClusterView view, Member member)
     {

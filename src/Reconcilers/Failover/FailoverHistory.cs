@@ -24,7 +24,10 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
 
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
-    /// <summary>The latest failover before <see cref="With"/> added one, even if it was dropped as expired.</summary>
+    /// <summary>
+    /// The latest failover before <see cref="With"/> added one, kept even if it has expired. Writing the history uses
+    /// it to tell a known entry in the live annotation from one that was recorded meanwhile.
+    /// </summary>
     FailoverEntry? Previous { get; init; }
 
     public FailoverEntry? Last => Entries.Count == 0 ? null : Entries[^1];

@@ -16,7 +16,8 @@ public sealed record Handover(ElectionLinks Election, long Applied, ObjectRefere
     : IStep
 {
     /// <summary>
-    /// A delay after the request: clients wait for the election, so the next reconcile must not load its servers.
+    /// The delay after CLUSTER FAILOVER, so that the next reconcile's queries do not slow down the election, for which
+    /// clients are paused.
     /// </summary>
     static readonly TimeSpan ElectionDelay = TimeSpan.FromMilliseconds(50);
 

@@ -39,8 +39,8 @@ public static class Handovers
             return Await(view, $"{master} owns no slot, and the servers elect no successor for such a master");
         }
 
-        // The operator did not promote this master. The next reconcile finds that failover recorded, with the time from
-        // which to wait. A master from another shard is never recorded.
+        // The StatefulSet's annotation names another master, so Redis has just failed over on its own. This reconcile
+        // records that, and the next one waits from the recorded time. A master from another shard is never recorded.
         if (view.MasterOf(master.Shard) == master
             && FindRecordedMaster(view, master.Shard) is { } recorded
             && recorded.Id != master.Id)

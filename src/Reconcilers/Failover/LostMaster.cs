@@ -28,7 +28,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
     /// <summary>A pod whose containers are not created in this time may have lost its disk.</summary>
     static readonly TimeSpan CreationTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>The kubelet takes about five minutes for this many restarts.</summary>
+    /// <summary>The container restarts after which a master's start is overdue. They take about five minutes.</summary>
     const int MaxRestarts = 5;
 
     /// <summary>The master itself if it restarted without its keys; null if it is unresponsive.</summary>
@@ -125,7 +125,7 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
                 || (pod.IsTerminating && view.Observation.FindNode(pod.NodeName) is { IsReady: true });
         }
 
-        // Without a volume an append-only file lasts as long as the pod.
+        // Without a PVC, the append-only file survives a container restart, but not the pod's replacement.
         return RedisConfig.IsAppendOnly(view.Spec) && pod is { IsStarting: true } && pod.Uid == trace.PodUid;
     }
 
@@ -156,8 +156,8 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
         member.Server.NodeTable.Find(id) is { } entry && !entry.Slots.Except(view.Owners.Claimed).IsEmpty);
 
     /// <summary>
-    /// Whether the replica holds keys that its slotless master imported, no other master has taken them over, and an
-    /// open slot or a pod's startup gate is waiting for them.
+    /// Whether the replica holds keys that its lost, still slotless master was importing, and they are still needed: no
+    /// other master of the shard has keys, and an open slot or a pod blocked in gate.sh is waiting for them.
     /// </summary>
     static bool HasImportsOf(ClusterView view, NodeId id, Member replica) =>
         replica.Server.HoldsKeys

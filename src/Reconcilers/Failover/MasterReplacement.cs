@@ -134,7 +134,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
             return lack;
         }
 
-        // Replicas resync from an empty master within seconds, so there is no time to wait for the best one.
+        // Wait for the replica with more data, unless the master restarted empty: replicas then resync from it, and
+        // lose their keys, within seconds.
         return lost.RestartedEmpty is null && _awaited is not null && ReplicaFitness.HasLessData(replica, _awaited)
             ? $"{replica} has less data than {_awaited}"
             : null;
@@ -310,8 +311,8 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     }
 
     /// <summary>
-    /// Returns a wait that requeues quickly in the first seconds, when the kubelet reports, and slower in large
-    /// clusters.
+    /// Returns a wait whose requeue delay grows with the master's downtime and the cluster's size. It is short in the
+    /// first seconds, when the kubelet is likely to report the master's exit.
     /// </summary>
     RuleResult Await(string reason, string message)
     {

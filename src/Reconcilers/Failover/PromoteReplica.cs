@@ -36,11 +36,12 @@ public sealed record PromoteReplica(
     public bool IsConnected { get; init; }
 
     /// <summary>
-    /// The proof that a master that may still run accepts no writes; null if its exit is the evidence.
+    /// Evidence that the old master, which may still run, accepts no writes, as it is cut off with only half of the
+    /// masters. Null if the promotion relies on the exit of its process instead.
     /// </summary>
     public EvenSplitProof? SplitProof { get; init; }
 
-    /// <summary>See <see cref="ServerFate.ExitCutoff"/>.</summary>
+    /// <summary>The old master has exited if its pod was gone by this time, and its node Ready since.</summary>
     public DateTimeOffset ExitCutoff { get; init; }
 
     /// <summary>The endpoints at which the master would answer if it were back.</summary>
@@ -71,7 +72,7 @@ public sealed record PromoteReplica(
     /// <summary>Whether the candidate had no keys at planning time.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>See <see cref="ServerFate.RanOutOfMemory"/>.</summary>
+    /// <summary>Whether the kubelet reports that the old master was OOM-killed.</summary>
     public bool RanOutOfMemory { get; init; }
 
     /// <summary>The evidence that the master has stopped, for messages.</summary>

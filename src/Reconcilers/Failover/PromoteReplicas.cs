@@ -29,7 +29,7 @@ public static class PromoteReplicas
             results.Add(isVoting ? result with { Steps = [] } : result);
             if (result.Steps.Count > 0)
             {
-                // The wait also requeues soon if the step finds that the master is back.
+                // Besides reporting progress, the wait requeues soon if the promotion is skipped as the master is back.
                 results.Add(RuleResult.Of(Await(isVoting
                     ? $"{lost.Name} is replaced as soon as another failover is decided"
                     : $"{lost.Name} is being replaced: {lost.Fate.Description}")));

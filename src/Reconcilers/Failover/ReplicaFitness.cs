@@ -21,7 +21,8 @@ static class ReplicaFitness
         && replica.Server.NodeTable.Find(lost.Id) is not { HasFailed: true };
 
     /// <summary>
-    /// Like <see cref="FindObstacle"/>, but ignores the link, for a master known to accept no writes.
+    /// Returns why the replica cannot be promoted now; null if it can. It may still be connected to the lost master, so
+    /// this check suffices only for a master known to accept no writes.
     /// </summary>
     public static string? FindOwnObstacle(ClusterView view, LostMaster lost, Member replica)
     {

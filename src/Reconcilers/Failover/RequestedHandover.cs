@@ -39,7 +39,7 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
         var outcome = await Handover.StartAsync(context, cancellationToken);
         if (outcome.Result == StepResult.Skipped)
         {
-            // No failover was requested, so restore the annotation.
+            // CLUSTER FAILOVER was not sent, so put the user's take-over annotation back for a retry.
             await Request.WriteAsync(context.Kubernetes, cancellationToken);
         }
 

@@ -52,7 +52,7 @@ public sealed record ServerFate(ExitCertainty Exit, string Description)
             return EvaluateExistingPod(trace, pod, find(pod.NodeName));
         }
 
-        // The server may run in either pod, so the less certain result counts.
+        // The server may run in its deleted pod or in the replacement, so use the weaker evidence of an exit.
         var gone = EvaluateDeletedPod(trace, pod, find, exitCutoff);
         var present = pod?.Uid == trace.PossiblePodUid && pod is not null
             ? EvaluateExistingPod(trace, pod, find(pod.NodeName))

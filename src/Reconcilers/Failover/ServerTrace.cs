@@ -30,7 +30,7 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// </summary>
     public string? PossiblePodUid { get; init; }
 
-    /// <summary>Returns the trace of a server; null if its pod is unknown.</summary>
+    /// <summary>Returns where a server last ran: its pod, node and addresses. Null if its pod is unknown.</summary>
     public static ServerTrace? Of(ClusterView view, NodeId id)
     {
         var entry = view.MemberAnnotations.FirstOrDefault(entry => entry.Id == id);
@@ -88,7 +88,8 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
         || view.Observation.Pods.Any(pod => HasLockOf(entry, pod));
 
     /// <summary>
-    /// Whether the successor's volume lock proves the exit. It does so only on the same node and kernel.
+    /// Whether a replacement pod holds the file lock that the recorded pod's server had on their volume, which proves
+    /// that this server has exited. It does so only on the same node and kernel.
     /// </summary>
     static bool HasLockOf(MemberAnnotation entry, PodObservation successor) =>
         successor.ExitedPredecessor == entry.PodUid

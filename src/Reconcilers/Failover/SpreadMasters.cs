@@ -44,8 +44,8 @@ public static class SpreadMasters
             return RuleResult.Of([Annotate(firstSet, new(hash, view.Observation.At), purpose)]);
         }
 
-        // Waits are dropped, so that a delayed handover does not mark the cluster as changing. A later reconcile
-        // retries.
+        // Use only the plan's steps, not its waits, so that a delayed handover does not mark the cluster as
+        // Reconciling. A later reconcile retries.
         return view.Observation.At - colocated.Since >= StablePeriod && view.StatefulSet(master.Shard) is { } set
             ? RuleResult.Of(Handovers.Plan(view, set, master, [candidate], "masters share a node or a zone").Steps)
             : RuleResult.Nothing;

@@ -44,8 +44,8 @@ public static class StartWithoutData
             : null;
 
     /// <summary>
-    /// Returns a step that lets the pod start from its volume, or null while a replica may have newer keys: on its
-    /// volume if it was promoted, otherwise in its memory.
+    /// Returns a step that lets a restarted master, blocked in gate.sh, start from its volume. Null while a replica may
+    /// have newer keys: on its volume if it was promoted, otherwise in its memory.
     /// </summary>
     static AnnotatePod? AllowVolume(ClusterView view, PodObservation pod, VolumeOffer offer)
     {

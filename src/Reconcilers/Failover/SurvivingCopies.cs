@@ -17,7 +17,7 @@ static class SurvivingCopies
     public static string? FindPossibleCopy(ClusterView view, NodeId server) =>
         FirstAlive(view, ReplicasOf(view, server).Prepend(server));
 
-    /// <summary>Like <see cref="FindPossibleCopy"/>, but among the other servers recorded for the shard.</summary>
+    /// <summary>Describes another, unresponsive server of the shard that may be alive; null if all exited.</summary>
     public static string? FindAmongSiblings(ClusterView view, int shard, NodeId server) =>
         FirstAlive(
             view,
@@ -31,8 +31,8 @@ static class SurvivingCopies
         select other.Id);
 
     /// <summary>
-    /// Like <see cref="FindPossibleCopy"/>, for slots whose owner is unknown: any server recorded for a shard without a
-    /// master may hold their keys.
+    /// Describes an unresponsive server that may be alive, in any shard without a master; null if all have exited. Any
+    /// such server may hold the keys of slots whose owner is unknown.
     /// </summary>
     public static string? FindInShardsWithoutMaster(ClusterView view) =>
         FirstAlive(view, FindLostMembers(view).Select(entry => entry.Id));

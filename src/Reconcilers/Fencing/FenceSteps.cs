@@ -9,10 +9,10 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
 {
     static readonly RedisCommand[] Queries = [ServerProbe.Info, ServerProbe.Config, ClusterCommands.Info];
 
-    /// <summary>Returns why a server's state forbids a change; null if it allows it.</summary>
+    /// <summary>Returns why a server's state forbids the change to its fence; null if it allows it.</summary>
     delegate string? Check(ClusterNodesTable nodes, RedisInfo info, ClusterInfo cluster);
 
-    /// <summary>Whether a request to lift the fence was sent, and not answered.</summary>
+    /// <summary>Whether a CONFIG SET min-replicas-to-write 0, which lifts the fence, is still unanswered.</summary>
     public bool IsLiftInFlight { get; private set; }
 
     public StepContext Context => context;
@@ -67,8 +67,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     }
 
     /// <summary>
-    /// Writes the fence annotation. The StatefulSet is read before the master is checked, so that a lift in between
-    /// makes the write conflict.
+    /// Records the master's fence (min-replicas-to-write) in the StatefulSet's annotation. The StatefulSet is read
+    /// before the master is checked, so that the write conflicts if the fence is lifted in between.
     /// </summary>
     public async Task<StepOutcome> RecordAsync(ProbeSample master, FenceAnnotation? annotation)
     {
@@ -84,7 +84,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             : await WriteAsync(live, annotation);
     }
 
-    /// <summary>Reads the live StatefulSet; null if it is gone, and its fence annotation with it.</summary>
+    /// <summary>Reads the shard's StatefulSet from the API server, bypassing the cache; null if it is gone.</summary>
     public Task<V1StatefulSet?> ReadSetAsync() =>
         LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, set, cancellationToken);
 

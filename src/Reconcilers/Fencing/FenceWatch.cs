@@ -73,7 +73,10 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
         }
     }
 
-    /// <summary>Lifts the fences of these servers' shards, and keeps them lifted for some seconds.</summary>
+    /// <summary>
+    /// Lifts the fences (min-replicas-to-write) of these servers' shards for some seconds, so that a step can interrupt
+    /// replication without blocking writes.
+    /// </summary>
     /// <returns>False if a fence is still raised.</returns>
     public async Task<bool> TryPrepareInterruptionAsync(
         NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken)

@@ -16,7 +16,8 @@ sealed class FencedTakeover(
     static readonly RedisCommand DropLink = new("CLIENT", "KILL", "TYPE", "master");
 
     /// <summary>
-    /// The deadline for TAKEOVER after recording it. Another operator waits far longer to lift the fence.
+    /// The longest delay from recording a takeover on the StatefulSet to sending CLUSTER FAILOVER TAKEOVER. It is far
+    /// shorter than another operator process waits before it lets the old master accept writes again.
     /// </summary>
     static readonly TimeSpan TakeoverDeadline = TimeSpan.FromSeconds(2);
 
@@ -164,8 +165,8 @@ sealed class FencedTakeover(
     }
 
     /// <summary>
-    /// Returns an objection if the replica has changed since the master was lost; otherwise null. A terminating
-    /// replica's preStop hook sets nofailover before it lifts the fence.
+    /// Returns an objection if the replica has changed since the master was lost; otherwise null. The nofailover flag
+    /// counts, as a terminating replica's preStop hook sets it before it lets the master write without replicas.
     /// </summary>
     static string? FindChange(ProbeSample replica, ClusterNodesTable nodes, RespValue answer)
     {

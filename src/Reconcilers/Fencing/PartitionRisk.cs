@@ -12,7 +12,7 @@ public sealed record PartitionRisk(
 {
     IEnumerable<ProbeSample> Servers => Shards.SelectMany(shard => shard.Servers);
 
-    /// <summary>Returns why a master must stay fenced; null if none of its replicas can replace it.</summary>
+    /// <summary>Returns why a master must keep min-replicas-to-write; null if no replica can replace it.</summary>
     /// <param name="nodes">The master's CLUSTER NODES.</param>
     /// <param name="fence">The shard's fence annotation.</param>
     /// <param name="cutSince">
@@ -21,7 +21,7 @@ public sealed record PartitionRisk(
     /// </param>
     public string? FindObstacleToLift(ClusterNodesTable nodes, FenceAnnotation? fence, long? cutSince)
     {
-        // A successor with the same epoch is listed here as a master without slots.
+        // Also check the annotation's master: a promoted replica with the same epoch shows as a master without slots.
         var rivals = nodes.Nodes
             .Where(node => node.MasterId == nodes.Myself!.Id || (node.Id == fence?.Master && !node.IsMyself))
             .Select(node => (node.Id, Probe: Servers.FirstOrDefault(server => server.Answers && server.Id == node.Id)))
@@ -52,7 +52,7 @@ public sealed record PartitionRisk(
                 : null;
         }
 
-        // Promotions give this side a majority, while the other side may have one too.
+        // Takeovers would give this side of the partition a majority of masters, while the other may have one too.
         return policy == QuorumLossPolicy.Manual ? "no majority of masters answers, and recovery.quorumLoss is Manual"
             : unreachable * 2 > size && Shards.FirstOrDefault(MayHaveTwoWriters) is { } shard
                 ? $"most masters are unreachable, and may keep serving the shard of {shard.Servers[0]}"
@@ -61,8 +61,8 @@ public sealed record PartitionRisk(
 
     /// <summary>
     /// Whether the shard could accept writes on both sides of a partition. It cannot if its unreachable pod is a fenced
-    /// master, replaced or not, or if its master answers and has no replicas left: <see cref="FindObstacleToLift"/>
-    /// keeps that fence closed.
+    /// master (one that needs a replica to accept writes), replaced or not, or if its master answers and has no
+    /// replicas left: <see cref="FindObstacleToLift"/> keeps that master fenced.
     /// </summary>
     static bool MayHaveTwoWriters(ShardSnapshot shard)
     {
@@ -81,7 +81,8 @@ public sealed record PartitionRisk(
     static int CountOwners(ClusterNodesTable nodes) => nodes.Nodes.Count(node => !node.Slots.IsEmpty);
 
     /// <summary>
-    /// Counts the masters that may vote on the unreachable side, including replaced ones that do not know of it yet.
+    /// Counts the masters that may vote on the unreachable side of a partition, including those that were replaced but
+    /// do not know it yet.
     /// </summary>
     int CountMasters(ClusterNodesTable nodes, long? cutSince)
     {

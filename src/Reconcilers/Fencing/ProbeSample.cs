@@ -11,7 +11,7 @@ public sealed record ProbeSample(ServerReference Server)
     public bool WasBusy { get; init; }
 
     /// <summary>
-    /// Whether the last reply is so recent that it came after any outage that has been detected by now.
+    /// Whether the last reply is recent enough to prove the server reachable after any outage detected so far.
     /// </summary>
     public bool IsFresh { get; init; }
 
@@ -33,7 +33,7 @@ public sealed record ProbeSample(ServerReference Server)
     /// <summary>How long the replication offset has been unchanged.</summary>
     public TimeSpan OffsetUnchangedFor { get; init; }
 
-    /// <summary>See <see cref="ResponseTimes.FenceClosesWithin"/>.</summary>
+    /// <summary>The longest time from a replica's last ACK to the last write that this master accepts.</summary>
     public TimeSpan FenceClosesWithin { get; init; } = Fence.StopsUnmeasuredWithin;
 
     public bool Answers => Reachability == Reachability.Answers;

@@ -28,10 +28,11 @@ public sealed class ResponseTimes
             _times.Dequeue();
         }
 
-        // Redis uses integer milliseconds per tick. The last acknowledgement and the last reply add two more waits.
+        // Count the waits behind commands: one per timer tick in a second (Redis rounds a tick to whole milliseconds),
+        // plus one each for the last acknowledgement and the last reply.
         var waits = (1000 / (1000 / (info.Hz ?? DefaultHz))) + 2;
 
-        // A probe waits for half a command on average, but a tick can wait for a full one every time.
+        // Doubled, as a probe waits for half of a running command on average, but every tick may wait for a whole one.
         var delay = TimeSpan.FromSeconds(2 * waits * _times.Average(time => time.TotalSeconds));
         FenceClosesWithin = Fence.StopsWritesWithin + (delay > Fence.Margin ? delay - Fence.Margin : TimeSpan.Zero);
     }

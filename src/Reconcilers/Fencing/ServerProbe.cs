@@ -22,7 +22,8 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
     static readonly TimeSpan Interval = FenceWatch.Tick * 1.5;
 
     /// <summary>
-    /// The probe timeout: short enough to lift the fence for an unresponsive replica before it closes.
+    /// The probe timeout: short enough to notice an unresponsive replica, and clear its master's min-replicas-to-write,
+    /// before the master starts to reject writes.
     /// </summary>
     static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(400);
 
@@ -108,7 +109,8 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
     }
 
     /// <summary>
-    /// Whether the node responds twice in a row. A flapping link may fail during the server's handshake.
+    /// Whether the Kubernetes node responds to two connection attempts in a row. One is not enough, as a flapping link
+    /// may have been down just during the handshake with the server.
     /// </summary>
     async Task<bool> IsNodeAliveAsync()
     {
@@ -122,9 +124,9 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
     }
 
     /// <summary>
-    /// Whether the node accepts or refuses a connection to the startup gate's port. The Redis port is no use for this:
-    /// clients can fill a busy server's accept queue, and the kernel then drops further connections. The gate's port is
-    /// closed while a server runs, so the kernel refuses there.
+    /// Returns true if the node responds to a connection attempt, whether it accepts or refuses it. The attempt goes to
+    /// the port of gate.sh, which is closed while a server runs, so the kernel refuses there. The Redis port is no use:
+    /// clients can fill a busy server's accept queue, and the kernel then drops further connections.
     /// </summary>
     async Task<bool> TryConnectAsync()
     {

@@ -7,13 +7,14 @@ namespace Slotwise.Reconcilers.Fencing;
 sealed class ShardFence(int shard, FenceDependencies services)
 {
     /// <summary>
-    /// How long an unanswered lift may still arrive: the kernel retransmits for up to 100 s after a close.
+    /// How long an unanswered request to lift the fence (min-replicas-to-write 0) may still reach the server: the
+    /// kernel retransmits for up to 100 s after a close.
     /// </summary>
     static readonly TimeSpan MaxRequestAge = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// How long a fence stays lifted for a step: longer than a handover, or than a replica takes to learn a new
-    /// address.
+    /// How long min-replicas-to-write stays 0 for a step that interrupts replication: longer than a handover, or than a
+    /// replica takes to learn a new address.
     /// </summary>
     static readonly TimeSpan HoldDuration = TimeSpan.FromSeconds(10);
 
@@ -67,7 +68,8 @@ sealed class ShardFence(int shard, FenceDependencies services)
             _replaced = null;
         }
 
-        // If the annotation has no proof, an earlier operator may have been lifting this fence.
+        // Until the annotation vouches for the fence or no server has one, an earlier operator process may still have a
+        // request to lift it in flight.
         _knowsFence |= annotation?.Proof is not null || servers.TrueForAll(server => server.MinReplicas == 0);
         return new ShardSnapshot(servers, annotation)
         {

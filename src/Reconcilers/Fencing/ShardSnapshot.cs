@@ -4,7 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// A snapshot of one shard, which decides the next fence action. It is pure, like the reconcile rules.
+/// A snapshot of one shard, from which the next change to its fence (min-replicas-to-write on the master) is decided.
+/// The decision does no I/O, like the reconcile rules.
 /// </summary>
 /// <param name="Servers">The probe results of the shard's pods that have an address, by ordinal.</param>
 /// <param name="Annotation">The cached fence annotation of the shard's StatefulSet.</param>
@@ -20,8 +21,8 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     static readonly TimeSpan RaiseDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The delay before a fence is lifted for a broken link. After a short outage, TCP retransmits within this time, so
-    /// a flapping link keeps its fence.
+    /// The delay before min-replicas-to-write is cleared for a broken replication link. After a short outage, TCP
+    /// retransmits within this time, so a flapping link does not unfence the master.
     /// </summary>
     static readonly TimeSpan LiftDelay = TimeSpan.FromSeconds(5);
 
@@ -29,14 +30,14 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     public bool IsWanted { get; init; } = true;
 
     /// <summary>
-    /// Whether spec.config sets min-replicas-to-write to the fence's value, which is then never lifted.
+    /// Whether spec.config itself sets min-replicas-to-write to 1, so that the operator never resets it to 0.
     /// </summary>
     public bool IsSetByUser { get; init; }
 
-    /// <summary>Whether a step is about to interrupt replication.</summary>
+    /// <summary>Whether the master must stay unfenced, as a reconcile step is about to interrupt replication.</summary>
     public bool IsHeld { get; init; }
 
-    /// <summary>Whether an earlier request to lift the fence may still arrive.</summary>
+    /// <summary>Whether an earlier, unanswered request to set min-replicas-to-write to 0 may still arrive.</summary>
     public bool MayBeLifted { get; init; }
 
     /// <summary>A fenced master that this operator has replaced, and that has not answered since.</summary>
@@ -64,7 +65,8 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
             : null;
 
     /// <summary>
-    /// A hash of the replicas' run IDs and replication IDs, which changes if any of the servers restarts.
+    /// A hash of the replicas' run IDs and replication IDs, which changes if any of the servers restarts. A takeover
+    /// relies on the master's fence only if the StatefulSet's annotation still has this hash.
     /// </summary>
     string Proof => ContentHash.Of(string.Concat(
         Replicas.Select(replica => replica.Info.RunId + replica.Info.ReplicationId).Order(StringComparer.Ordinal)));
@@ -108,7 +110,8 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
             return new(FenceChange.Lift, master.Server) { After = isCut ? LiftDelay : TimeSpan.Zero };
         }
 
-        // Any other pod or replication client could keep the fence open from the master's side of a partition.
+        // A takeover may rely on the fence only if all other pods, and nothing else, replicate the master. Any other
+        // pod or replication client could acknowledge its writes on its side of a partition, and keep it writable.
         var isProven = master.MinReplicas == Fence.MinReplicas && !MayBeLifted
             && linked.Count == Servers.Count - 1
             && !Fence.HasForeignReplicas(master.Info, linked.Count)
@@ -129,10 +132,10 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
 
 public sealed record FenceAction(FenceChange Change, ServerReference Server)
 {
-    /// <summary>How long the decision must stay the same before the action runs.</summary>
+    /// <summary>How long every check of the shard must call for this same action before it runs.</summary>
     public TimeSpan After { get; init; }
 
-    /// <summary>The annotation that <see cref="FenceChange.Record"/> writes; null removes it.</summary>
+    /// <summary>The annotation to write to the StatefulSet, if the action records the fence; null removes it.</summary>
     public FenceAnnotation? Annotation { get; init; }
 }
 

@@ -8,7 +8,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Reconciles the follower's Deployment and its <see cref="FollowOrders"/> with the <see cref="WriteRecord"/>.
+/// Reconciles the Deployment of the follower, the pod that copies another Redis into this cluster, and the Secret with
+/// its instructions. Both are derived from the stored <see cref="WriteRecord"/>.
 /// </summary>
 public static class EnsureFollower
 {
@@ -18,7 +19,7 @@ public static class EnsureFollower
         var live =
             seen.Objects.Secrets.FirstOrDefault(one => one.Metadata.Name == FollowerObjects.NameOf(seen.Key.Name));
 
-        // Refresh the ACL files, so that a container that restarts in place gets the current users.
+        // If write access is changing, refresh the mounted ACL files, so that a restarted container gets the new users.
         var pods = seen.Pods.Where(pod => state.Next is not null && pod.Server is not null);
         List<IStep> steps = [.. CredentialFiles.Refresh(view, pods)];
         if (state.Current.Follow is not { } follow)
@@ -30,7 +31,7 @@ public static class EnsureFollower
         var task = new FollowTask(seen.Key.Namespace, seen.Key.Name, state.Current.Run!, follow);
         var hasStarted = live?.Data?.ContainsKey(task.OrdersKey()) == true;
 
-        // A follower overwrites keys, so it starts only after all clients have lost their write access.
+        // The follower overwrites keys with the source's, so it starts only after all clients have lost write access.
         bool IsReadOnlyCluster() => view.IsFormed && !state.Writers.Any();
         var mayRun = hasStarted || state.Current.Stage != FollowStage.Following || IsReadOnlyCluster();
         if (!mayRun || view.Members.Count == 0
@@ -58,7 +59,8 @@ public static class EnsureFollower
     }
 
     /// <summary>
-    /// Defers changes during a copy, which a slot move or a new master would restart. Repairs never wait.
+    /// Defers changes to a standby during the initial copy from its source, or a switchover. A slot move or a new
+    /// master would restart the copy. Repairs never wait.
     /// </summary>
     public static Wait? FindBlockingWait(ClusterView view) =>
         WriteState.Of(view) is { Current.Stage: FollowStage.Following, IsReportFresh: true, Report: var report }
@@ -78,14 +80,14 @@ public static class EnsureFollower
                 KeepsClosed = record.SourceToken,
                 WatchesSource = record is { SourceToken: null, WritableSourceWarning: null },
 
-                // InheritedReadOnly handles a source in this namespace.
+                // The old source, to make read-only again if recreated. In this namespace, InheritedReadOnly does that.
                 Former = record is { Stage: FollowStage.Promoted, IsReadOnly: false, Follow.Cluster: null }
                     ? record.FormerSource
                     : null,
             }
             : new()
             {
-                // With spec.readOnly, both sides would refuse writes afterwards.
+                // No switchover with spec.readOnly: both the source and this cluster would refuse writes afterwards.
                 Promotes = wanted is { Promote: Promotion.CloseSource or Promotion.WritersStopped }
                     && wanted.SourceName == record.Follow!.SourceName && view.Spec.ReadOnly != true,
                 ClosesSource = wanted?.Promote == Promotion.CloseSource,

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Sets the <see cref="PartialRestoreMarker"/> on a standby's master during a <see cref="CatchUp"/>. The standby's own
-/// standbys, archiver and data files then show that a restore is incomplete, as those of the source do.
+/// Marks a standby's master as partly restored (<see cref="PartialRestoreMarker"/>) while it copies a restore from its
+/// source. Its own standbys, archiver and data files then show an incomplete restore, as those of the source do.
 /// </summary>
 public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemory) : IRepair
 {
@@ -41,7 +41,7 @@ public sealed record MarkCatchUp(ServerReference Master, string Id, long MaxMemo
             : RuleResult.Nothing;
     }
 
-    /// <summary>Describes the catch-up for the status; null if there is none.</summary>
+    /// <summary>Returns the status message of a standby that is copying a restore from its source; else null.</summary>
     public static string? Describe(ClusterView view)
     {
         var record = WriteState.Of(view).Current;

@@ -5,7 +5,10 @@ using Slotwise.Reconcilers.Writes;
 
 namespace Slotwise.Reconcilers.Following;
 
-/// <summary>Updates the PVC annotations from which an <see cref="InheritedReadOnly"/> is derived.</summary>
+/// <summary>
+/// Annotates the PVCs with whether clients may write, so that a standby or former primary stays read-only if it is
+/// recreated on them (<see cref="InheritedReadOnly"/>).
+/// </summary>
 public static class RecordInheritedReadOnly
 {
     public static RuleResult Plan(ClusterView view)

@@ -7,8 +7,8 @@ using Slotwise.Reconcilers.Writes;
 namespace Slotwise.Reconcilers.Following;
 
 /// <summary>
-/// Keeps the <see cref="SwitchoverMarker"/> up to date. The operator may not delete ConfigMaps, so one that no longer
-/// has a marker gets the cluster as its owner, and is garbage-collected with it.
+/// Maintains the ownerless ConfigMap that keeps a former primary read-only if it is recreated after a switchover. The
+/// operator may not delete ConfigMaps, so an obsolete one gets the cluster as its owner, and is collected with it.
 /// </summary>
 public sealed record RecordSwitchover(V1ConfigMap Desired) : IObjectStep, IQuietRepair
 {
@@ -38,7 +38,7 @@ public sealed record RecordSwitchover(V1ConfigMap Desired) : IObjectStep, IQuiet
     {
         await LiveObjects.ApplyAsync(api, Desired, live: null, cancellationToken);
 
-        // Server-side apply does not remove an annotation that a namespace restore has written.
+        // Server-side apply does not remove an annotation of another field manager, such as a namespace restore tool.
         var change = SwitchoverMarker.Annotation.To(SwitchoverMarker.Annotation.Read(Desired));
         var live = await LiveObjects.FindAsync<V1ConfigMap>(api, Desired.Metadata, cancellationToken);
         if (live is not null && change.Changes(live))

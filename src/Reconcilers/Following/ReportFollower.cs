@@ -12,7 +12,7 @@ public sealed record StandbyStatus(string Reason, string Message, bool KeepsUp =
 /// <summary>Reports what a standby is waiting for, and what only the user can decide.</summary>
 public static class ReportFollower
 {
-    /// <summary>The poll interval for the follower's report, which no watch delivers.</summary>
+    /// <summary>How often the follower pod is asked for its progress, which no Kubernetes watch delivers.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>A smaller lag is reported without figures, so that the status does not change with traffic.</summary>
@@ -30,7 +30,7 @@ public static class ReportFollower
         var state = WriteState.Of(view);
         var isFollowing = state.Current.Stage == FollowStage.Following;
 
-        // Requeue quickly: once the source is closed, clients cannot write until a reconcile sees the switchover.
+        // Requeue quickly: with the source read-only, clients cannot write until a reconcile enables writes here.
         var isUrgent = verdict.Reason == "SwitchingOver" && state.Lag < LagThreshold;
         var wait = new Wait(verdict.Reason, verdict.Message, isUrgent ? view.IntervalAfter(TimeSpan.Zero) : Second)
         {
@@ -41,7 +41,7 @@ public static class ReportFollower
         return new([], mustWait ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
     }
 
-    /// <summary>Returns the standby's state; null for a cluster that is not involved in following.</summary>
+    /// <summary>Returns the cluster's status as a standby, or as a promoted one; null if it is neither.</summary>
     public static StandbyStatus? Evaluate(ClusterView view)
     {
         var (state, wanted) = (WriteState.Of(view), view.Spec.Follow);
@@ -67,7 +67,7 @@ public static class ReportFollower
             : new(record.WasForced ? "PromotedByForce" : "Promoted", DescribePromotion(view, record));
     }
 
-    /// <summary>Returns a suffix for a message about the former source; empty while the follower is healthy.</summary>
+    /// <summary>Returns "; the follower fails: REASON" to append to a message; empty if that pod is healthy.</summary>
     public static string DescribeProblem(ClusterView view) =>
         view.Observation.Follower.Problem is { } why ? $"; the follower fails: {why}" : "";
 

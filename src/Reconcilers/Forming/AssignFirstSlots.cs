@@ -89,7 +89,7 @@ public static class AssignFirstSlots
 
         return null;
 
-        // This wait counts as a normal pod start only while the cluster is new, however new the pod is.
+        // Only in a new cluster does this wait count as a normal pod start. In an older one, even a new pod's does not.
         RuleResult Await((int, int) pod, string message, TimeSpan requeueAfter)
         {
             var isNew = NormalStartup.IsRecent(

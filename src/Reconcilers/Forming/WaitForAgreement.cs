@@ -13,7 +13,7 @@ public static class WaitForAgreement
     static readonly TimeSpan WritableDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The poll interval around that delay, because a master reports its uptime only in whole seconds.
+    /// The poll interval just before a new master serves, at 2 s of uptime, which it reports only in whole seconds.
     /// </summary>
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 

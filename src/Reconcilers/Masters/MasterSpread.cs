@@ -46,7 +46,7 @@ public static class MasterSpread
         return best;
     }
 
-    /// <summary>Returns the handover that keeps the score and enables the best second handover.</summary>
+    /// <summary>Returns a handover that spreads masters no better itself, but enables the best second one.</summary>
     static SpreadMove? FindFirstOfTwo(IReadOnlyList<ShardLocations> shards, MasterCounts masters)
     {
         SpreadMove? first = null;
@@ -90,7 +90,8 @@ public static class MasterSpread
         }
 
         /// <summary>
-        /// Whether master counts differ by at most one, including these places, so no handover helps.
+        /// Whether the numbers of masters per node, and per zone, differ by at most one, so that no handover helps. The
+        /// given places count too, even if they have no master.
         /// </summary>
         public bool AreBalancedOver(IEnumerable<PodLocation> places)
         {

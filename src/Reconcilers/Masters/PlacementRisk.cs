@@ -15,7 +15,7 @@ public sealed class PlacementRisk
         _shards = [.. shards];
         _maxMasters = maxMasters;
 
-        // Handovers need no full sync, so first assume all handovers that help.
+        // Measure the risk as if all helpful handovers were done: unlike moving a pod, they need no full sync.
         while (Measure() > 0 && MasterSpread.Choose(_shards) is var (shard, candidate))
         {
             var (master, replicas) = _shards[shard];
@@ -27,10 +27,13 @@ public sealed class PlacementRisk
         _byZone = _shards.ToLookup(shard => shard.Master.Zone);
     }
 
-    /// <summary>The excess masters per node and zone, plus the shards confined to one, after all handovers.</summary>
+    /// <summary>
+    /// The placement's risk after all helpful handovers, summed over nodes and zones: the masters in one of them beyond
+    /// the number that may be lost at once, plus the shards that run entirely in one.
+    /// </summary>
     public int Risk { get; }
 
-    /// <summary>Returns the risk after one server of a shard has moved and the best placed one is its master.</summary>
+    /// <summary>Returns the risk if one server of a shard moved, and its best placed server became master.</summary>
     public int After(int shard, PodLocation from, PodLocation to)
     {
         List<PodLocation> places = [_shards[shard].Master, .. _shards[shard].Candidates, to];

@@ -29,7 +29,7 @@ public sealed class ClientLimit
     (long Count, TimeSpan? At)? _reads;
     TimeSpan? _blockedSince;
 
-    /// <summary>The master's connection count when this server was last seen as a replica without reads.</summary>
+    /// <summary>The connections to expect after a promotion: the master's, if this replica served no reads.</summary>
     (long Connections, TimeSpan? PromotedAt)? _expected;
 
     /// <summary>Returns the new <c>maxmemory-clients</c> in bytes; null if the current value is close enough.</summary>
@@ -86,7 +86,7 @@ public sealed class ClientLimit
         var reserved = Math.Min(headroom, Math.Max(Reserved, levels.MaxMemory / 10));
         var fitsContainer = use.FixedClientBuffers + Math.Max(shared, reserved);
 
-        // Beyond their share, clients get only memory that holds no key. A margin remains for the next writes.
+        // Beyond share, client buffers get only the maxmemory that no key uses, less 1/16 for the next writes.
         var unused = levels.MaxMemory - (levels.MaxMemory / 16) - (info.UsedMemory - use.WriteBuffers);
         var avoidsEviction = Math.Max(share + (ConnectionsOf(server) * PerNewConnection), info.ClientMemory + unused);
         return Math.Max(MemoryDefaults.MinClientLimit, Math.Min(fitsContainer, avoidsEviction));

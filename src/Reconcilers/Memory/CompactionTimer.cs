@@ -46,11 +46,11 @@ public sealed class CompactionTimer
         public int Replacements { get; init; }
 
         /// <summary>
-        /// Since when this process's fragmentation has continuously cost capacity; null if it does not.
+        /// Since when this process's fragmentation has kept the shard's maxmemory lowered; null if it does not.
         /// </summary>
         public TimeSpan? Since { get; init; }
 
-        /// <summary>When the fragmentation of any process in this pod last cost capacity.</summary>
+        /// <summary>When the fragmentation of any process in this pod last kept maxmemory lowered.</summary>
         public TimeSpan HarmfulAt { get; init; }
 
         public bool IsDue { get; init; }

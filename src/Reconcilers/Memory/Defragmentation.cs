@@ -40,7 +40,7 @@ public sealed class Defragmentation
     /// <remarks>The defaults start at 100 MB, and reach 25% of a CPU only at 100% fragmentation.</remarks>
     static KeyValuePair<string, string>[] SettingsFor(MemoryLevels levels)
     {
-        // The effort reaches its maximum at the fragmentation from which keys would be evicted.
+        // Defragmentation uses its maximum CPU at the fragmentation at which the operator would start to evict keys.
         var lower = Math.Clamp(levels.DefragmentFrom * 100 / levels.MaxMemory, 1, 10);
         var upper = Math.Clamp((levels.EvictFrom - levels.FullUsage) * 100 / levels.MaxMemory, lower + 1, 30);
         return

@@ -31,7 +31,7 @@ public sealed class FileForks
 
     public bool PodKillsForks { get; set; }
 
-    /// <summary>Whether a fork was aborted, and no later fork has completed its file.</summary>
+    /// <summary>Whether an AOF rewrite or RDB save was aborted, and no later one has completed.</summary>
     public bool IsPostponed => _aborted is not null;
 
     /// <summary>Returns <c>proc-title-template</c> with a request that start.sh kill the running fork.</summary>

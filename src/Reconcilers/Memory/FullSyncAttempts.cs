@@ -72,7 +72,8 @@ public sealed class FullSyncAttempts
             _last = new Attempt(fork, master.Work - master.ForkWork, info.ResidentMemory);
         }
 
-        // Keep the minimum, as this poll may be the first to show that a replica has lost its link.
+        // More caught-up replicas than this baseline mean that the sync succeeded. Keep the minimum, as this poll may
+        // be the first to show that a replica has lost its link.
         _caughtUp = _last is null ? caughtUp : Math.Min(_caughtUp, caughtUp);
         _isRunning = isSending || replicas.Any(replica => replica.Info.IsMasterSyncInProgress && !IsForkAwaited(info));
     }

@@ -127,7 +127,7 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         }
         catch (Exception e) when (e is RedisException or FormatException)
         {
-            // If the sockets grow further, the pod reports their peers again.
+            // If the socket buffers grow further, the pod reports these clients again, which retries this.
             return 0;
         }
     }

@@ -26,7 +26,7 @@ sealed class Interventions
         }
     }
 
-    /// <summary>Whether a reconcile should be requested now, which then calls <see cref="Take"/>.</summary>
+    /// <summary>Whether counts are due for an event. If so, the caller requests a reconcile to report them.</summary>
     public bool TryBeginReport(TimeSpan now)
     {
         lock (_lock)

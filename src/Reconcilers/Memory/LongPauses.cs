@@ -7,7 +7,9 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class LongPauses
 {
-    /// <summary>A pause is not extended by less than this, as later writes copy fewer pages.</summary>
+    /// <summary>
+    /// The shortest extension of a write pause. A smaller shortfall is ignored, as later writes copy fewer pages.
+    /// </summary>
     static readonly TimeSpan Tolerance = WriteThrottle.Cycle * 1.5;
 
     /// <summary>The longest pause. Needed because a stalled fork's estimated time grows without bound.</summary>
@@ -35,7 +37,8 @@ public sealed class LongPauses
         _last = (master.Info.RunId, now, master.Work);
         var pause = now - _roundAt + Tolerance;
 
-        // Reserve one round for estimation errors. That replaces the one second of padding in TimeLeft.
+        // Keep pausing if pauses of this length would use up the headroom before the fork completes. One burst of
+        // writes (_round) is reserved for estimation errors, in place of the one second of padding in TimeLeft.
         HeldFor = forks.FirstOrDefault(fork => _round > 0
             && pause < Longest
             && ((fork.WorkLeft / _round) - 1) * pause.TotalSeconds < fork.TimeLeft.TotalSeconds - 1)?.Server;

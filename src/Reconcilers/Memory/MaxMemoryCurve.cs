@@ -10,7 +10,7 @@ public sealed class MaxMemoryCurve
 {
     (string Process, MemoryLevels Levels, long Start) _subject;
 
-    /// <summary>The usage and maxmemory when first seen, if the server was already above the start level.</summary>
+    /// <summary>The memory use and maxmemory when first seen, if the use already called for lowering it.</summary>
     (long Usage, long MaxMemory)? _found;
 
     /// <summary>Returns the maxmemory that the server can afford, at most the configured value.</summary>
@@ -27,7 +27,7 @@ public sealed class MaxMemoryCurve
             return allowed;
         }
 
-        // A server first seen above the start may have been stable for months, so only further growth evicts keys.
+        // A server first seen above the threshold may have been stable for months, so only further growth evicts keys.
         var top = Math.Max(levels.Critical, usage + (new ContainerMemory(usage, levels.Limit).Headroom / 2));
         return Math.Clamp(Lower(maxMemory, use.SteadyState, usage, top), allowed, levels.MaxMemory);
     }

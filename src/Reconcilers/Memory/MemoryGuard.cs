@@ -42,9 +42,9 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     }
 
     /// <summary>
-    /// Adds the guard's report to an observation. Each intervention appears in one report only. Call this after
-    /// querying the servers: the guard reports a full sync delay before setting it, so the report must be the newer of
-    /// the two.
+    /// Adds the memory guard's state to an observation. Each action, such as a disconnection, is reported only once.
+    /// Call this after querying the servers: the guard reports a raised repl-diskless-sync-delay before setting it, so
+    /// a reconcile that sees the raised value then also knows its cause.
     /// </summary>
     public ClusterObservation AddFindings(ClusterObservation observation)
     {
@@ -97,7 +97,7 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
             }
             else if (running is not null && (shard is null || running.Loop.IsCompleted))
             {
-                // A failed loop fails this reconcile, and the next reconcile starts a new loop.
+                // If the shard's polling loop has thrown, this reconcile fails, and the next one starts a new loop.
                 Replace(cluster, index, null);
                 if (running.Loop.Exception is { InnerException: { } fault })
                 {
@@ -132,7 +132,7 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     {
         public SortedDictionary<int, Running> Shards { get; } = [];
 
-        /// <summary>The total pause time of the shard loops that have stopped.</summary>
+        /// <summary>How long writes were paused, in total, by the per-shard polling loops that have stopped.</summary>
         public TimeSpan Paused { get; set; }
 
         public int AbortedForks { get; set; }

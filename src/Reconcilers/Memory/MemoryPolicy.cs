@@ -29,7 +29,7 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Us
             ForkHeadroom.LimitOf(member.Pod) is not null && !Of(view).UserDirectives.Contains(name),
         SocketReport.PeersDirective => SocketReport.IsIn(member.Server.Config),
 
-        // Derived only from the servers' state, so that a new operator keeps what the previous one has set.
+        // Whether a lowered maxmemory stays depends only on the servers' state, so it survives an operator restart.
         Directive when DirectiveValues.ParseBytes(value) is { } wanted
             && member.Server.Info.MaxMemory is > 0 and var present
             && (present < wanted || wanted == 0) =>

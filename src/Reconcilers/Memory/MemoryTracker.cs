@@ -13,10 +13,16 @@ public sealed class MemoryTracker(string pod)
     /// <summary>Bytes that one write may copy: a page each for its value, its key and the hash table.</summary>
     const int WorkPerChange = 3 * 4096;
 
-    /// <summary>The least work between two fork reports that yields a meaningful cost.</summary>
+    /// <summary>
+    /// The least worst-case copy-on-write bytes between two INFO reports of a fork for which the ratio of actual to
+    /// worst-case bytes is meaningful.
+    /// </summary>
     const long MinWork = 1000 * WorkPerChange;
 
-    /// <summary>The least work for a fork to be representative. Every fork copies a few megabytes anyway.</summary>
+    /// <summary>
+    /// The least worst-case copy-on-write bytes for a completed fork to predict the next one. Every fork copies a few
+    /// megabytes anyway.
+    /// </summary>
     const long MinTypicalWork = 10 * MinWork;
 
     /// <summary>The window over which rates are averaged: one pause and the writes after it.</summary>
@@ -204,7 +210,7 @@ public sealed class MemoryTracker(string pod)
             ReportedAt = began,
             ReportedWork = work,
 
-            // For a fork that was already running, the work so far is a guess, and no baseline for the cost.
+            // For a fork that was already running, the writes so far are a guess, and no baseline for its copy ratio.
             Earlier = notBefore is null ? null : (0, Work),
         };
     }
@@ -261,7 +267,9 @@ public sealed class MemoryTracker(string pod)
 
     static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    /// <summary>The cumulative work and written bytes at one poll, and the memory use at that time.</summary>
+    /// <summary>
+    /// One poll's running totals of worst-case copy-on-write bytes (Work) and written bytes, and its memory use.
+    /// </summary>
     readonly record struct Sample(TimeSpan At, double Work, double Bytes)
     {
         public long SteadyState { get; init; }
@@ -278,11 +286,14 @@ public sealed class MemoryTracker(string pod)
         };
     }
 
-    /// <summary>A running fork. Its times are the earliest that fit the polls, so that no write is missed.</summary>
+    /// <summary>
+    /// A running fork. Its start and report times are the earliest that the polls allow, so that its copy-on-write
+    /// estimate misses no write.
+    /// </summary>
     sealed record Fork(TimeSpan Began, TimeSpan SeenAt, long Resident, double FirstWork)
     {
         /// <summary>
-        /// Whether the fork was seen within 2 s of its start; false if taken over from another operator.
+        /// Whether the fork was seen within 2 s of its start; false if it began under an earlier operator process.
         /// </summary>
         public bool IsSeenEarly => SeenAt - Began <= 2 * Second;
 
@@ -300,7 +311,7 @@ public sealed class MemoryTracker(string pod)
         public double ReportedWork { get; init; }
 
         /// <summary>
-        /// The copied bytes and the work at the previous report; null if there is none to compare with.
+        /// The actual and worst-case copy-on-write bytes at the fork's previous report; null if there is none.
         /// </summary>
         public (long Copied, double Work)? Earlier { get; init; }
     }

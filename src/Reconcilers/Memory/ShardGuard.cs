@@ -285,7 +285,7 @@ sealed class ShardGuard(
         }
         else if (forking.IsUnmeasuredReplica)
         {
-            // Only this replica is at risk, not the master, so writes continue.
+            // Running out of memory would kill only this replica, not the master, so writes continue.
             return true;
         }
         else if (forking.Persistence.TryPostpone(Now, info))
@@ -309,7 +309,8 @@ sealed class ShardGuard(
     }
 
     /// <summary>
-    /// Raises the master's full sync delay as a backoff. A reconcile resets it once no longer reported.
+    /// Raises the master's repl-diskless-sync-delay, as a backoff after failed full syncs. A reconcile resets the
+    /// directive once this guard no longer reports the delay.
     /// </summary>
     async Task DelayFullSyncsAsync(GuardedShard shard, PolledServer master)
     {

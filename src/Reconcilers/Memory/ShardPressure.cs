@@ -105,7 +105,8 @@ public sealed class ShardPressure
     /// </summary>
     static Remedy? Release(MemoryTracker server, MemoryUse use, MemoryLevels levels)
     {
-        // The replica output buffer limit assumes no fragmentation. A replica in sync resumes from the backlog.
+        // Drop the replicas if their buffers exceed the headroom, which fragmentation can leave smaller than their
+        // output buffer limit assumes. A replica in sync resumes from the backlog.
         var headroom = new ContainerMemory(use.SteadyState, levels.Limit).Headroom;
         if (server.Info.Number("mem_clients_slaves") > headroom)
         {
@@ -137,7 +138,7 @@ public sealed class ShardPressure
 
     static MemoryConsumer LargestConsumer(MemoryTracker server)
     {
-        // The levels allow for the overhead that every full server has, so it takes none of the headroom.
+        // The overhead that every full server has is already budgeted, so it does not count as a consumer.
         var (use, levels) = (server.Use, server.Levels!.Value);
         var usualOverhead = levels.FullUsage - levels.MaxMemory;
         return new (long Bytes, MemoryConsumer Consumer)[]

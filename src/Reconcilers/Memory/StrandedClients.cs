@@ -8,12 +8,13 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class StrandedClients
 {
-    /// <summary>The idle time that marks a client as stranded after the guard's own pauses.</summary>
+    /// <summary>The idle time after which a client counts as stuck by a write pause that throttling sent.</summary>
     /// <remarks>Servers count whole seconds, so the real idle time is at least one second.</remarks>
     static readonly TimeSpan ShortIdle = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The idle time required after a handover, backup or migration, whose pause is timed less exactly.
+    /// The idle time after which a client counts as stuck by the pause of a handover, backup or migration. It is long
+    /// because the time of such a pause is known less exactly.
     /// </summary>
     static readonly TimeSpan LongIdle = TimeSpan.FromSeconds(10);
 
@@ -27,7 +28,7 @@ public sealed class StrandedClients
     TimeSpan? _throttledUntil;
     (TimeSpan At, long Pauses)? _last;
 
-    /// <summary>The period of the recent pauses; null once the clients stranded in it have been handled.</summary>
+    /// <summary>When the server was recently paused; null once the clients stuck by that are handled.</summary>
     (TimeSpan From, TimeSpan Until)? _paused;
 
     public static bool IsAffected(RedisInfo server) => server.ValkeyVersion is ['9', '.', '0' or '1', '.', ..];

@@ -33,7 +33,7 @@ public sealed record WriteBudget(
     const double UnthrottledFraction = 0.6;
 
     /// <summary>
-    /// The bytes at the end of a budget in which writes are always throttled, as even the most throttled writes may
+    /// The last bytes of a memory budget, which unthrottled writes may never consume: even fully throttled writes may
     /// need all of them.
     /// </summary>
     const long Reserve = 96 << 20;
@@ -44,7 +44,9 @@ public sealed record WriteBudget(
     /// <summary>Whether the budget is used up, so that the next writes may get the server OOM-killed.</summary>
     public bool IsExhausted { get; init; }
 
-    /// <summary>For a fork that cannot be aborted: the estimated <c>MemoryTracker.Work</c> that still fits.</summary>
+    /// <summary>
+    /// For a fork that cannot be aborted: how many more writes fit into memory, in worst-case copy-on-write bytes.
+    /// </summary>
     public double? WorkLeft { get; init; }
 
     /// <summary>Returns the factor by which writes may speed up. Below 1, they must be throttled.</summary>

@@ -132,7 +132,8 @@ public sealed class WriteThrottle
             return _cost.Value.Value;
         }
 
-        // Trust the last cost if the pods can abort a fork in time: a changed workload then only loses that fork.
+        // Trust the last completed fork's copy ratio if start.sh can kill a fork in time: if the workload has changed,
+        // only that fork is lost, not the server.
         if (_completedCost is var (known, since) && now - since < CostLifetime && 2 * known < TypicalCost
             && servers.TrueForAll(server => CanWatchdogKill(server, servers[0])))
         {
@@ -163,7 +164,7 @@ public sealed class WriteThrottle
         var isRefusalAhead = start == levels.RefuseWritesFrom && usage < start;
         var available = Math.Max((isRefusalAhead ? start : levels.Critical) - usage, levels.Headroom / 32);
 
-        // Evictions come before throttling, so throttling does not keep a cache below the level where they begin.
+        // While evictions have yet to start, do not prolong throttling: it would keep a cache from ever reaching them.
         var isEvictionAhead = start == levels.EvictFrom && usage < start;
         var isUrgent = rate * GrowthHorizon.TotalSeconds > available;
         var isOngoing = OpenFraction < 1 && !isEvictionAhead && levels.IsFragmented(server.Use);
@@ -185,7 +186,7 @@ public sealed class WriteThrottle
             return null;
         }
 
-        // The writes that are blocked by the current pause will all run at once.
+        // Count the writes that the current pause blocks as spent memory, as they will all run at once.
         var likelyCost = server.MeasuredCost ?? Math.Min(cost, TypicalCost);
         var waiting = OpenFraction <= MinOpenFraction ? RateOf(master, likelyCost) * Cycle.TotalSeconds : 0;
         var likely = growth + server.EstimateCopied(likelyCost);
@@ -202,7 +203,8 @@ public sealed class WriteThrottle
     }
 
     /// <summary>
-    /// Returns a budget for a sync about to be retried, as writes could use it up before the next poll.
+    /// Returns the memory budget for the fork of a full sync that is about to be retried. It is needed in advance, as
+    /// writes could use it up before the next poll sees the fork.
     /// </summary>
     WriteBudget? OfRetry(MemoryTracker master, double cost) =>
         FullSyncs.IsRetryDue(master) && ContainerMemory.Of(master.Info, master.ProcessLimit) is { IsTight: true } memory
@@ -244,7 +246,7 @@ public sealed class WriteThrottle
     /// <summary>Returns the replication buffer's budget. An overflow starts a full sync, which overflows too.</summary>
     WriteBudget? OfBuffer(MemoryTracker master, List<MemoryTracker> replicas, long? limit)
     {
-        // The first buffered bytes are accounted to the backlog, but also count towards the limit.
+        // INFO counts the first buffered bytes as backlog, but they also count towards the output buffer limit.
         var info = master.Info;
         var isSyncing = FullSyncs.Running is not null || info.IsSaving || info.IsForkingForSlots;
         var lag = replicas.Where(one => one.ByteRate >= MinCatchUpRate).Max(one => (long?)one.Lag);

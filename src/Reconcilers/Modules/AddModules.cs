@@ -22,7 +22,8 @@ public static class AddModules
             return RuleResult.Of(FindLoadErrors(view));
         }
 
-        // A container that restarted with the old ACL file would deny the commands again.
+        // Once all modules are enabled, refresh the mounted ACL files: a container that restarted with the old file
+        // would deny the modules' commands again.
         var isOpening = modules.Files.All(file => modules.Stages[file] == ModuleStage.Open);
         var message = $"clients get the commands of {files} as soon as every pod has answered with the module";
         return new RuleResult(

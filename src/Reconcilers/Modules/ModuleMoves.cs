@@ -37,7 +37,10 @@ public static class ModuleMoves
             ? ExplainMissingIndex(source, target, method)
             : null;
 
-    /// <summary>Returns the refusal for a missing index; null if the target needs none before the move.</summary>
+    /// <summary>
+    /// Returns why slots cannot move to a target that lacks a search index; null if the source has no index, or the
+    /// migration copies it.
+    /// </summary>
     public static Refusal? ExplainMissingIndex(Member source, Member target, SlotMoveMethod method)
     {
         if (method == SlotMoveMethod.RedisTask || source.Server.Info.SearchIndexes == 0)

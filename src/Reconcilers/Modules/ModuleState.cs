@@ -28,7 +28,7 @@ public sealed class ModuleState
             : SearchProgress.Read(view.Observation.CredentialsSecret, HashSearchInputs());
     }
 
-    /// <summary>The stages that are recorded in the credentials Secret.</summary>
+    /// <summary>How far each module is in being added or removed, as recorded in the credentials Secret.</summary>
     public ModuleStages Stages { get; }
 
     /// <summary>The module files that the Secret lists or a server has loaded.</summary>
@@ -37,10 +37,10 @@ public sealed class ModuleState
     /// <summary>The modules that were removed from the spec, but that servers must still load.</summary>
     public IReadOnlyList<string> StillLoaded { get; }
 
-    /// <summary>The modules in <see cref="StillLoaded"/> that may have keys.</summary>
+    /// <summary>The modules that were removed from the spec, are still loaded, and may have keys.</summary>
     public IReadOnlyList<string> ToSearch { get; }
 
-    /// <summary>The progress of the search for those keys; null if there is nothing to search for.</summary>
+    /// <summary>The progress of the scan for keys of removed modules; null if there is nothing to scan for.</summary>
     public SearchProgress? Search { get; }
 
     /// <summary>
@@ -49,10 +49,13 @@ public sealed class ModuleState
     /// </summary>
     public bool IsFinalSearch => ToSearch.All(file => Stages[file] != ModuleStage.Open);
 
-    /// <summary>Whether ACL rule changes are pending. The ACL file accepts none once a module is closed.</summary>
+    /// <summary>
+    /// Whether ACL rule changes are pending. They must go first: the ACL file accepts none once the commands of a
+    /// module that is being removed are denied.
+    /// </summary>
     public bool AreRulesChanging => NewRules.Of(_view).Any(rules => rules.IsDue && rules.Refuse(_view) is null);
 
-    /// <summary>The stages to write to the Secret.</summary>
+    /// <summary>Each module's next stage of being added or removed; unchanged while the spec is invalid.</summary>
     public ModuleStages Next => InvalidSpec.Of(_view).Count > 0
         ? Stages
         : ModuleStages.Of(Files.Where(file => !IsGone(file)).Select(file => (file, NextStage(file))));
@@ -100,7 +103,8 @@ public sealed class ModuleState
     };
 
     /// <summary>
-    /// Whether the module may have keys. An arriving one has none, unless a volume brought them or its stage was lost.
+    /// Whether the module may have keys. One that is still being added has none, unless a retained volume brought them,
+    /// or the Secret has lost the record that it was in use.
     /// </summary>
     bool MayHaveKeys(string file)
     {
@@ -129,7 +133,8 @@ public sealed class ModuleState
         && MembersWith(file).Count == 0;
 
     /// <summary>
-    /// Finds module lines that load all of <see cref="StillLoaded"/>. It prefers the masters', which are known to work.
+    /// Finds a pod's or template's module list that has all the removed modules that servers must still load. It
+    /// prefers the masters' lists, which are known to work.
     /// </summary>
     string? FindLinesWithStillLoaded() => _view.Masters.Concat(_view.Members).Select(member => member.Pod.Pod.Spec)
         .Concat(Templates)

@@ -9,7 +9,7 @@ public static class RefuseUpdate
     public static RuleResult Plan(ClusterView view) =>
         Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
 
-    /// <summary>Returns why no healthy pod may be replaced, or null.</summary>
+    /// <summary>Returns why modules forbid replacing a healthy pod in a rolling update; null if they do not.</summary>
     public static Refusal? Refuse(ClusterView view)
     {
         var modules = ModuleState.Of(view);

@@ -75,7 +75,8 @@ public static class RemoveModules
     }
 
     /// <summary>
-    /// Creates the search step. The first search skips the ACL file, which will match the spec shortly.
+    /// Creates the step that searches for uses of the removed modules. The first search, before their commands are
+    /// denied, skips the users in the ACL file, which will match the spec shortly.
     /// </summary>
     static SearchModuleUsage NewSearch(ClusterView view, SearchProgress from)
     {

@@ -35,7 +35,8 @@ public static class UnloadedModules
         };
 
     /// <summary>
-    /// Whether the pod reports its image's modules. Earlier releases' scripts do not, so only the image name helps.
+    /// Whether the pod's start.sh reports which modules its image bundles. That of earlier operator releases does not,
+    /// so the modules can only be guessed from the image name.
     /// </summary>
     static bool ReportsModules(ClusterObservation seen, PodObservation pod)
     {

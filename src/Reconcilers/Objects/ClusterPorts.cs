@@ -27,7 +27,7 @@ public static class ClusterPorts
     const int FirstBusPort = 20000;
     const int BusPortCount = 10000;
 
-    /// <summary>An in-memory annotation by which <see cref="WithExistingBusPort"/> keeps an old bus port.</summary>
+    /// <summary>An annotation, never stored, that marks a cluster as keeping an earlier release's bus port.</summary>
     static readonly Annotation<bool> KeepsBusPort =
         new("slotwise.dev/keeps-bus", StoredOn.RedisCluster, Lasts.OneReconcile, Codecs.Flag(""));
 

@@ -3,7 +3,10 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Applies <c>spec.commonLabels</c> and <c>spec.commonAnnotations</c>. An object's own entries win.</summary>
 public static class CommonMetadata
 {
-    /// <summary>The common keys that a PVC was given. PVCs are patched, so no apply removes stale keys.</summary>
+    /// <summary>
+    /// The keys of spec.commonLabels and spec.commonAnnotations that a PVC was given. PVCs are patched, not applied, so
+    /// the operator needs this to remove the keys that leave the spec.
+    /// </summary>
     public static readonly Annotation<(string Labels, string Annotations)?> AppliedKeys =
         new("slotwise.dev/common", StoredOn.Claim, Lasts.WhileNeeded, Codecs.TwoWords);
 
@@ -14,11 +17,11 @@ public static class CommonMetadata
         Annotations = Merge(metadata.Annotations, spec?.CommonAnnotations),
     };
 
-    /// <summary>Returns a PVC template's metadata with the common entries, and an annotation of their keys.</summary>
+    /// <summary>Adds the spec's common labels and annotations to a PVC template, and records their keys.</summary>
     public static V1ObjectMeta ForClaim(V1ObjectMeta metadata, RedisClusterSpec spec) =>
         metadata.WithCommon(spec).With(AnnotationFor(spec));
 
-    /// <summary>Returns the patch that gives a PVC exactly the common entries; null if it has them.</summary>
+    /// <summary>Returns the patch that gives a PVC the spec's common labels and annotations; null if none.</summary>
     public static JsonObject? PatchFor(V1PersistentVolumeClaim claim, RedisClusterSpec spec)
     {
         var (present, given) = (claim.Metadata, AppliedKeys.Read(claim));

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.Objects;
 /// <param name="At">When the sync was requested; null if the request will not be repeated.</param>
 public sealed record FileSyncRequest(string Stamp, DateTimeOffset? At = null)
 {
-    /// <summary>The request for a server's TLS files, a gateway's settings, or a follower's orders.</summary>
+    /// <summary>The annotation for a server's TLS files, a gateway's settings, or a follower's instructions.</summary>
     public static readonly Annotation<FileSyncRequest> Files =
         new("slotwise.dev/files", StoredOn.Pod, Lasts.WithObject, Codecs.Of(Parse));
 

@@ -25,7 +25,7 @@ public static class PodAnnotations
     public static readonly Annotation<int?> ExporterRotations =
         new("slotwise.dev/exporter-passwords", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
 
-    /// <summary>Since when a canary has been running, but unready without making progress.</summary>
+    /// <summary>Since when the first pod of a rollout (the canary) has been unready without making progress.</summary>
     public static readonly Annotation<DateTimeOffset?> UnreadySince =
         new("slotwise.dev/unready-since", StoredOn.Pod, Lasts.WhileNeeded, Codecs.RoundedTime);
 

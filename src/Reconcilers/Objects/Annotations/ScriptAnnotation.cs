@@ -1,6 +1,9 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The annotation entry for a script set: <c>0=HASH,gate@TIME</c> or <c>1=HASH,untried</c>.</summary>
+/// <summary>
+/// Describes one version of the pod scripts in the ConfigMap's annotation: <c>1=HASH,untried</c> if no pod has been
+/// ready with it yet, or <c>0=HASH,gate@TIME</c> if its gate.sh was replaced at that time.
+/// </summary>
 public sealed record ScriptAnnotation(int Number, string Hash, bool IsUntried, DateTimeOffset? NewGateSince)
 {
     const string Untried = "untried";

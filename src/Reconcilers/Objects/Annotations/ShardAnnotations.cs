@@ -38,7 +38,8 @@ public static class ShardAnnotations
         new("slotwise.dev/outdated-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 
     /// <summary>
-    /// Marks a shard in which a pod was scheduled under a release that moves replicas. So an upgrade alone moves none.
+    /// Marks a shard in which a pod was scheduled under this operator release. Only then does the operator replace pods
+    /// unprompted, as to move replicas, so that an operator upgrade alone restarts none.
     /// </summary>
     public static readonly Annotation<bool> Placed =
         new("slotwise.dev/placed", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Flag("true"));
@@ -51,15 +52,24 @@ public static class ShardAnnotations
     public static readonly Annotation<string> UpdateReason =
         new("slotwise.dev/update", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Text);
 
-    /// <summary>In a shard without replicas: the stamp of the pod that served when the template was changed.</summary>
+    /// <summary>
+    /// In a shard without replicas: the template hash of the pod that served when the template was changed. It
+    /// identifies the last working template once that only pod has been replaced.
+    /// </summary>
     public static readonly Annotation<string> WorkingTemplate =
         new("slotwise.dev/working-template", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Text);
 
-    /// <summary>The pod template's stamp, and a hash of the template as stored, to detect manual edits.</summary>
+    /// <summary>
+    /// The operator's hash of the desired pod template, and a hash of the template as the API server stored it, to
+    /// detect manual edits.
+    /// </summary>
     public static readonly Annotation<(string Stamp, string Hash)?> SeenTemplate =
         new("slotwise.dev/seen-template", StoredOn.StatefulSet, Lasts.WithObject, Codecs.TwoWords);
 
-    /// <summary>The stamp of pods that release 1 created, and the current stamp of the same template.</summary>
+    /// <summary>
+    /// A pod template's hash as the operator's first release computed it, and the current hash of the same template, so
+    /// that pods with the old hash count as up to date.
+    /// </summary>
     public static readonly Annotation<(string Former, string Today)?> FormerStamp =
         new("slotwise.dev/former-stamp", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.TwoWords);
 

@@ -13,7 +13,7 @@ public sealed record ModuleStages(string Text)
 
     IEnumerable<string[]> Lines => Text.Split('\n').Select(line => line.Split(' ')).Where(words => words.Length == 2);
 
-    /// <summary>The stage of a module. A module that is not listed has only just been loaded.</summary>
+    /// <summary>How far a module is in being added or removed. One that is not listed is just being added.</summary>
     public ModuleStage this[string file] =>
         Enum.TryParse<ModuleStage>(Lines.FirstOrDefault(words => words[0] == file)?[1], out var stage)
             ? stage
@@ -25,18 +25,21 @@ public sealed record ModuleStages(string Text)
         new(string.Concat(modules.Select(module => $"{module.File} {module.Stage}\n").Order(StringComparer.Ordinal)));
 }
 
-/// <summary>Clients may use a module only while it is <see cref="Open"/>. start.sh knows these names.</summary>
+/// <summary>
+/// How far a module is in being added or removed. Clients may use it only while it is <see cref="Open"/>. start.sh
+/// depends on these names.
+/// </summary>
 public enum ModuleStage
 {
-    /// <summary>Some servers may lack the module.</summary>
+    /// <summary>The module is being added, and some servers may still lack it.</summary>
     Arriving,
 
-    /// <summary>All servers have the module, and none starts without it.</summary>
+    /// <summary>Clients may use the module: all servers have it, and none starts without it.</summary>
     Open,
 
     /// <summary>Keys of the module may still exist, so no server starts without it.</summary>
     Closing,
 
-    /// <summary>No key of the module exists, and servers may start without it.</summary>
+    /// <summary>The module is being unloaded: it has no keys, and servers may start without it.</summary>
     Leaving,
 }

@@ -204,7 +204,7 @@ public static class RedisConfig
         ("masteruser", Credentials.ReplicationUser),
         ("cluster-enabled", "yes"),
 
-        // Explicit: with 0 the announced port follows tls-cluster, while the listener stays where it was.
+        // Explicit: with 0, toggling tls-cluster would change the announced bus port, but not the listening one.
         (BusPort, ClusterPorts.Bus(cluster).ToString(CultureInfo.InvariantCulture)),
         ("cluster-config-file", "nodes.conf"),
 

@@ -13,10 +13,10 @@ public sealed class CredentialKey<T>(string name, Lasts lifetime, Codec<T> codec
 
     string Suffix => Name[(Name.AsSpan().LastIndexOfAnyInRange('A', 'Z') + 1)..];
 
-    /// <summary>Returns one key of the family, by replacing the placeholder.</summary>
+    /// <summary>Returns the key with the uppercase placeholder in its name, as in tls-ID.crt, filled in.</summary>
     public CredentialKey<T> For(string member) => new(Prefix + member + Suffix, Lifetime, codec);
 
-    /// <summary>The reverse of <see cref="For"/>; null for a key outside the family.</summary>
+    /// <summary>Returns the part of a key that fills this name's placeholder; null if the key does not match.</summary>
     public string? MemberOf(string key) =>
         key.StartsWith(Prefix, StringComparison.Ordinal) && key.EndsWith(Suffix, StringComparison.Ordinal)
             ? key[Prefix.Length..^Suffix.Length]

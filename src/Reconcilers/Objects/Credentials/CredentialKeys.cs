@@ -19,24 +19,26 @@ public static class CredentialKeys
     public static readonly CredentialKey<IReadOnlyList<OldLogin>> OldLogins =
         new("old-logins", Lasts.WhileNeeded, Codecs.Lines(OldLogin.Parse, old => old.Line));
 
-    /// <summary>A hash of the ACL file and the passwords in use. Probes report it, to show what a pod has.</summary>
+    /// <summary>
+    /// A hash of the ACL file and the passwords in use. Probes report it, to show which version a pod has.
+    /// </summary>
     public static readonly CredentialKey<string> Stamp = new("stamp", Lasts.WithObject, Codecs.Text);
 
     public static readonly CredentialKey<string> Certificate = new("tls-ID.crt", Lasts.WhileNeeded, Codecs.Text);
 
     public static readonly CredentialKey<string> PrivateKey = new("tls-ID.key", Lasts.WhileNeeded, Codecs.Text);
 
-    /// <summary>The CA certificates of one certificate, or of several whose IDs are joined by hyphens.</summary>
+    /// <summary>The CA bundle for the server certificate with this ID, or for several IDs joined by hyphens.</summary>
     public static readonly CredentialKey<string> Roots = new("tls-ID.ca", Lasts.WhileNeeded, Codecs.Text);
 
     public static readonly CredentialKey<string> NewestCertificate = new("tls-newest", Lasts.WhileNeeded, Codecs.Text);
 
-    /// <summary>The CA certificates that the pods' scripts trust: <see cref="TlsFiles.AllRoots"/>.</summary>
+    /// <summary>The CAs of all stored server certificates, which the pods' scripts trust.</summary>
     public static readonly CredentialKey<string> AllRoots = new("tls-roots", Lasts.WhileNeeded, Codecs.Text);
 
     /// <summary>
-    /// The IDs of the certificates, while two have different roots with the same subject. No single CA file suits both,
-    /// so the scripts then detect which certificate a server presents.
+    /// The IDs of the stored certificates, set only while two have different root CAs with the same subject. No single
+    /// CA file suits both, so the pods' scripts then detect which certificate a server presents.
     /// </summary>
     public static readonly CredentialKey<IReadOnlyList<string>> AmbiguousRoots =
         new("tls-namesakes", Lasts.WhileNeeded, Codecs.Lines<string>(line => line == "" ? null : line, id => id));
@@ -54,7 +56,7 @@ public static class CredentialKeys
     public static readonly CredentialKey<IReadOnlyList<AclUser>> WritableUsers =
         new("open-users", Lasts.WhileNeeded, AclFile.Codec);
 
-    /// <summary>The rules that the default user gets once a read-only server has loaded its files.</summary>
+    /// <summary>The ACL rules that start.sh gives the default user once a read-only server has loaded.</summary>
     public static readonly CredentialKey<string> RulesAfterLoading =
         new("default-after-loading", Lasts.WhileNeeded, Codecs.Text);
 

@@ -36,7 +36,9 @@ public static class Credentials
     /// <summary>The Secret key that holds the generated client password.</summary>
     public const string ClientPasswordKey = "password";
 
-    /// <summary>The operator's permissions that the guards and handovers need, and earlier releases lack.</summary>
+    /// <summary>
+    /// The operator's ACL permissions for protecting memory, fencing and handovers. Pods of earlier releases lack them.
+    /// </summary>
     public const string GuardRules =
         $"+wait +client|kill +client|pause +client|list {NoEvictRule} +memory|purge +script|flush +cluster|links";
 
@@ -144,7 +146,7 @@ public static class Credentials
         var data = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         CredentialKeys.AclFile.Write(data, users);
 
-        // Include this in the stamp, as the ACL file does not show the default user's rules after loading.
+        // Hash these deny rules too: the default user gets them after loading, so the ACL file does not show them.
         var hidden = clients.Writes is { StartsUnreadable: true } ? PartialRestoreMarker.DenyRules : "";
         CredentialKeys.Stamp.Write(data, ContentHash.Of(file + inUse + clients.Modules.Text + hidden));
         foreach (var login in logins)
@@ -234,7 +236,8 @@ public static class Credentials
     };
 
     /// <summary>
-    /// The follower's extra permissions until promotion. Uses @all, as module commands lack categories.
+    /// The extra ACL rules of the user that copies a source into this standby, until the standby is promoted. They use
+    /// @all, as module commands lack categories.
     /// </summary>
     public static string FollowingRules(WriteRecord? record) =>
         record?.Stage == FollowStage.Following ? " ~* +@all -@admin -flushall -flushdb +config|get +client|kill" : "";

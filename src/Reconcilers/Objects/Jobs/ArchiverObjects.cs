@@ -14,8 +14,8 @@ public static class ArchiverObjects
     public const string LoginDirectory = "/etc/slotwise/login";
 
     /// <summary>
-    /// The Secret key with the cluster's UID, which a request for the archiver's report must include. Whoever can read
-    /// the UID can also read the status.
+    /// The Secret key with the cluster's UID, which the archiver requires as a token in requests for its progress. That
+    /// suffices, as whoever can read the UID can also read that progress in the RedisCluster's status.
     /// </summary>
     public const string UidKey = "uid";
 

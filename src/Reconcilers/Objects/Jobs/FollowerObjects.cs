@@ -6,7 +6,10 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>The task that is passed to a follower's pod.</summary>
 public sealed record FollowTask(string Namespace, string Cluster, string Run, RedisClusterFollow Follow)
 {
-    /// <summary>Returns the Secret key of this task's orders. An earlier task's pod finds none, and idles.</summary>
+    /// <summary>
+    /// Returns the Secret key of the follower's instructions. It differs for each task, so that the pod of an earlier
+    /// task finds none, and idles.
+    /// </summary>
     public string OrdersKey() => $"orders-{ContentHash.Of($"{Run} {Follow.SourceName}")}.json";
 }
 
@@ -20,7 +23,7 @@ public static class FollowerObjects
     public const string CertificateDirectory = "/etc/slotwise/certificate";
     public const string BindingDirectory = "/etc/slotwise/binding";
 
-    /// <summary>The hint for a failing pod whose spec has fields that an image of release 3 would misread.</summary>
+    /// <summary>The hint for a failing follower pod whose spec.follow has fields that older images misread.</summary>
     public const string NewerImageHint =
         "an image of an earlier release knows neither URLs nor database and keys: remove or update spec.follow.image";
 
@@ -54,7 +57,8 @@ public static class FollowerObjects
         };
 
     /// <summary>
-    /// Builds the Deployment. A new pod starts beside the old one and locks it out, to minimize the gap.
+    /// Builds the follower's Deployment. To minimize the gap in replication, a new pod starts beside the old one, and
+    /// then locks the old one out of the cluster.
     /// </summary>
     public static V1Deployment BuildDeployment(RedisCluster cluster, FollowTask task, string image)
     {

@@ -37,11 +37,16 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public InPlaceTask? InPlace { get; init; }
 
-    /// <summary>The settings for replaying a history; null if the pod has no loader container.</summary>
+    /// <summary>
+    /// The settings for replaying archived writes in a point-in-time restore; null if the pod has no loader container.
+    /// </summary>
     public ReplayTask? Replay { get; init; }
 }
 
-/// <summary>The resources of the loader container, and the configuration of its temporary servers.</summary>
+/// <summary>
+/// The resources of the loader container, and the configuration of the temporary servers in which it replays archived
+/// writes for a point-in-time restore.
+/// </summary>
 /// <param name="Restore">An ID that is equal for all Jobs that may share replayed shards.</param>
 /// <param name="Settings">The cluster's own <see cref="ReplaySettings"/>.</param>
 public sealed record ReplayTask(string Restore, long? Memory, int? Processors, string Settings)
@@ -72,7 +77,10 @@ public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? 
     public bool UsesBackupJob { get; init; }
 }
 
-/// <summary>The input to retention besides its limits: IDs of backups, and the time of the last loss of keys.</summary>
+/// <summary>
+/// What backup retention considers besides its limits: the IDs of backups that were pinned against deletion, unpinned,
+/// or released from the hold after a loss of keys, and the time of the last such loss.
+/// </summary>
 public sealed record RetentionExemptions(
     IReadOnlyList<string> Pinned,
     IReadOnlyList<string> Unpinned,
@@ -90,7 +98,7 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
 
     public bool? StartEmptyIfNoBackup { get; init; }
 
-    /// <summary>The name of a field in use that an image of commit f3a98a99 would ignore; null if none.</summary>
+    /// <summary>The name of a used field that older Job images (commit f3a98a99) would ignore; null if none.</summary>
     [JsonIgnore]
     public string? FieldNeedingNewImage =>
         Time is not null ? "restoreFrom.time"
@@ -148,16 +156,24 @@ public sealed record JobReport(string Reason, string Message)
     [JsonPropertyName("wasNamed")]
     public bool? WasExplicit { get; init; }
 
-    /// <summary>For a restore from a specified ID or time: a warning about the writes of a later cluster.</summary>
+    /// <summary>
+    /// For a restore from a specified ID or time: a warning that it omits the writes to a cluster that was created
+    /// after the backed-up one.
+    /// </summary>
     public string? SuccessorWrites { get; init; }
 
-    /// <summary>The backup or point in time that the user may have wanted instead, given the warnings.</summary>
+    /// <summary>For a restore: the backup or point in time with the newer writes that its warning is about.</summary>
     public string? SuggestedId { get; init; }
 
-    /// <summary>For a restore: where the keys came from. The cluster's backups and history inherit it.</summary>
+    /// <summary>
+    /// For a restore: the restored backup or time. The cluster's later backups and history record it.
+    /// </summary>
     public DataOrigin? Origin { get; init; }
 
-    /// <summary>The name of the RedisBackup with this annotation, so that a renamed copy is a new backup.</summary>
+    /// <summary>
+    /// The name of the RedisBackup that this result belongs to, so that a copy under another name, which inherits the
+    /// annotation, still takes a new backup.
+    /// </summary>
     public string? Resource { get; init; }
 
     public static JobReport? Parse(string? text)
@@ -205,7 +221,9 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
 
     public IReadOnlyList<HeldBackup>? Held { get; init; }
 
-    /// <summary>Builds the record. If even the hashes do not fit, it reports no backup as deleted.</summary>
+    /// <summary>
+    /// Lists the kept backups within a Job's 4 KiB result. If even their hashes do not fit, none counts as deleted.
+    /// </summary>
     public static KeptBackups Of(string series, DateTimeOffset since, IReadOnlyList<string> older) =>
         older.Count > MaxIds + MaxHashes ? new(series, default, [])
         : new(series, since, [.. older.TakeLast(MaxIds)])
