@@ -53,7 +53,7 @@ public sealed class ClusterWatchers : IClusterWatcher
     public async Task<bool> TryPrepareInterruptionAsync(
         NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken)
     {
-        // Some steps continue even if a watcher refuses, so the remaining watchers are still called.
+        // Call the remaining watchers even after one has refused, because some steps interrupt the servers anyway.
         var isPrepared = true;
         foreach (var watcher in _all)
         {

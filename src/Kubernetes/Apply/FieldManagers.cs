@@ -45,8 +45,8 @@ public static class FieldManagers
     }
 
     /// <summary>
-    /// For a copy that the operator has already applied over, returns the managers with spec and data moved to the
-    /// operator. Returns null if no other manager owns any of these fields.
+    /// Returns <c>managedFields</c> with the ownership of spec and data moved to the operator, for a restored copy of
+    /// an object that the operator has already applied. Returns null if no other manager owns any of these fields.
     /// </summary>
     public static JsonArray? TakeFromOthers(JsonArray managers)
     {

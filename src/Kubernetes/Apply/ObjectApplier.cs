@@ -21,7 +21,10 @@ public sealed class ObjectApplier(IKubernetesApi api)
         where T : class, IKubernetesObject<T> =>
         ApplyIfChangedAsync(desired, live, Task.FromResult, cancellationToken);
 
-    /// <summary>This overload adds fields only when it writes. They are not part of the stamp.</summary>
+    /// <summary>
+    /// Applies the desired object if needed. <c>addAsync</c> adds further fields, but only when the object is written.
+    /// They are not part of the hash annotation that detects changes of the desired object.
+    /// </summary>
     public async Task<Applied<T>> ApplyIfChangedAsync<T>(
         T desired, T? live, Func<T, Task<T>> addAsync, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<T>
@@ -63,8 +66,9 @@ public sealed class ObjectApplier(IKubernetesApi api)
     }
 
     /// <summary>
-    /// Detects an object that a namespace restore created between the cache read and the apply, whose fields could
-    /// otherwise never be removed. Such a copy has the restore tool's labels, or annotations besides the stamp.
+    /// Whether the applied object has more labels or annotations than the operator sent (the desired ones and the hash
+    /// annotation). Then a namespace restore created it between the cache read and the apply, and the operator must
+    /// take over its fields, or could never remove them.
     /// </summary>
     static bool HasMoreMetadata(V1ObjectMeta applied, V1ObjectMeta desired) =>
         applied.Labels?.Count > (desired.Labels?.Count ?? 0)

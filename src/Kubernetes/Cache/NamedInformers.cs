@@ -22,12 +22,17 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
     readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     bool _isRunning;
 
-    /// <summary>Called for each referencing resource when an object is first read or changes. Set it first.</summary>
+    /// <summary>
+    /// Called for each resource that references an object, when that object is first read or changes. Set this callback
+    /// before any object is watched.
+    /// </summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     public string Name { get; } = $"named {KubernetesKind.Of<T>().Plural}";
 
-    /// <summary>Always true, because each resource waits for its own objects.</summary>
+    /// <summary>
+    /// Always true: startup does not wait for this cache. Each resource waits only for the objects that it references.
+    /// </summary>
     public bool HasSynced => true;
 
     public string? LastError => null;
@@ -44,7 +49,9 @@ public sealed class NamedInformers<T>(Func<NamespacedName, Informer<T>> create) 
         }
     }
 
-    /// <summary>Lists the objects for a name that stands for a selector; null until its informer has synced.</summary>
+    /// <summary>
+    /// Lists the objects of an informer that watches by selector instead of by name; null until it has synced.
+    /// </summary>
     public IReadOnlyList<T>? List(NamespacedName name)
     {
         lock (_lock)

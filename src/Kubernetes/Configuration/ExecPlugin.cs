@@ -21,7 +21,10 @@ sealed record ExecPlugin
     /// <summary>A full path, or a name to look up in <c>PATH</c>.</summary>
     public required string Command { get; init; }
 
-    /// <summary>Reads this process's environment. A <c>PATH</c> in <see cref="Variables"/> is not searched.</summary>
+    /// <summary>
+    /// Reads a variable of this process, such as the <c>PATH</c> in which the plugin is looked up. A <c>PATH</c> that
+    /// the kubeconfig sets for the plugin is not searched.
+    /// </summary>
     public required Func<string, string?> OwnVariable { get; init; }
 
     public required IReadOnlyList<string> Arguments { get; init; }

@@ -167,7 +167,7 @@ public sealed record V1GRPCAction
 {
     public required int Port { get; init; }
 
-    /// <summary>Empty: the server as a whole.</summary>
+    /// <summary>The service name in the gRPC health check; empty to check the server as a whole.</summary>
     public string? Service { get; init; }
 }
 
@@ -277,13 +277,13 @@ public sealed record V1VolumeProjection
 
 public sealed record V1ServiceAccountTokenProjection
 {
-    /// <summary>Null: the API server.</summary>
+    /// <summary>The intended audience of the token; null for the API server.</summary>
     public string? Audience { get; init; }
 
-    /// <summary>Default: an hour.</summary>
+    /// <summary>The requested lifetime of the token; an hour by default.</summary>
     public long? ExpirationSeconds { get; init; }
 
-    /// <summary>Below the volume's root.</summary>
+    /// <summary>The path of the token file, relative to the volume's root.</summary>
     public required string Path { get; init; }
 }
 

@@ -15,7 +15,7 @@ public abstract class StoredValue(string name, StoredOn storedOn, Lasts lifetime
     public sealed override string ToString() => name;
 }
 
-/// <summary>The objects that hold a <see cref="StoredValue"/>.</summary>
+/// <summary>The kinds of Kubernetes objects on which the operator stores a piece of its state.</summary>
 [Flags]
 public enum StoredOn
 {
@@ -35,18 +35,18 @@ public enum StoredOn
     RedisRestore = 1 << 13,
 }
 
-/// <summary>The lifetime of a <see cref="StoredValue"/>.</summary>
+/// <summary>How long a piece of state, such as an annotation, stays on its Kubernetes object.</summary>
 public enum Lasts
 {
-    /// <summary>It may be overwritten, but is deleted only with its object.</summary>
+    /// <summary>The stored value may be overwritten, but is deleted only with its Kubernetes object.</summary>
     WithObject,
 
-    /// <summary>The operator removes it when its work is done, or its feature is off.</summary>
+    /// <summary>The operator removes the stored value when the work is done, or the feature is turned off.</summary>
     WhileNeeded,
 
-    /// <summary>The user owns it, and the operator does not change it.</summary>
+    /// <summary>The stored value belongs to the user. The operator neither changes nor removes it.</summary>
     UntilUserRemoves,
 
-    /// <summary>It exists only in memory during one reconcile, and never reaches the API server.</summary>
+    /// <summary>The value exists only in memory during one reconcile, and is never sent to the API server.</summary>
     OneReconcile,
 }

@@ -18,7 +18,9 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
     long? _readAt;
     string? _image;
 
-    /// <summary>Called for each cluster that asked while the pod was being read.</summary>
+    /// <summary>
+    /// Called once the operator's pod has been read, for each cluster that asked for the image meanwhile.
+    /// </summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     /// <summary>Gets the image, which is null if the operator runs in no pod, or may not read its pod.</summary>
@@ -48,7 +50,7 @@ sealed class OwnImage(IKubernetesApi kubernetes, NamespacedName pod, TimeProvide
         }
         catch (Exception error) when (error is KubernetesApiException or KubernetesUnreachableException)
         {
-            // The image stays null, and the cluster's condition names the remedy.
+            // The operator's own image stays unknown. A cluster that needs it reports the remedy in a condition.
         }
 
         List<NamespacedName> waiting;

@@ -13,7 +13,9 @@ namespace Slotwise.Operator.Telemetry;
 /// </remarks>
 sealed class ClusterMetrics : IMetricsStore, IDisposable
 {
-    /// <summary>The minimum spare capacity, for clusters that appear during a collection.</summary>
+    /// <summary>
+    /// The minimum number of unused series per metric, for clusters that appear while metrics are collected.
+    /// </summary>
     const int MinSpare = 16;
 
     readonly ConcurrentDictionary<NamespacedName, ClusterMetricValues> _clusters = [];
@@ -28,7 +30,7 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
     {
         _time = time;
 
-        // Instruments are observed in creation order, so this one runs before those of the clusters.
+        // OpenTelemetry observes instruments in creation order, so BeginCollection runs before the clusters' metrics.
         _fleet.CreateObservableGauge(
             "slotwise.clusters", BeginCollection, null, "RedisClusters that this process manages.");
     }
@@ -43,7 +45,7 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
     {
         lock (_gate)
         {
-            // The lost slots are a label, so a change creates a new series.
+            // A cluster's lost slots are a label value, so each change uses up one of the spare metric series.
             _spare -= metrics.LostSlots == Find(cluster)?.LostSlots ? 0 : 1;
             var known = Find(cluster)?.Shards ?? [];
             _clusters[cluster] = metrics;
@@ -72,7 +74,10 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
         }
     }
 
-    /// <summary>Recreates the instruments. Every new cluster adds a shard, so one spare count covers both.</summary>
+    /// <summary>
+    /// Recreates the instruments with cardinality limits that fit the current clusters and shards, plus spare series.
+    /// One count of spare series covers both, because every new cluster also adds a shard.
+    /// </summary>
     void RecreateInstruments()
     {
         var clusters = _clusters.Count;

@@ -10,6 +10,9 @@ namespace Slotwise.Operator.Trimming;
 [JsonSerializable(typeof(k8s.Models.V1Eviction))]
 sealed partial class LibraryModels : JsonSerializerContext
 {
-    /// <summary>Must run before the first client is created. It also applies on .NET, so both behave alike.</summary>
+    /// <summary>
+    /// Makes KubernetesClient serialize with these models. It must run before the first client is created. It applies
+    /// with the JIT too, so that the program behaves there as it does with Native AOT.
+    /// </summary>
     public static void Register() => k8s.KubernetesJson.AddJsonOptions(options => options.TypeInfoResolver = Default);
 }

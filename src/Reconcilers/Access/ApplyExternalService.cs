@@ -9,7 +9,7 @@ namespace Slotwise.Reconcilers.Access;
 /// <param name="ClusterUid">The cluster that must control the Service if it exists.</param>
 public sealed record ApplyExternalService(V1Service Desired, string Target, string ClusterUid) : IObjectStep
 {
-    /// <summary>The last stage, so that no repair of a server waits for this step.</summary>
+    /// <summary>Runs after the reconcile's other steps, so that no repair of a server waits for it.</summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("apply-external-service", Desired.Metadata.Name);

@@ -48,7 +48,7 @@ public static class ExposeServers
         var settings =
             new GatewaySettings(name.Namespace, name.Name, uid, password, entries, RequiresLogin: needsLogin);
 
-        // The gateway takes TLS from the servers' configuration file, which has TLS once every server does.
+        // The gateway uses the TLS settings that the servers start with, so it gets TLS only once every server has it.
         if (tls.NextConfig()?.Settings is not { } presented)
         {
             return settings;
@@ -145,7 +145,7 @@ public static class ExposeServers
     }
 
     /// <summary>
-    /// Plans the deletion of the external Services and the gateway. The Deployment is not watched without
+    /// Plans the deletion of the external Services and the gateway. The gateway's Deployment is not watched without
     /// <c>spec.access</c>, so its Secret and PodDisruptionBudget signal that it may exist, and are deleted after it.
     /// </summary>
     static IEnumerable<IStep> Remove(ClusterView view)

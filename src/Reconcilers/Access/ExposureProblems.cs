@@ -82,8 +82,9 @@ public static class ExposureProblems
     }
 
     /// <summary>
-    /// Returns since when the Service has been waiting for a load balancer. An old Service may have just changed its
-    /// type, which only the Exposed condition records. Reading the status is safe here, as no step depends on it.
+    /// Returns since when the Service has been waiting for a load balancer. An old Service may have just become a
+    /// LoadBalancer, and only the cluster's Exposed condition shows when. Reading the status is safe here, because the
+    /// result only affects what is reported.
     /// </summary>
     static DateTimeOffset? PendingSince(ClusterView view, V1Service service)
     {

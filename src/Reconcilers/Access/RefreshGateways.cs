@@ -22,7 +22,10 @@ static class RefreshGateways
             what,
             new(StepResult.Done, what));
 
-    /// <summary>Whether to refresh a pod: for a while if it reports old settings, once if unresponsive.</summary>
+    /// <summary>
+    /// Whether to annotate a gateway pod so that its kubelet refreshes the mounted settings: repeatedly for a while if
+    /// the pod still reports old settings, but only once if it is unready or unresponsive.
+    /// </summary>
     static bool IsDue(ClusterObservation seen, PublishedRoutes published, V1Pod pod)
     {
         var refreshedAt = published.SyncRequestedAt(pod);

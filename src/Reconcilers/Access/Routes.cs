@@ -63,7 +63,7 @@ public static class Routes
         var nodePort = service?.Metadata.DeletionTimestamp is null ? service?.Spec?.Ports?[0].NodePort : null;
         if (access.Type == AccessType.LoadBalancer)
         {
-            // One hostname for all pods would cause redirect loops, unless their ports differ.
+            // Ignore a hostname that is the same for all pods, unless their ports differ: redirects would loop.
             var own = name == access.Hostname && access.FirstLoadBalancerPort is null ? null : name;
             var balancer = BalancerOf(service);
             return balancer is not null ? entry with { Host = own ?? balancer, Port = service!.Spec!.Ports![0].Port }

@@ -4,8 +4,10 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// Tracks the progress of <c>spec.announce</c>. Each Service's address is first written to the pods' files, so that
-/// gate.sh guards it. Then one replica announces its address as a canary. Then all servers do, also at startup.
+/// Tracks the switch from announcing pod IPs to announcing per-pod Services (<c>spec.announce</c>). Each Service's
+/// address is first written to the pods' files, so that the startup check (gate.sh) starts no empty server at an
+/// address that a replica still follows. Then one replica announces its address as a canary. Then all do, also at
+/// startup.
 /// </summary>
 public sealed class AddressState
 {
@@ -33,11 +35,15 @@ public sealed class AddressState
     public StartAddresses File { get; }
 
     /// <summary>
-    /// Whether to announce Services. False while pods of release 1 remain, whose gate.sh lacks the guard.
+    /// Whether servers should announce their Services' addresses. False while pods of the operator's first release
+    /// remain: their startup check (gate.sh) could start an empty server at a Service address that a replica follows.
     /// </summary>
     public bool IsWanted { get; }
 
-    /// <summary>The canary test; null unless a serving cluster is switching to Service addresses.</summary>
+    /// <summary>
+    /// The canary test in which one replica announces its Service's address first; null unless a serving cluster is
+    /// switching to Service addresses.
+    /// </summary>
     public NewValue? Canary { get; }
 
     /// <summary>
@@ -67,7 +73,10 @@ public sealed class AddressState
     /// <summary>Returns the cluster IP of a member's Service; null if its pod has none.</summary>
     public string? ServiceOf(Member member) => Services.GetValueOrDefault(member.Pod.Name)?.Spec!.ClusterIP;
 
-    /// <summary>Whether gate.sh guards the address of a member's Service, and that address reaches it.</summary>
+    /// <summary>
+    /// Whether the server may announce its Service's address: the Service routes to it, and the ConfigMap has that
+    /// address, so the pod's startup check (gate.sh) can look for replicas that still follow it.
+    /// </summary>
     public bool MayAnnounce(Member member) =>
         ServiceOf(member) is { } address
         && File.ByPod.GetValueOrDefault(member.Pod.Name) == address

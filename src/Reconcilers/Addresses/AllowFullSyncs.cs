@@ -6,7 +6,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// Lifts the <see cref="CopyHold"/>, so that a server serves full syncs again, once it is in sync or leads its shard.
+/// Lets a server serve full syncs again once it is in sync or leads its shard. A new, empty server starts with an
+/// endless sync delay (<see cref="CopyHold"/>), so that its predecessor's replicas do not copy it and lose their keys.
 /// </summary>
 public static class AllowFullSyncs
 {
@@ -20,8 +21,8 @@ public static class AllowFullSyncs
     ]);
 
     /// <summary>
-    /// Whether the member leads its shard. One without slots counts only if the shard has no keys: its predecessor may
-    /// have imported some, and a replica may have their last copy.
+    /// Whether the server is the master that its shard should follow. One without slots counts only if the shard has no
+    /// keys: the previous master may have imported some, and a replica may have their last copy.
     /// </summary>
     static bool Leads(ClusterView view, Member member) => view.LeaderOf(member.Shard) == member
         && (!member.Server.Slots.IsEmpty || !MayShardHoldKeys(view, member.Shard));

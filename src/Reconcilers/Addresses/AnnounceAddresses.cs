@@ -67,20 +67,26 @@ public static class AnnounceAddresses
     }
 
     /// <summary>
-    /// Whether the member's current pod is recorded. ServerTrace detects a restart by the initial bus port, so that
-    /// port must not change earlier.
+    /// Whether the operator's annotation about this server names its current pod. Until then the server must not
+    /// announce another cluster bus port, because <c>ServerTrace</c> detects a restart by the initial one.
     /// </summary>
     static bool IsRecorded(ClusterView view, Member member) =>
         view.MemberAnnotations.All(recorded => recorded.Id != member.Id || recorded.PodUid == member.Pod.Uid);
 
-    /// <summary>Delays Ready until all servers know the new address, because replicas reconnect then.</summary>
+    /// <summary>
+    /// Keeps the Ready condition False until all servers have learned this server's new address by gossip, because its
+    /// replicas reconnect only then.
+    /// </summary>
     static Wait[] AwaitGossip(ClusterView view, Member member) =>
         view.Tables.Any(table => table.Find(member.Id) is { } line && !member.MatchesAddress(line))
             ? [new("AwaitingService", $"{member} is announcing its Service", view.GossipInterval)
                 { BlocksReady = true }]
             : [];
 
-    /// <summary>Reports a blocked cluster bus without a canary: new clusters have none, and networks change.</summary>
+    /// <summary>
+    /// Reports a server whose cluster bus pings go unanswered while no canary test of Service addresses runs. A new
+    /// cluster skips that test, and the network may change after it.
+    /// </summary>
     static RuleResult ReportBlockedBus(ClusterView view, Member member) =>
         AddressState.Of(view) is { Canary: null } state
         && member.Server.Info.Uptime > RoutingTimeout
@@ -117,7 +123,8 @@ public sealed record AnnounceAddress(ServerReference Server, string? Service, in
             "cluster-announce-bus-port", Service is null ? 0 : ClusterPorts.ServiceBus(BusPort),
             "replica-announce-ip", Server.Endpoint.Host);
 
-        // A deleted Service's address must be dropped even if the fence cannot be lifted.
+        // This interrupts replication, so a master must first stop requiring a replica for writes (its fence). A return
+        // to the pod IP proceeds even if that fails, because a deleted Service's address must be dropped.
         if (!await context.TryLiftFencesAsync(Servers) && Service is not null)
         {
             return StepOutcome.BlockedByFence(this);

@@ -17,7 +17,10 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
     /// <summary>The cluster IP of the deleted Service, which clients know. It is reused if it is still free.</summary>
     public string? FormerAddress { get; init; }
 
-    /// <summary>Runs last, so that no repair waits for it and the two main Services use a quota first.</summary>
+    /// <summary>
+    /// Runs after the reconcile's other steps, so that no repair waits for it, and so that the cluster's two main
+    /// Services come first under a ResourceQuota.
+    /// </summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("apply-pod-service", Desired.Metadata.Name);
@@ -45,7 +48,7 @@ public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IOb
 
     public void Project(ProjectedCluster cluster)
     {
-        // A projected new Service gets an address from the IPv6 documentation range.
+        // In the simulation for "slotwise plan", a new Service gets an address from the IPv6 documentation range.
         var (name, objects) = (Desired.Metadata.Name!, cluster.Objects);
         var address = objects.Find<V1Service>(name)?.Spec?.ClusterIP
             ?? $"2001:db8::{string.Join(':', name.Split('-')[^3..^1])}";

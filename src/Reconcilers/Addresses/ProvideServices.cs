@@ -6,8 +6,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Addresses;
 
 /// <summary>
-/// Creates and removes the <see cref="PodServices"/>. They are kept after a scale-in, because StackExchange.Redis would
-/// connect to a returning pod at its former address.
+/// Creates and removes the per-pod Services of <c>spec.announce</c>. They are kept after a scale-in, because
+/// StackExchange.Redis would connect to a returning pod at its former address.
 /// </summary>
 public static class ProvideServices
 {
@@ -38,8 +38,8 @@ public static class ProvideServices
     }
 
     /// <summary>
-    /// Deletes unused Services after a delay: clients must learn the pod IPs, and a restarting server may have a stale
-    /// address file.
+    /// Deletes the per-pod Services that no server announces any more, but only after a delay: clients must learn the
+    /// pod IPs first, and a restarting server may still find its Service's address in a stale mounted file.
     /// </summary>
     static IEnumerable<IStep> Remove(ClusterView view)
     {

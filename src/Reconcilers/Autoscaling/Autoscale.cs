@@ -52,7 +52,8 @@ public static class Autoscale
 
         if (FindUnstarted(view, seen.At - recorded.At) is { } unstarted && unstarted >= demand.Range.MinShards)
         {
-            // Later shards may have taken the capacity that one shard needs, so retry soon after removing several.
+            // A shard may have failed to start only because later ones took the nodes' capacity. So if several shards
+            // are removed now, retry scaling out soon.
             var retrySeconds = shards - unstarted > 1 ? 1 : RetrySeconds;
             return ScaleTo(unstarted, $"the pods of shard {unstarted} do not start", retrySeconds);
         }
@@ -61,7 +62,8 @@ public static class Autoscale
             && needed > shards
             && !demand.WouldEvict)
         {
-            // No slot moves while pods start, so further shards would keep the newly added ones empty.
+            // While a scale-out is in progress, add no more shards: no slot moves while pods start, so the shards that
+            // were just added would stay empty.
             return demand.IsScalingOut && seen.At - recorded.At < FillTimeout ? null
                 : recorded.RetryAfter is not { } seconds ? ScaleTo(needed, demand.Summary)
                 : demand.IsIdle && seen.At > recorded.At.AddSeconds(seconds)

@@ -5,7 +5,8 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Autoscaling;
 
 /// <summary>
-/// Writes the <see cref="AutoscaledShards"/> annotation, unless the ConfigMap changed since it was read.
+/// Stores the number of shards that autoscaling has chosen in a ConfigMap annotation, unless the ConfigMap changed
+/// since it was read.
 /// </summary>
 public sealed record RecordShardCount(V1ObjectMeta ConfigMap, AutoscaledShards? Annotation, string Description)
     : IObjectStep

@@ -51,7 +51,10 @@ public sealed class ShardDemand
     /// <summary>Whether the servers may evict any key. Such a cluster fills whatever memory it gets.</summary>
     public bool IsCache => _masters.TrueForAll(info => info.EvictableFraction == 1);
 
-    /// <summary>The number of shards needed now or within <see cref="LeadTime"/>, ignoring the spec's limits.</summary>
+    /// <summary>
+    /// The unrounded number of shards that the keys and the CPU load need, now or with the growth expected within
+    /// <see cref="LeadTime"/>. It ignores the spec's minimum and maximum.
+    /// </summary>
     public double FractionalShards => Math.Max(
         Math.Max(ExpectedBytes / _budget.Bytes, (SustainedCores ?? 0) / _budget.Cores),
         RelievesFullest() ? Shards + 1 : 0);
@@ -59,7 +62,8 @@ public sealed class ShardDemand
     public int NeededShards => (int)Math.Ceiling(FractionalShards);
 
     /// <summary>
-    /// Whether scaling out would evict keys: clients of a full cache fill new shards before all slots arrive.
+    /// Whether scaling out a nearly full cache would evict keys: its clients would fill the new shards before all slots
+    /// have arrived there.
     /// </summary>
     public bool WouldEvict =>
         IsCache && !_view.AllowsEviction && UsageBalancing.IsAnyMasterAbove(_view, UsageBalancing.NearlyFull);
@@ -94,7 +98,7 @@ public sealed class ShardDemand
         : 0;
 
     /// <summary>
-    /// Returns the demand; null without autoscaling, with an invalid spec, or while a slot has no master.
+    /// Calculates the need for shards; null without autoscaling, with an invalid spec, or while a slot has no master.
     /// </summary>
     public static ShardDemand? Of(ClusterView view) => view.GetOrCompute(nameof(ShardDemand), view =>
         view.Spec.Autoscaling is { } range && InvalidSpec.Of(view).Count == 0 && SlotPlan.Of(view) is { } plan

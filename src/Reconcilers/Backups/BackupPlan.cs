@@ -13,7 +13,7 @@ public sealed class BackupPlan
 
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long a backup may wait while a restore or a follower fills the cluster.</summary>
+    /// <summary>How long a backup may wait while the cluster is being restored, or is copying another Redis.</summary>
     static readonly TimeSpan FillTimeout = TimeSpan.FromDays(1);
 
     /// <summary>How long to wait for a finished Job's report, as the pod cache may lag behind the Job cache.</summary>
@@ -24,7 +24,7 @@ public sealed class BackupPlan
     readonly List<(RedisBackup Resource, JobReport? Report)> _backups;
 
     /// <param name="cluster">The RedisCluster; null if none has that name.</param>
-    /// <param name="secret">The cluster's <see cref="JobSecret"/>.</param>
+    /// <param name="secret">The Secret that the cluster's Jobs mount, with their Redis credentials.</param>
     public BackupPlan(
         string name, RedisCluster? cluster, V1Secret? secret, JobObservation seen, DateTimeOffset now, bool isOpenShift)
     {
@@ -100,7 +100,8 @@ public sealed class BackupPlan
 
         bool Overlaps(BackupStore store) => IsInside(store, own) || IsInside(own, store);
 
-        // A PVC name means nothing in another namespace, and a restore that is stalled there may have no access.
+        // Whether the restore may be able to reach this cluster's backup store. From another namespace it cannot if the
+        // store is a PVC, and it may have no access if it is stalled.
         bool MayReach(BackupStore store) =>
             (store.S3 is null, store.Azure is null) == (own.S3 is null, own.Azure is null)
             && (isNeighbour || (own.Volume is null && !isStalled));
@@ -163,7 +164,8 @@ public sealed class BackupPlan
 
     string TryStart(string name, RedisCluster? cluster, V1Secret? secret, bool isOpenShift)
     {
-        // This only avoids a failed Job: the Job itself checks that a standby has a complete copy.
+        // Do not start a backup while a standby is still copying its source. This only avoids a failed Job, as the Job
+        // itself checks that the copy is complete.
         var following = ConditionOf(cluster, "Following")?.Reason;
         var isPartial =
             following is "Copying" or "FollowerStarting" || ConditionOf(cluster, "Promotable")?.Reason == "Copying";
@@ -225,7 +227,8 @@ public sealed class BackupPlan
 
     void RemoveOldResources()
     {
-        // Record the expiry in an annotation first, because the RedisBackup that reports it will be deleted too.
+        // Only a later RedisBackup's result shows that retention deleted a backup's files, and that resource will be
+        // deleted too. So first record the expiry in an annotation on the expired RedisBackup.
         var expired = _backups.FindAll(one => one.Report?.Backup is { } stored && HasExpired(stored));
         Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new RecordBackupResult(
             ObjectReference.Of(one.Resource),

@@ -4,7 +4,7 @@ namespace Slotwise.Reconcilers.Backups;
 
 /// <summary>
 /// Terminates the pod of a failed backup or restore that a sidecar keeps running, so that Kubernetes retries. It sets a
-/// deadline, because deleting the pod would lose its report and log.
+/// deadline, because deleting the pod would lose its termination message and log.
 /// </summary>
 public sealed record TerminateFailedPod(ObjectReference Pod) : IObjectStep, IRepair
 {

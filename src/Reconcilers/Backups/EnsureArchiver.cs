@@ -12,7 +12,7 @@ public static class EnsureArchiver
         var seen = view.Observation;
         var live = seen.ArchiverSecret;
 
-        // Do not archive during restoreFrom: the still empty cluster must not become the newest history.
+        // Do not archive during spec.restoreFrom: the still empty cluster must not become the newest restore point.
         if (!view.Spec.IsArchived || RestoreState.Of(view).WasLocked || seen.Archiver is { IsReadWriteOncePod: true })
         {
             return WorkerObjects.NeedCleanup(view, live)

@@ -7,17 +7,23 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Backups;
 
 /// <summary>
-/// Records a loss of keys in the <see cref="KeyLossAnnotation"/>, for the alert and backup retention.
+/// Records that the cluster has lost keys, in an annotation on the credentials Secret. That fires an alert, and makes
+/// retention keep the last backup from before a large loss.
 /// </summary>
 public static class RecordLoss
 {
-    /// <summary>Within this time, a retried step that reassigns slots without their keys is the same loss.</summary>
+    /// <summary>
+    /// If a step that reassigns slots without their keys is retried within this time, it counts as the same loss.
+    /// </summary>
     static readonly TimeSpan SameLossWithin = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the alert fires. Losses within this time are merged.</summary>
+    /// <summary>How long the alert about lost keys fires. Losses within this time are merged into one.</summary>
     static readonly TimeSpan SameAlertWithin = TimeSpan.FromHours(1);
 
-    /// <param name="steps">This reconcile's steps. Annotations are written before servers are changed.</param>
+    /// <param name="steps">
+    /// This reconcile's planned steps, some of which may lose keys. The loss is recorded before they run, as
+    /// annotations are written before servers are changed.
+    /// </param>
     public static RuleResult Plan(ClusterView view, IReadOnlyList<IStep> steps)
     {
         var (secret, now) = (view.Observation.CredentialsSecret, view.Observation.At);

@@ -17,7 +17,7 @@ public static class ServeJobs
     /// </summary>
     static readonly TimeSpan MaxBackupBlockTime = TimeSpan.FromHours(1);
 
-    /// <summary>Keeps the <see cref="JobSecret"/> up to date.</summary>
+    /// <summary>Keeps the Secret for backup and restore Jobs up to date: the server list and credentials.</summary>
     public static RuleResult Plan(ClusterView view)
     {
         var seen = view.Observation;
@@ -39,7 +39,8 @@ public static class ServeJobs
     }
 
     /// <summary>
-    /// Returns the wait that blocks slot moves and the replacement of healthy pods, or null. Repairs never wait.
+    /// Returns a wait while a backup or restore runs; otherwise null. It blocks slot moves and the replacement of
+    /// healthy pods, but never repairs.
     /// </summary>
     public static Wait? FindBlockingWait(ClusterView view) =>
         RestoreState.Of(view).Runs.Any(run => run.IsRunning) || RestoreInPlace.BlocksChanges(view)

@@ -87,7 +87,10 @@ sealed class ExactBalance(SlotLayout layout)
         _weights[origin].Unplaced += weight;
     }
 
-    /// <summary>Returns lower bounds for the final excess, and for the weight that must move to eliminate it.</summary>
+    /// <summary>
+    /// Returns two lower bounds for pruning the search: the total weight by which shards will end up outside the
+    /// tolerance, and the weight that must move to bring all of them within it.
+    /// </summary>
     (double Excess, double ToMove) FindBounds(double left)
     {
         var (over, under, surplus, lack) = (0.0, 0.0, 0.0, 0.0);

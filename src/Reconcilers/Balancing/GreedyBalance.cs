@@ -28,7 +28,8 @@ sealed class GreedyBalance(SlotLayout layout)
     double RankOf(int slot) => layout.IsHeavy(slot) ? WeightOf(slot) : 0;
 
     /// <summary>
-    /// Drains surplus shards. A slot that fits nowhere goes to the shard with the most headroom, and is refused later.
+    /// Moves all slots off the shards that are being removed. A slot that fits nowhere is planned for the shard with
+    /// the most free memory, and that move is refused later.
     /// </summary>
     void Drain()
     {
@@ -81,7 +82,8 @@ sealed class GreedyBalance(SlotLayout layout)
     }
 
     /// <summary>
-    /// Swaps one slot for one of <paramref name="returns"/>, choosing the pair with the best gain per byte.
+    /// Swaps a slot of shard <c>from</c> for one of <paramref name="returns"/>, the slots that shard <c>to</c> can give
+    /// back. It chooses the pair that improves the balance most per byte moved.
     /// </summary>
     bool Swap(int from, int to, List<int> returns)
     {

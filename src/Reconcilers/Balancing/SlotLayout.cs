@@ -47,7 +47,10 @@ sealed class SlotLayout
 
     public IEnumerable<int> Movable => _movable.SelectMany(slots => slots);
 
-    /// <summary>The total weight outside the tolerance; infinite if a shard lacks the memory for its slots.</summary>
+    /// <summary>
+    /// The total weight by which shards are above or below the tolerated range around the mean; infinite if a shard
+    /// lacks the memory for its slots.
+    /// </summary>
     public double Excess =>
         Staying.Sum(shard => _headroom[shard] < -1 ? double.PositiveInfinity : ExcessOf(this[shard]));
 

@@ -5,7 +5,7 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Balancing;
 
 /// <summary>
-/// Feeds usage data to the <see cref="WeightBalancer"/>, and decides when a skew justifies slot moves.
+/// Plans slot moves from each slot's measured size or load, and decides when an imbalance justifies them.
 /// </summary>
 public static class UsageBalancing
 {
@@ -18,7 +18,7 @@ public static class UsageBalancing
     const double UsableHeadroom = 0.95;
 
     /// <summary>
-    /// The fraction of maxmemory that moves by load may fill, so that autoscaling does not add a shard.
+    /// The fraction of maxmemory up to which balancing by load may fill a shard. More would make autoscaling add one.
     /// </summary>
     const double MaxFillByLoad = 0.7;
 
@@ -52,7 +52,7 @@ public static class UsageBalancing
         var byLoad = by == RebalanceMeasure.Load && metrics.Load?.Total > Skew.MinLoad && !IsAnyMasterAbove(view, 0.5);
         var moves = GetOrPlan(view, $"scaling {rebalance}", shards, () =>
         {
-            // Slots with large keys stay, unless a shard would then remain too heavy.
+            // Slots with large keys are not moved, unless a shard would then remain too large or too busy.
             var pinningLargeKeys = BuildProblem(view, shards, byLoad, view.AllowsEviction);
             var first = Plan(pinningLargeKeys);
             var heaviest = SlotBalancer.After(shards, first ?? [])

@@ -80,13 +80,15 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
 
         if (pod.IsLoading)
         {
-            // After an unresponsive period, this may be a restarted process that the kubelet has not reported yet.
+            // If the canary was unresponsive before, it may have crashed and restarted without the kubelet reporting
+            // that yet. Then keep waiting instead of abandoning the test.
             return Age > UnresponsiveTimeout && !Run.IsUnresponsive
                 ? Abandon($"{Run.Pod} is loading its data")
                 : Continue();
         }
 
-        // If no server responds, the operator itself may be cut off. The liveness probe kills a server that hangs.
+        // Fail the test only if other servers respond: if none does, the operator itself may be cut off. A canary that
+        // really hangs is then killed by its liveness probe.
         return Age > UnresponsiveTimeout && view.Members.Count > 0
             ? Fail("stopped answering", $"The last try: {pod.WhyNoAnswer ?? "another process answers"}; see {Logs}")
             : Run is { HealthyFromUptime: null, Lapses: 0 } ? Continue(Run with { IsUnresponsive = true })
@@ -125,14 +127,17 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
             : Pass(member);
     }
 
-    /// <summary>The run with its observation period reset. A continuing interruption is counted only once.</summary>
+    /// <summary>
+    /// The canary test's state after an interruption: its observation period starts again. An interruption that
+    /// continues is counted only once.
+    /// </summary>
     CanaryTestRun AfterInterruption =>
         Run.HealthyFromUptime is null ? Run : Run with { HealthyFromUptime = null, Lapses = Run.Lapses + 1 };
 
     string Logs => $"kubectl logs {Run.Pod} -n {view.Observation.Key.Namespace} -c {ClusterNames.RedisContainer}";
 
     /// <summary>
-    /// Sets the value again, as the operator died before setting it or the server could not take it yet.
+    /// Sets the value on the canary again, as the operator died before setting it or the server could not take it yet.
     /// </summary>
     RuleResult SetAgain(Member member)
     {

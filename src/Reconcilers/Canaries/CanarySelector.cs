@@ -27,7 +27,8 @@ public static class CanarySelector
             return replica;
         }
 
-        // Wait for replicas that are only down. During an upgrade, masters may be the last servers of their version.
+        // Only masters are left to test on. If the cluster should have replicas, wait for them, unless one has already
+        // passed the test: during an upgrade, masters may be the last servers of their version.
         var hasReplicas = view.Spec.ReplicasPerShard > 0 && passed.Count == 0;
         return untried
             .Where(master => (!hasReplicas || HasNothingToLose(view, master)) && HasPassedStartupProbe(master))
@@ -49,7 +50,8 @@ public static class CanarySelector
     static bool HasPassedStartupProbe(Member member) => member.Pod.Container is not { Started: false };
 
     /// <summary>
-    /// Whether the master is new and empty. It may need the value in order to become a replica at all.
+    /// Whether the master is new and empty, and so a safe canary. Waiting for a replica could take forever, as this
+    /// server may need the tested value in order to become one.
     /// </summary>
     static bool HasNothingToLose(ClusterView view, Member master) =>
         !master.Server.HoldsKeys && (master.Server.Slots.IsEmpty || !view.Observation.WasFormed);

@@ -46,7 +46,9 @@ public sealed record NewValue(
     /// <summary>Returns the canary test record of exactly this value; null if it was never tested.</summary>
     public CanaryTest? FindTest(ClusterView view) => CanaryAnnotation.Of(view).Find(Field, Fingerprint);
 
-    /// <summary>Returns a refusal if the value has failed its test or is known to be fatal; otherwise null.</summary>
+    /// <summary>
+    /// Returns a refusal if the value has failed its canary test or is known to be fatal; otherwise null.
+    /// </summary>
     public Refusal? Refuse(ClusterView view) =>
         FindTest(view)?.Failure is { } failure && failure.StillApplies(view.Observation)
             ? new Refusal(failure.Reason, failure.Message)
@@ -61,7 +63,8 @@ public sealed record NewValue(
                 && Servers.All(server => test.PassedOn.Contains(VersionOf(server)));
         }
 
-        // All servers already run with the value. A single one may be a canary whose record is not in the cache yet.
+        // Without a test record, the value counts as proven if all servers already run with it. A single server is not
+        // enough: it may be a canary whose test record is not in the cache yet.
         return Lacking.Count == 0 && Servers.Count > (view.ConfigMap is null ? 0 : 1);
     }
 }

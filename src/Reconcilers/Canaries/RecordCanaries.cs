@@ -14,7 +14,10 @@ public sealed record RecordCanaries(
     ObjectReference ConfigMap, CanaryAnnotation Before, CanaryAnnotation After, string Description)
     : IObjectStep
 {
-    /// <summary>The planned RedisCluster. It is rechecked before dropping a record, as its spec may be stale.</summary>
+    /// <summary>
+    /// The metadata of the RedisCluster that this step was planned from. Before a canary test record is dropped, its
+    /// generation is checked against the API server, as the cached spec may be stale.
+    /// </summary>
     public required V1ObjectMeta Resource { get; init; }
 
     bool DropsRecord => Before.Tests.Any(test => After.Find(test.Field, test.Fingerprint) is null);

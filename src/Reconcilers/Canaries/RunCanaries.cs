@@ -20,7 +20,7 @@ public static class RunCanaries
     /// <param name="findValues">Returns the new values of all kinds, in the order in which they are tested.</param>
     public static RuleResult Plan(ClusterView view, Func<ClusterView, IEnumerable<NewValue>> findValues)
     {
-        // Tests are recorded on the ConfigMap. If that is missing, this reconcile is creating it.
+        // Canary tests are recorded on the ConfigMap, so wait for it. If it is missing, this reconcile is creating it.
         if (InvalidSpec.Of(view).Count > 0 || view.ConfigMap is not { Metadata.Uid: not null })
         {
             return RuleResult.Nothing;

@@ -16,7 +16,9 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
 
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
-    /// <summary>Empty, so that a canary test blocks no repair step on its server.</summary>
+    /// <summary>
+    /// Empty: the step does not need its server exclusively, so a canary test blocks no repair there.
+    /// </summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -26,7 +26,10 @@ public static class AnnounceServers
     public static RuleResult PlanZones(ClusterView view) =>
         InvalidSpec.Of(view).Count > 0 ? RuleResult.Nothing : RuleResult.Of([.. SetZones(view)]);
 
-    /// <summary>Whether redirects to hostnames must wait for gossip, as servers would send clients to "?".</summary>
+    /// <summary>
+    /// Whether redirecting clients to hostnames must wait until all hostnames have spread by gossip. A server that does
+    /// not know another's hostname would redirect clients to "?".
+    /// </summary>
     public static bool AreHostnamesAwaited(ClusterView view) =>
         ConfigState.Of(view).IsSwitchingToHostnames
         && view.Members.SelectMany(member => member.Server.NodeTable.Nodes).Any(node =>
@@ -40,7 +43,8 @@ public static class AnnounceServers
             || RedisConfig.RedirectsToHostnames(config.File)
             || TlsConfig.Of(config.Map) is not null;
 
-        // After CLUSTER RESET HARD, the node ID no longer identifies the pod, so the server needs a hostname.
+        // The operator's node IDs encode the pod. After CLUSTER RESET HARD the ID is random, so the server needs a
+        // hostname to identify its pod.
         return from member in view.Members
                where member.Server.Myself.Hostname.Length == 0
                where areNeeded || names.PodOf(member.Server.Myself) != member.Pod.Name

@@ -34,7 +34,7 @@ public static class ConfigFile
             AddAppliedValues(view, file);
         }
 
-        // No replica is left to canary-test a correction, and the file itself may be the cause.
+        // Correct redis.conf without a canary test if no replica is left for one: the file itself may be why they fail.
         if (!view.Members.Any(member => CanarySelector.IsExpendable(view, member)))
         {
             RepairAfterFailedStart(view, file);

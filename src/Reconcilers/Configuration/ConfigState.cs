@@ -35,13 +35,15 @@ public sealed class ConfigState
         var directives = RedisConfig.Directives(cluster, SmallestLimit(view));
         if (directives.ContainsKey(EvictionPolicy) && WriteState.Of(view).Next?.Stage == FollowStage.Following)
         {
-            // A standby must not evict, like a replica: a replicated INCR of a key evicted here would start at 0.
+            // A cluster that copies another Redis must not evict, just like a replica: a replicated INCR of a key that
+            // was evicted here would start at 0.
             directives[EvictionPolicy] = "noeviction";
         }
 
         Wanted = BusProtection.WithoutRedundantOff(directives, Map);
 
-        // Also read these from the pod templates. Otherwise deleting the ConfigMap would replace every pod.
+        // The ConfigMap records which directives are startup-only or removed, but read that from the pod templates too.
+        // Otherwise deleting the ConfigMap would change the templates, and so replace every pod.
         var sets = view.Observation.Objects.StatefulSets.Where(view.IsOurs);
         var lines = sets.SelectMany(set => StartupConfig.Parse(set.Spec?.Template)).ToList();
         _startupOnly = new SortedSet<string>(Learned.StartupOnly, StringComparer.Ordinal);
@@ -72,12 +74,18 @@ public sealed class ConfigState
     /// <summary>The maxmemory that the servers should have, in bytes; 0 for no limit.</summary>
     public long MaxMemory => DirectiveValues.ParseBytes(Wanted.GetValueOrDefault(MemoryLimit.Directive) ?? "") ?? 0;
 
-    /// <summary>Whether clients need hostnames, or a gateway of another release may need them.</summary>
+    /// <summary>
+    /// Whether servers keep announcing hostnames: clients need them, or the spec sets its own gateway image, which may
+    /// be a release that needs them.
+    /// </summary>
     public bool KeepsHostnames => RedisConfig.RedirectsToHostnames(Wanted)
         || KeepHostnames.AreKept(_view)
         || _view.Spec is { IsExposed: true, Access.Gateway.Image: not null };
 
-    /// <summary>Whether servers need hostnames, for clients or while an earlier release's gate.sh may run.</summary>
+    /// <summary>
+    /// Whether servers must announce hostnames: for clients, or because a pod may run an earlier release's startup
+    /// check (gate.sh), which identifies servers only by hostname.
+    /// </summary>
     public bool WantsHostnames => KeepsHostnames || ScriptState.Of(_view).NeedHostnames;
 
     /// <summary>Whether servers are to redirect clients to hostnames, and do not all do so yet.</summary>
@@ -85,8 +93,9 @@ public sealed class ConfigState
         RedisConfig.RedirectsToHostnames(Wanted) && !RedisConfig.RedirectsToHostnames(File);
 
     /// <summary>
-    /// Whether maxmemory-clients is about to enter the file of an earlier release without a recorded default. After a
-    /// rollback, that release would replace every pod to remove the line.
+    /// Whether redis.conf, as an earlier operator release wrote it, lacks maxmemory-clients, and the servers' default
+    /// for it is not recorded. Without that default, a rollback to that release would replace every pod to remove the
+    /// line once it is added.
     /// </summary>
     public bool LacksClientDefault =>
         File?.ContainsKey(MemoryDefaults.ClientsDirective) == false
@@ -135,8 +144,9 @@ public sealed class ConfigState
         new(name, value, IsNew: File?.ContainsKey(name) != true, [.. servers.Select(member => member.Reference)]);
 
     /// <summary>
-    /// Whether the directive skips the canary test. A promoted cache must evict from its first write on. Values derived
-    /// from a normal memory limit are the operator's own, and <see cref="MemoryLimit"/> checks that the keys fit.
+    /// Whether the directive skips the canary test. The eviction policy does when a standby has just been promoted, as
+    /// a cache must evict from its first write on. So do the values that the operator itself derives from a normal
+    /// memory limit, for which <see cref="MemoryLimit"/> checks that the keys fit.
     /// </summary>
     public bool NeedsNoCanary(string name) => name switch
     {
@@ -149,8 +159,8 @@ public sealed class ConfigState
     };
 
     /// <summary>
-    /// Whether the directive stays out of the file until a StatefulSet creates volumes. If adding them is refused, a
-    /// restarted pod must not write an append-only file to its node's disk.
+    /// Whether a persistence directive stays out of redis.conf until a StatefulSet creates volumes. If adding volumes
+    /// is refused, a restarted pod must not write an append-only file to its node's disk.
     /// </summary>
     public bool AwaitsVolumes(string name) => ComesWithVolumes(name) && !CreatesVolumes;
 
@@ -165,8 +175,9 @@ public sealed class ConfigState
     public string? StartupValue(string name) => File?.GetValueOrDefault(name) ?? DefaultOf(name);
 
     /// <summary>
-    /// Returns a directive's default; null if unknown. Some are hard-coded: servers that started with TLS never
-    /// reported their non-TLS default, and without TLS they reject their own default of <see cref="BusProtection"/>.
+    /// Returns a directive's default; null if unknown. Most are read from the servers, but some are hard-coded. Servers
+    /// that started with TLS never reported the default that applies without it. And without TLS, servers reject their
+    /// own default for the directive that forbids a plaintext cluster bus (<see cref="BusProtection"/>).
     /// </summary>
     public string? DefaultOf(string name) => name == BusProtection.Directive ? BusProtection.Off
         : Fence.PeriodDirectives.Contains(name) ? Fence.DefaultPeriod
@@ -186,7 +197,10 @@ public sealed class ConfigState
         && _view.Observation.Objects.StatefulSets.Any(set =>
             _view.IsOurs(set) && RaisedTimeout.Annotation.Read(set) is not null);
 
-    /// <summary>Whether a server's current value must stay, because a safeguard or a change relies on it.</summary>
+    /// <summary>
+    /// Whether a server's current value of a directive must stay although it differs from the desired one, because a
+    /// safeguard or a change in progress relies on it, as when the operator set it to protect memory or stop writes.
+    /// </summary>
     bool MustNotOverwrite(Member member, string name, string value)
     {
         return CopyHold.DependsOn(member.Server, name)
@@ -230,16 +244,17 @@ public sealed class ConfigState
     bool IsSetInSpec(string name) => _view.Spec.Config.Keys.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Whether this is a persistence directive that each server gets only with its volume, while volumes are added. The
-    /// first such pod is the canary. So no master forks to write a file that would be deleted with its pod.
+    /// Whether volumes are being added, and this is a persistence directive that each server gets only with its new pod
+    /// and volume. The first such pod is the canary. If running servers got it, masters would fork to write a file that
+    /// is deleted with the pod.
     /// </summary>
     bool ComesWithVolumes(string name) => name is "appendonly" or "rdb-del-sync-files"
         && _view is { Spec.Storage: not null, LacksVolumes: true }
         && !IsSetInSpec(name);
 
     /// <summary>
-    /// Whether to leave <c>min-replicas-to-write</c> as it is, because a switchover or a fence is using it, or because
-    /// it could block a running slot import task.
+    /// Whether to leave <c>min-replicas-to-write</c> as it is. It may be keeping the server read-only for a switchover
+    /// to another cluster, or fencing a master (<c>nodeLoss: Fast</c>). A new value could also block a slot import.
     /// </summary>
     bool KeepsMinReplicas(Member member, string wanted) =>
         WriteState.Of(_view).NeedsMarker(member)
@@ -247,7 +262,8 @@ public sealed class ConfigState
         || (wanted != "0" && member.Server is { MoveMethod: SlotMoveMethod.RedisTask, IsMovingSlots: true });
 
     /// <summary>
-    /// Whether a fenced master was failed over. It stays fenced until demoted, whatever nodeLoss says.
+    /// Whether the server is a master that was failed over but has not noticed yet. It keeps rejecting writes through
+    /// <c>min-replicas-to-write</c> until it is demoted, whatever <c>spec.recovery.nodeLoss</c> says.
     /// </summary>
     bool IsFencedFormerMaster(Member member) =>
         member.Server is { IsMaster: true, Slots.IsEmpty: false, Info.GoodReplicas: 0 }
@@ -272,7 +288,8 @@ public sealed class ConfigState
             }
         }
 
-        // The ConfigMap's "applied" hash shows what the operator wrote last, even if the text was edited since.
+        // The ConfigMap has a hash of what the operator last applied, so a match identifies that content even if
+        // someone has edited the text since.
         var scripts = ScriptState.Of(_view).Stored;
         var cluster = _view.Observation.Cluster;
         var written = ConfigMaps.Build(
@@ -297,7 +314,10 @@ public sealed class ConfigState
         return StartupConfig.Write([.. set, .. _removed.Select(name => (name, (string?)null))], lines);
     }
 
-    /// <summary>Drops <c>spec.tls</c> until a usable certificate exists, as its directives affect clients.</summary>
+    /// <summary>
+    /// Returns the cluster without <c>spec.tls</c> while a running cluster has no usable certificate, because the
+    /// directives derived from <c>spec.tls</c> would already affect clients.
+    /// </summary>
     static RedisCluster WithoutRefusedTls(ClusterObservation seen) =>
         seen is { Cluster.Spec.Tls: not null, WasFormed: true } && TlsFiles.Of(seen.CredentialsSecret).Newest is null
             ? seen.Cluster with { Spec = seen.Cluster.Spec with { Tls = null } }
@@ -326,7 +346,8 @@ public sealed class ConfigState
             from pod in view.Observation.Pods
             select pod.Pod.Spec?.Containers.FirstOrDefault(container => container.Name == ClusterNames.RedisContainer);
 
-        // A kubelet may not have resized its pod yet, and a replacement pod would come from the template.
+        // For pods that are resized in place, also count their actual limit and their template's: the kubelet may not
+        // have applied the resize yet, and a replacement pod would come from the template.
         var resized = view.Observation.Pods.Where(pod => ResizeAnnotation.Of(pod) is not null).ToList();
         var templates = resized.Select(pod => view.StatefulSet(pod.Shard)?.Spec?.Template).OfType<V1PodTemplateSpec>();
         var resources = containers.Concat(templates.Select(PodTemplates.RedisOf))

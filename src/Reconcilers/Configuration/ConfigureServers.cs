@@ -18,7 +18,9 @@ public sealed record ConfigureServers(
     /// <summary>The errors with which CONFIG SET rejects a startup-only directive.</summary>
     static readonly string[] StartupOnlyErrors = ["can't set immutable config", "can't set protected config"];
 
-    /// <summary>Empty, so that a value that is rejected in every reconcile blocks no other step on a server.</summary>
+    /// <summary>
+    /// Empty: the step needs no server exclusively, so a value that is always rejected blocks no other step.
+    /// </summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -4,8 +4,8 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Configuration;
 
 /// <summary>
-/// Supports the check of <see cref="MemoryLimit"/> for a cluster that is created on existing volumes. The size of their
-/// keys is unknown until they are loaded, so the servers start with <c>maxmemory 0</c>, which evicts nothing.
+/// Checks that the keys fit into <c>maxmemory</c> when a cluster is created on existing volumes. The size of the keys
+/// is unknown until they are loaded, so the servers start with <c>maxmemory 0</c>, which evicts nothing.
 /// </summary>
 public static class ExistingVolumes
 {
@@ -15,7 +15,9 @@ public static class ExistingVolumes
     /// </summary>
     const int TableGrowthPerKey = 16;
 
-    /// <summary>Covers the writes of clients between the end of loading and the check.</summary>
+    /// <summary>
+    /// How far loaded keys may exceed <c>maxmemory</c>, as clients write between the end of loading and the check.
+    /// </summary>
     const int TolerancePercent = 2;
 
     /// <summary>Whether any PVC is older than the cluster.</summary>
@@ -23,7 +25,9 @@ public static class ExistingVolumes
         view.Observation.Objects.Claims.Any(claim =>
             claim.Metadata.CreationTimestamp < view.Observation.Cluster.Metadata.CreationTimestamp));
 
-    /// <summary>Whether the server still has the <c>maxmemory 0</c> with which it loaded its keys.</summary>
+    /// <summary>
+    /// Whether a server that started on an existing volume still has <c>maxmemory 0</c>, which evicts nothing.
+    /// </summary>
     public static bool IsUnlimited(ClusterView view, Member member) => member.Server.Info.MaxMemory == 0 && Exist(view);
 
     /// <summary>
@@ -38,14 +42,17 @@ public static class ExistingVolumes
     }
 
     /// <summary>
-    /// Whether a server is up before its shard's master has loaded. That server must not get a <c>maxmemory</c> yet,
-    /// because it may sync too many keys from the master and evict them after a failover.
+    /// Whether a server of a cluster on existing volumes is up before its shard's master has loaded its keys. It must
+    /// not get a <c>maxmemory</c> yet, because it may sync more keys than that and evict them after a failover.
     /// </summary>
     public static bool AwaitMaster(ClusterView view) =>
         view is { Observation.WasFormed: false, AllowsEviction: false }
         && view.Members.Any(member => IsUnlimited(view, member) && view.MasterOf(member.Shard) is null);
 
-    /// <summary>Whether redis.conf must keep <c>maxmemory 0</c>, as an unresponsive master may be too full.</summary>
+    /// <summary>
+    /// Whether redis.conf must keep the <c>maxmemory 0</c> with which servers load existing volumes, because a master
+    /// is not responding yet, and its keys may exceed the desired limit.
+    /// </summary>
     public static bool KeepFileUnlimited(ClusterView view) =>
         Exist(view)
         && view is { AllowsEviction: false, ServedSlots.IsFull: false }

@@ -16,14 +16,20 @@ public static class KeepHostnames
     /// </summary>
     const int MaxMastersQueried = 3;
 
-    /// <summary>The annotation that records whether a client needs the hostnames of an earlier release.</summary>
+    /// <summary>
+    /// The annotation that records whether a client (Lettuce) needs servers to keep announcing hostnames, as they did
+    /// under an earlier operator release.
+    /// </summary>
     public static readonly Annotation<bool?> AreNeeded = new(
         "slotwise.dev/hostnames",
         StoredOn.ConfigMap,
         Lasts.WithObject,
         new(text => text == "yes", areNeeded => areNeeded == true ? "yes" : "no"));
 
-    /// <summary>Checks once for Lettuce clients, after release 1's pods, which deny CLIENT LIST, are gone.</summary>
+    /// <summary>
+    /// Checks once whether Lettuce clients are connected. It waits until no pod of the operator's first release is
+    /// left, because those deny CLIENT LIST.
+    /// </summary>
     public static RuleResult Plan(ClusterView view) =>
         AreBeingDropped(view) && ReadAnnotation(view) is null
         && view.ConfigMap is { } map && ScriptState.Of(view).SupportsServices

@@ -181,7 +181,8 @@ public static class MemoryLimit
     }
 
     /// <summary>
-    /// Whether a user-set backlog counts. The default one is small, and none exists without replicas.
+    /// Whether the user has set <c>repl-backlog-size</c>, so that it must be subtracted from the memory for keys. The
+    /// default backlog is too small to matter, and none exists without replicas.
     /// </summary>
     static bool HasCustomBacklog(RedisClusterSpec spec) =>
         spec.ReplicasPerShard > 0 && spec.Config.Keys.Contains(Backlog, StringComparer.OrdinalIgnoreCase);

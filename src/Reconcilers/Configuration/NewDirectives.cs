@@ -53,7 +53,7 @@ public sealed class NewDirectives
         AreAllProven = together.TrueForAll(value => value.IsProven(view));
     }
 
-    /// <summary>The new values that <see cref="RunCanaries"/> is to canary-test.</summary>
+    /// <summary>The new directive values to test on one canary server before the others get them.</summary>
     public IEnumerable<NewValue> Values =>
         _new.Select(entry => entry.Value with { IsDue = !_postponed.Contains(entry.Key) && !IsAnyRefused })
             .Concat(_abandoned);
@@ -65,7 +65,10 @@ public sealed class NewDirectives
     public static NewDirectives Of(ClusterView view) =>
         view.GetOrCompute(nameof(NewDirectives), view => new NewDirectives(view));
 
-    /// <summary>Whether a directive's desired value may enter redis.conf once all servers have it.</summary>
+    /// <summary>
+    /// Whether a directive's desired value has passed its canary test or needs none, and so may enter redis.conf once
+    /// all servers have it.
+    /// </summary>
     public bool IsProven(string name) => _new.GetValueOrDefault(name)?.IsProven(_view) != false;
 
     /// <summary>Whether a directive's desired value is known to be fatal, or has failed its canary test.</summary>
@@ -97,7 +100,9 @@ public sealed class NewDirectives
         return mustRevert && _config.StartupValue(name) is var former && former != value ? former : null;
     }
 
-    /// <summary>Whether the value entered redis.conf untested, as in a new cluster or after failed starts.</summary>
+    /// <summary>
+    /// Whether the value entered redis.conf without a canary test, as in a new cluster or after failed starts.
+    /// </summary>
     bool IsInFileUntested(string name, string value, List<Member> lacking) =>
         (lacking.Count > 0 && lacking.Count == _view.Members.Count)
         || (CanaryAnnotation.Of(_view).Tests.Count > 0

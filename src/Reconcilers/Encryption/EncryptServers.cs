@@ -67,7 +67,8 @@ public static class EncryptServers
             return null;
         }
 
-        // A server gets a certificate only once the operator trusts it, having read its roots back from the Secret.
+        // A server gets a new certificate only once the credentials Secret has its root CAs. The operator reads them
+        // from there, and could otherwise no longer connect to that server.
         var lacking = view.Members.Where(member => TlsState.SettingsOf(member) != tls.NextSettings(member)).ToList();
         if (lacking.Count > 0)
         {
@@ -85,7 +86,8 @@ public static class EncryptServers
             return Wait([], $"certificate {goal.Certificate} has not passed its canary test yet");
         }
 
-        // A pod's preStop hook queries other servers before a handover. A mounted file says whether it must use TLS.
+        // Before TLS-only pods appear, kubelets need time to update the mounted TLS file. A pod's preStop hook queries
+        // other servers before a handover, and that file says whether it must use TLS.
         var isTooEarly = tls.IsTlsOnly
             && tls.Config?.PlainUntil + ScriptSwitchDelay > view.Observation.At
             && !view.Members.All(TlsState.HasOnlyTls);
@@ -113,7 +115,10 @@ public static class EncryptServers
             ?? RuleResult.Of([.. closing]);
     }
 
-    /// <summary>Switches the links of the servers that are in the <c>from</c> mode; null if there are none.</summary>
+    /// <summary>
+    /// Switches the server-to-server links to another TLS mode, on the servers that are in the <c>from</c> mode.
+    /// Returns null if there are none.
+    /// </summary>
     static RuleResult? ChangeLinks(ClusterView view, LinkEncryption from, LinkEncryption to)
     {
         var members = view.Members.Where(member => TlsState.LinksOf(member) == from).ToList();
@@ -122,8 +127,9 @@ public static class EncryptServers
             return null;
         }
 
-        // Stragglers (after a start from a stale file, or an operator crash) may be cut off, so they switch at once. No
-        // keys can move in the BusOnly mode, because MIGRATE would use TLS on the plaintext port.
+        // Servers left in the old TLS mode (by a start from a stale file, or an operator crash) may be cut off, so they
+        // switch at once. While only the cluster bus is encrypted (BusOnly), no keys can move, because MIGRATE would
+        // use TLS on the plaintext port.
         var tls = TlsState.Of(view);
         var areStragglers = members.Count < view.Members.Count || tls.StartsEncrypted == tls.IsWanted;
         var isStable = from == LinkEncryption.BusOnly
@@ -138,7 +144,10 @@ public static class EncryptServers
             : Wait([], "the links between servers change as soon as all of them answer and agree, and no slot moves");
     }
 
-    /// <summary>Waits for the ConfigMap, which decides the port that the operator uses and migrates keys to.</summary>
+    /// <summary>
+    /// Waits until the ConfigMap has the desired TLS mode. That decides whether the operator uses the TLS or the
+    /// plaintext port, both for its own connections and for key migrations.
+    /// </summary>
     static RuleResult? WaitForFile(TlsState tls) =>
         tls.StartsEncrypted == tls.IsWanted ? null : Wait([], $"{TlsConfig.Key} does not have the new TLS mode yet");
 

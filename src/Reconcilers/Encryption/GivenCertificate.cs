@@ -30,7 +30,7 @@ public sealed record GivenCertificate(ServerCertificate? Certificate, Refusal? P
             return new(null, Refuse("caSecret", roots.Name, lack));
         }
 
-        // If cert-manager has not written the Secret, RequestCertificate reports that.
+        // A missing Secret is no error here with cert-manager: the rule that requests the certificate reports that.
         var field = tls.CertManager is null ? "secretName" : "certManager";
         if (secret is null)
         {

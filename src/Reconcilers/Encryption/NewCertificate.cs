@@ -12,14 +12,17 @@ public static class NewCertificate
     const string Roots = "spec.tls (the roots)";
     const string Certificate = "spec.tls (the certificate)";
 
-    /// <summary>The values for <see cref="RunCanaries"/>.</summary>
+    /// <summary>Returns the canary tests that a new certificate needs: one for its roots, one for itself.</summary>
     public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrCompute(nameof(NewCertificate), Find);
 
     /// <summary>Whether the certificate has failed one of its canary tests.</summary>
     public static bool HasFailed(ClusterView view, TlsSettings settings) => CanaryTests(view, settings)
         .Any(test => test.Failure?.StillApplies(view.Observation) == true);
 
-    /// <summary>Whether these settings may be applied to any server and written to the ConfigMap.</summary>
+    /// <summary>
+    /// Whether these TLS settings may be applied to any server and written to the ConfigMap. A new certificate and its
+    /// roots must pass their canary tests first.
+    /// </summary>
     public static bool Allows(ClusterView view, TlsSettings settings)
     {
         var newest = TlsState.Of(view).Newest;
@@ -57,12 +60,15 @@ public static class NewCertificate
         {
             IsDue = isDue,
 
-            // A renewal is not a spec change, so nobody waits for it.
+            // A renewed certificate is not a spec change, so its canary test leaves the Ready condition True.
             BlocksReady = false,
         };
     }
 
-    /// <summary>Whether servers start with the certificate and it works. The ConfigMap may have it untested.</summary>
+    /// <summary>
+    /// Whether the certificate is in the startup configuration and is known to work. Being there is not enough, as the
+    /// ConfigMap may have got it without a canary test.
+    /// </summary>
     static bool IsEstablished(ClusterView view, TlsSettings newest) =>
         IsSame(TlsState.Of(view).Config?.Settings, newest)
         && CanaryTests(view, newest).All(test => test.PassedOn.Count > 0)

@@ -11,7 +11,9 @@ namespace Slotwise.Reconcilers.Encryption;
 public sealed record SetTls(
     ServerReference Server, IReadOnlyList<KeyValuePair<string, string>> Directives, string Verb) : IStep
 {
-    /// <summary>Empty, so that this step does not block repairs on a server that lacks the files so far.</summary>
+    /// <summary>
+    /// Empty: the step needs no server exclusively, so it blocks no repair of one that lacks the certificate files.
+    /// </summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -30,7 +30,8 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
             return StepOutcome.Failed($"the links between servers are left as they are: {objection}");
         }
 
-        // An urgent switch proceeds despite a fence, because mismatched links may be why the fence cannot be lifted.
+        // The switch interrupts replication, so masters must first stop requiring a replica for writes (their fence).
+        // An urgent switch proceeds even if that fails, because mismatched TLS modes may be the cause.
         if (!await context.TryLiftFencesAsync(Servers) && CanWait)
         {
             return StepOutcome.BlockedByFence(this);
@@ -61,7 +62,10 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
         await context.VerifyAsync(server, cancellationToken)
         ?? (To == LinkEncryption.Plain ? await AllowPlainBusAsync(context, server, cancellationToken) : null);
 
-    /// <summary>Disables <see cref="BusProtection"/>, but only on a server that reports it as enabled.</summary>
+    /// <summary>
+    /// Turns off the directive with which newer Redis versions refuse a cluster bus without TLS, but only on a server
+    /// that reports it as enabled.
+    /// </summary>
     static async Task<string?> AllowPlainBusAsync(
         StepContext context, ServerReference server, CancellationToken cancellationToken)
     {
@@ -88,7 +92,8 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
         LinkEncryption links,
         CancellationToken cancellationToken)
     {
-        // Replicas go first: since Redis 7.2, their own setting decides which of a master's announced ports they use.
+        // Replicas switch first: since Redis 7.2, a replica's own TLS setting decides whether it connects to its
+        // master's TLS port or plaintext port.
         var set = ServerCommands.ConfigSet(links.Directives);
         var replicas = await Task.WhenAll(
             members.Where(member => !member.IsMaster).Select(member => SendAsync(member.Server)));

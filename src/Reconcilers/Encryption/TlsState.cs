@@ -63,7 +63,9 @@ public sealed class TlsState
     /// </summary>
     public TlsSettings? Newest { get; }
 
-    /// <summary>The settings for all servers: <see cref="Newest"/>, unless that failed its canary test.</summary>
+    /// <summary>
+    /// The TLS settings that all servers should end up with: those from the spec, unless they failed their canary test.
+    /// </summary>
     public TlsSettings? Goal { get; }
 
     /// <summary>Whether servers should use TLS. They must until the last TLS-only server is replaced.</summary>
@@ -123,8 +125,9 @@ public sealed class TlsState
         .MaxBy(same => (same.Count(), same.Key == Config?.Settings?.Certificate))!.Key;
 
     /// <summary>
-    /// The roots for the first round if the old and new root have the same name; otherwise null. Servers may then trust
-    /// only the first of the two, so the old one stays first until they present the new certificate.
+    /// The order in which servers trust the old and the new root CA during a rotation, if both have the same subject
+    /// name; otherwise null. Servers may then trust only the first of the two, so the old one stays first until they
+    /// present the new certificate.
     /// </summary>
     string? InterimRoots => Goal is { } goal && MostPresented is { } presented
         && goal.Ids.Contains(presented) && _files.HaveAmbiguousRoots(presented, goal.Certificate)
@@ -132,8 +135,8 @@ public sealed class TlsState
             : null;
 
     /// <summary>
-    /// Whether the TLS configuration keeps all servers from starting or responding, so none can be the canary for a
-    /// fix. Once the cluster may have keys, a running but unresponsive server is a reason to leave the file unchanged.
+    /// Whether the TLS configuration keeps all servers from starting or responding, so that a fix must be written to it
+    /// without a canary test. Once the cluster may have keys, this is false while any server runs, even unresponsively.
     /// </summary>
     bool IsLockedOut => StartsEncrypted
         && _view.Members.Count == 0
@@ -161,7 +164,8 @@ public sealed class TlsState
     public static bool HasOnlyTls(Member member) => member.Server.Config.GetValueOrDefault("port") == "0";
 
     /// <summary>
-    /// Whether the process exited before the operator recorded it. A recorded process proves that the TLS file works.
+    /// Whether the server process exited before the operator had recorded it as running. Had it been recorded, it would
+    /// have proved that servers can start with the TLS configuration file.
     /// </summary>
     bool HasExitedUnrecorded(PodObservation pod) => pod is { HasExited: true, Restarts: > 0 }
         && !_view.MemberAnnotations.Any(recorded => recorded.PodUid == pod.Uid && recorded.Restarts == pod.Restarts);
@@ -176,7 +180,10 @@ public sealed class TlsState
         return new TlsSettings(id, _files.NameOfRoots([id, .. withOtherRoots]), clients);
     }
 
-    /// <summary>Returns a server's next settings. It keeps its old certificate until all trust the new root.</summary>
+    /// <summary>
+    /// Returns the TLS settings that a server should get next. It keeps its old certificate until all servers trust the
+    /// new root CA.
+    /// </summary>
     public TlsSettings NextSettings(Member member) =>
         Goal!.Authorities != Goal.Certificate
         && !_inUse.TrueForAll(settings => settings.Ids.Contains(Goal.Certificate))
@@ -197,7 +204,8 @@ public sealed class TlsState
         var (now, members) = (_view.Observation.At, _view.Members);
         if (!IsWanted)
         {
-            // The TLS port closes only some time after it leaves the file, because the pods' scripts still use it.
+            // When TLS is turned off, it leaves the configuration file first. Servers close their TLS port only some
+            // time later, because the pods' scripts use it until they get the new file.
             return IsLockedOut ? new TlsConfig(null, now)
                 : members.Count == 0 || members.Any(member => LinksOf(member) != LinkEncryption.Plain) ? Config
                 : StartsEncrypted || (Config is null && _inUse.Count > 0) ? new TlsConfig(null, now)
@@ -210,8 +218,8 @@ public sealed class TlsState
             return Config;
         }
 
-        // If no server responds, nothing is proven. But a new cluster needs a file, and an expired certificate must be
-        // replaced because no server can join with it.
+        // The file normally gets TLS settings only once all servers run with them, so not while none responds. But a
+        // new cluster needs a file, and an expired certificate must be replaced because no server can join with it.
         var hasFile = ConfigState.Of(_view).Map is not null;
         var isProven = NewCertificate.Allows(_view, Goal);
         var isEverywhere = isProven && members.All(one => SettingsOf(one) == Goal && IsEncrypted(one));

@@ -50,7 +50,7 @@ public sealed record ElectionLinks(
                 replies = await SendAsync(ClusterCommands.PendingLinks);
             }
 
-            // A server that still refuses the command must not block every handover.
+            // If a server still rejects the query for its bus links, assume they are up, or it would block handovers.
             return replies is not [var links] ? null : links.IsError ? [] : ClusterCommands.PendingLinks.Read(links);
         }
         catch (RedisException)

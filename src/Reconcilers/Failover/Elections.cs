@@ -45,7 +45,7 @@ static class Elections
             return Until(view, requested, HandoverLimits.Timeout);
         }
 
-        // Failovers requested by others, such as a preStop hook, are recorded as soon as they are observed.
+        // The history also has failovers that others requested, such as a preStop hook, dated when first observed.
         var lastElection = ((DateTimeOffset?[])[requested, LastElection(view, candidate)?.At]).Max();
         return Until(
             view,
@@ -64,7 +64,8 @@ static class Elections
             return null;
         }
 
-        // A restarted process may have sent as many vote requests as its predecessor.
+        // Ignore a count that was recorded before this process started: after a restart, the new process may have sent
+        // just as many vote requests.
         var startedAt = view.Observation.At - member.Server.Info.MaxProcessAge;
         var recorded = view.MemberAnnotations.FirstOrDefault(entry => entry.Id == member.Id)?.LastElection;
         return recorded is var (requests, at) && requests == sent && at >= startedAt
@@ -73,9 +74,9 @@ static class Elections
     }
 
     /// <summary>
-    /// Whether the candidate will request votes on its own once its last election has expired: it considers its master
-    /// failed, and has run an election before. CLUSTER FAILOVER FORCE would not start a new election sooner, but would
-    /// count the votes of the old one.
+    /// Whether the replica will start a new failover election by itself once its last one has expired: it considers its
+    /// master failed, and has run an election before. CLUSTER FAILOVER FORCE would not start a new election sooner, but
+    /// would count the votes of the old one.
     /// </summary>
     public static bool WillRequestVotes(ClusterView view, Member candidate, NodeId master) =>
         !NeverRequestedVotes(candidate)

@@ -23,7 +23,8 @@ public sealed record EvenSplitProof(
     IReadOnlyList<ObjectReference> Sets)
 {
     /// <summary>
-    /// The minimum cluster size. With two masters, no second survivor confirms that the other is not just busy.
+    /// The fewest masters with which a replica is promoted without votes after half of them are lost. With two masters,
+    /// no second survivor could confirm that the lost one is not just busy.
     /// </summary>
     const int MinMasters = 4;
 
@@ -32,21 +33,28 @@ public sealed record EvenSplitProof(
 
     static readonly RedisCommand<RedisInfo> Clock = ServerCommands.Info("server");
 
-    /// <summary>The highest epoch known to a survivor. A handover needs a survivor's vote, which raises it.</summary>
+    /// <summary>
+    /// The highest cluster epoch known to a surviving master. It shows whether a handover can have completed, as that
+    /// needs a survivor's vote, which raises the epoch.
+    /// </summary>
     long Epoch { get; init; }
 
     /// <summary>
-    /// Whether the proof can apply: exactly half of at least four masters are lost, and quorumLoss is Auto.
+    /// Whether replicas may be promoted without votes once the lost masters provably accept no writes: exactly half of
+    /// at least four masters are lost, and <c>spec.recovery.quorumLoss</c> is Auto.
     /// </summary>
     public static bool Covers(RedisClusterSpec spec, int lost, int masters) =>
         lost * 2 == masters && masters >= MinMasters && spec.Recovery.QuorumLoss == QuorumLossPolicy.Auto;
 
-    /// <summary>Returns the proof for this cluster; null while there is none.</summary>
+    /// <summary>
+    /// Returns the proof that half of the masters are lost and accept no writes; null while there is none.
+    /// </summary>
     public static EvenSplitProof? Of(ClusterView view) => view.GetOrCompute(nameof(EvenSplitProof), Find);
 
     /// <summary>
-    /// Rechecks the proof against the API server and the survivors. Call it after recording the failover: if an
-    /// operator runs on each side of a partition, at least one then sees the other's record.
+    /// Rechecks, against the API server and the surviving masters, that the lost half of the masters accepts no writes.
+    /// Call it after recording the failover on the StatefulSet: if an operator runs on each side of a partition, at
+    /// least one then sees the other's record.
     /// </summary>
     /// <returns>Why the proof no longer holds; null if it holds.</returns>
     public async Task<string?> RecheckAsync(StepContext context, CancellationToken cancellationToken)
@@ -86,8 +94,8 @@ public sealed record EvenSplitProof(
         var survivors = view.Masters.Where(master => !master.Server.Slots.IsEmpty).ToList();
         var unresponsive = FindUnresponsive(view);
 
-        // A master without slots may own some on its side of the partition: it was replaced here, or just imported
-        // them.
+        // Count unresponsive masters without slots too. On its side of the partition, such a master may own some: it
+        // was replaced only on this side, or has just imported them.
         var masters = unresponsive.Where(one => one.Node.IsMaster).Select(one => one.Node.Id).Distinct().ToList();
         if (survivors.Count < masters.Count
             || survivors is []
@@ -147,7 +155,8 @@ public sealed record EvenSplitProof(
         .Max();
 
     /// <summary>
-    /// Whether the timeout is recorded as raised. Partitioned servers keep it after the others are reset.
+    /// Whether an annotation says that cluster-node-timeout was raised to migrate a large key. Servers behind a
+    /// partition keep the raised value after the others are reset.
     /// </summary>
     static bool IsTimeoutRaised(ClusterView view) =>
         view.Observation.Objects.StatefulSets.Where(view.IsOurs).Any(RaisedTimeout.Annotation.IsOn);
@@ -156,9 +165,9 @@ public sealed record EvenSplitProof(
         masters.Select(master => view.StatefulSet(master.Shard)).OfType<V1StatefulSet>();
 
     /// <summary>
-    /// Whether the StatefulSet records a failover that may have given the unreachable side one more master, and so a
-    /// majority. An operator there may have promoted a replica, or a handover may have completed there. This side later
-    /// records such a failover as the return of its own master.
+    /// Whether the StatefulSet records a failover that may have given the unreachable side of a partition one more
+    /// master, and so a majority. An operator there may have promoted a replica, or a handover may have completed
+    /// there. This side later records that as a failover from the unreachable replica back to its own master.
     /// </summary>
     bool MayHaveRival(V1StatefulSet? set) => FailoverHistory.Of(set).Entries.Any(entry =>
         MayHavePromotedRival(entry) || ShowsRivalAsFormerMaster(entry));

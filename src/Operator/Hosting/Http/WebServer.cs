@@ -23,7 +23,7 @@ static class WebServer
         var enabled = ports.Where(port => port.Number > 0).ToList();
         if (enabled.Count == 0)
         {
-            // Kestrel would listen on its default port.
+            // Add no web server: without any port, Kestrel would listen on its default one.
             return builder;
         }
 
