@@ -25,7 +25,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
     /// <summary>Whether its RedisBackup is pinned from the start. Unlike a CLI backup, it can be unpinned.</summary>
     public bool StartsPinned { get; init; }
 
-    /// <summary>See <see cref="Manifest.BeforeRestore"/>.</summary>
+    /// <summary>The RedisRestore that takes this backup first, so that the restore can be undone.</summary>
     public string? BeforeRestore { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }

@@ -8,6 +8,7 @@ namespace Slotwise.Data.Backups;
 /// </summary>
 static class StandbyCheck
 {
+    /// <summary>Forks a standby's shards for a backup. Throws unless it has a complete copy of its source.</summary>
     /// <param name="lostAt">When a shard last lost its keys. The follower must have synced since.</param>
     /// <returns>Why the backup is not a point-in-time copy of the source.</returns>
     public static async Task<string> CutAsync(

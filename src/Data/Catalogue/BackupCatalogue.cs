@@ -127,7 +127,8 @@ public sealed class BackupCatalogue(IStore store, CancellationToken token)
     }
 
     /// <summary>
-    /// Lists files outside the history. If that is large (over 100 pages a week), it lists by first character instead.
+    /// Lists the store's files except the point-in-time history. That can fill over 100 listing pages a week, so a
+    /// large one is skipped by listing each possible first character of the other names separately.
     /// </summary>
     List<StoredFile> ListOutsideHistory(string prefix)
     {

@@ -58,8 +58,8 @@ public sealed class BackupRemoval(IStore store, BackupId id, CancellationToken t
     }
 
     /// <summary>
-    /// Whether a damaged backup may be pinned or held. Retention drops it from its records, so only its own manifest
-    /// may say so.
+    /// Whether a damaged backup may be exempt from retention (pinned or held). Newer manifests drop a damaged backup
+    /// from their lists of exemptions, so its own unreadable manifest may be the only evidence.
     /// </summary>
     bool MayBeProtected(List<Manifest> own, ProtectionOrders orders)
     {

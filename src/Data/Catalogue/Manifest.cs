@@ -34,12 +34,18 @@ public sealed record Manifest
     /// </summary>
     public DateTimeOffset? RestoresTo { get; init; }
 
-    /// <summary>What that restore replaced. Null until it changes keys, and if written up to commit efe4e315.</summary>
+    /// <summary>
+    /// What the restore in <c>BeforeRestore</c> replaced. Null until that restore changes keys, and in manifests
+    /// written up to commit efe4e315.
+    /// </summary>
     public Replacement? ReplacedBy { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }
 
-    /// <summary>The digest of the masters' write counters after the cut; null up to commit 7130f71f.</summary>
+    /// <summary>
+    /// A hash of the masters' write counters after the shards forked. If a later hash is equal, no command has changed
+    /// a key since. Null in manifests written up to commit 7130f71f.
+    /// </summary>
     public string? Writes { get; init; }
 
     public required IReadOnlyList<ShardFile> Shards { get; init; }

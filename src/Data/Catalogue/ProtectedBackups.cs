@@ -1,6 +1,9 @@
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>The pins, releases and key losses that the operator knows of, but the store does not.</summary>
+/// <summary>
+/// What the operator knows about backup retention, but the store does not: the backups that users have protected from
+/// deletion or released, and when the cluster last lost keys.
+/// </summary>
 public sealed record ProtectionOrders
 {
     public IReadOnlyList<string> Pinned { get; init; } = [];
@@ -27,7 +30,10 @@ public sealed record ProtectedBackups(
     DateTimeOffset? FellAt = null,
     DateTimeOffset? LostAt = null)
 {
-    /// <summary>How many of the largest backups stay held, however often a cache is emptied.</summary>
+    /// <summary>
+    /// How many of the largest backups from before a loss of keys stay exempt from retention, even if further losses
+    /// follow, as in a cache that is emptied regularly.
+    /// </summary>
     const int MaxLargestHeld = 2;
 
     /// <summary>The minimum key count for a drop in a single shard to count. Smaller counts vary by chance.</summary>
@@ -64,7 +70,7 @@ public sealed record ProtectedBackups(
         var candidates = own.FindAll(backup => held.Contains(backup.Id));
         string[] archivedIds = [.. (archived ?? []).Select(id => $"{id}")];
 
-        // If the newest record is archived too, any archived backup may be pinned.
+        // Pins are recorded in manifests. If the newest is in a cold storage tier, any backup there may be pinned.
         var isRecordArchived = archived?.Any(id => recordIndex < 0 || id.StartedAt > own[recordIndex].TakenAt) == true;
         var pinned = last.Pinned.Union(isRecordArchived ? archivedIds : [])
             .Except(orders.Unpinned).Except(orders.Released).Union(orders.Pinned);
@@ -95,7 +101,10 @@ public sealed record ProtectedBackups(
         return recent.First(backup => backup.Keys >= peakKeys * 0.9);
     }
 
-    /// <summary>Limits holds to the largest, the newest, and one followed only by much smaller backups.</summary>
+    /// <summary>
+    /// Limits the backups that are kept because a loss of keys followed them. It returns the largest ones, the newest,
+    /// and one other after which all the remaining ones have less than half as many keys.
+    /// </summary>
     static List<Manifest> LimitHolds(List<Manifest> held)
     {
         var largest = held.OrderBy(backup => backup.Keys).TakeLast(MaxLargestHeld).ToList();

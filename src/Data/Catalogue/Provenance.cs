@@ -12,7 +12,9 @@ sealed record Provenance
     /// <summary>The parts of the append-only file that this file represents, in order; empty for an RDB dump.</summary>
     public IReadOnlyList<RdbFile> AofParts { get; init; } = [];
 
-    /// <summary>The checksum of those parts, once replayed. The resulting RDB file differs with each replay.</summary>
+    /// <summary>
+    /// The checksum of the replayed input, which identifies the data: the resulting RDB file differs with each replay.
+    /// </summary>
     public ulong? Checksum { get; init; }
 
     /// <summary>Whether the file is a server's complete data set, as opposed to one part of a dump.</summary>

@@ -12,7 +12,7 @@ public sealed record Replacement
     /// <summary>The time of the source's last write; null unless it has this cluster's name and namespace.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
-    /// <summary>See <see cref="DigestOf"/>; null if the restore names neither keys nor slots.</summary>
+    /// <summary>A hash of the key patterns and slots that the restore selects; null if it names neither.</summary>
     public string? Choice { get; init; }
 
     /// <summary>Whether the restore has patterns in <c>except</c>.</summary>

@@ -32,7 +32,7 @@ static partial class AofManifest
                     parts.Add(name);
                     break;
                 case "h":
-                    // A part from before the last rewrite.
+                    // A "history" part is obsolete since the last AOF rewrite, so it is not loaded.
                     break;
                 default:
                     throw Damaged();

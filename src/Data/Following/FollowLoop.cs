@@ -75,7 +75,7 @@ sealed class FollowLoop(
         }
         else if (_status.Choice.IsSet && _status.Report.ExcludedKeys is null)
         {
-            // spec.follow.database was set to 0 later. That selects the same keys, so only the count is missing.
+            // spec.follow.database went from unset to 0. The same keys are copied, so only count the excluded ones.
             var census = Count(shards);
             _status.Change(report => report with { ExcludedKeys = census.LeftBehind });
         }

@@ -105,7 +105,10 @@ public sealed class Follower(
         }
     }
 
-    /// <summary>Deletes the follower's keys, the report last: the operator then removes the follower.</summary>
+    /// <summary>
+    /// Deletes the follower's bookkeeping keys from the cluster. The key with its status report goes last, because the
+    /// operator removes the follower once that is gone.
+    /// </summary>
     void Clean(ReportKey key)
     {
         if (!_isClean)

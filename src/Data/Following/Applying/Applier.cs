@@ -11,11 +11,14 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId,
     /// <summary>The slots that have no keys waiting to be re-read from the source.</summary>
     public SlotSet CompleteSlots => Slots.Except(SlotSet.Of([.. marks.WithRereads]));
 
-    /// <summary>The stream position that all slots have reached. Their own marks may be behind or ahead.</summary>
+    /// <summary>
+    /// The position in the source's stream up to which changes have been applied to all slots. The position stored for
+    /// a single slot (its mark) may be behind or ahead.
+    /// </summary>
     public SlotMark Position { get; private set; } =
         slots.Select(slot => marks[slot]).MinBy(mark => (mark.Offset, mark.Database == SlotMark.UnknownDatabase))!;
 
-    /// <summary>Rewrites the marks to the new replication ID after a source failover, keeping the offsets.</summary>
+    /// <summary>After a source failover, stores the new replication ID with each slot's unchanged offset.</summary>
     public void AdoptReplicationId() => marks.Move(
         from slot in marks.Where(Slots, mark => mark.ReplicationId != replicationId)
         select new SlotUpdate(slot, marks.At(replicationId, marks[slot].Offset, marks[slot].Database), []));
@@ -58,7 +61,10 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId,
     public SlotSet SlotsHitBy(Sweep sweep) =>
         marks.Where(Slots.Intersect(sweep.Slots), mark => mark.Offset < sweep.Offset);
 
-    /// <summary>Applies a flush. Any other sweep invalidates and drops its slots, which need a new copy.</summary>
+    /// <summary>
+    /// Applies a command that affects entire slots. A flush empties them. After any other such command, the slots'
+    /// stored offsets are invalidated and they are no longer replicated until they are copied again.
+    /// </summary>
     public void Apply(Sweep sweep)
     {
         var next = marks.At(replicationId, sweep.Offset, Position.Database);
@@ -88,7 +94,7 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId,
         }
         catch (TransferException error) when (error.Reason == Failure.DoesNotFit)
         {
-            // A master at maxmemory refuses the checkpoint's SET, but still runs the script that moves a mark.
+            // A master at maxmemory refuses the checkpoint's SET, but still runs the script that stores an offset.
             marks.Move(marks.Where(Slots, mark => mark.Offset < position.Offset), position);
         }
     }

@@ -8,7 +8,7 @@ namespace Slotwise.Data.Following.Applying;
 /// <summary>Encodes slot updates as calls of the Lua script apply.lua.</summary>
 static class ApplyScript
 {
-    /// <summary>The flag that is added to <see cref="Effects"/> for a value that was read from the source.</summary>
+    /// <summary>The apply.lua flag for a value that was re-read from the source, rather than replayed.</summary>
     const int Copy = 8;
     const string RereadScore = "9000000000000000";
 

@@ -19,7 +19,10 @@ sealed class FollowTarget : IDisposable
 
     public MovedSlots Moves { get; }
 
-    /// <summary>A value that changes whenever the cluster's marks may differ from those the feeds cached.</summary>
+    /// <summary>
+    /// A value that changes whenever the slot offsets stored in the cluster may differ from those cached in memory:
+    /// when the set of masters changes, or when offsets are invalidated.
+    /// </summary>
     public string Lineup => $"{Moves.Invalidations} {Router.MastersId}";
 
     /// <summary>Sends a query to any master. An <c>ERR</c> reply is returned, and other errors are thrown.</summary>

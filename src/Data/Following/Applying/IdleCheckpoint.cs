@@ -7,6 +7,7 @@ namespace Slotwise.Data.Following.Applying;
 /// </summary>
 static class IdleCheckpoint
 {
+    /// <summary>Encodes a record that advances the stored offsets of many unchanged slots to one position.</summary>
     /// <param name="slots">Ascending slots that have all changes up to <paramref name="position"/>.</param>
     public static byte[] Write(SlotMark position, IReadOnlyList<int> slots, IReadOnlyDictionary<int, SlotMark> marks)
     {
@@ -29,7 +30,10 @@ static class IdleCheckpoint
         return bytes.ToArray();
     }
 
-    /// <summary>Advances the marks that match the encoded checkpoint to the checkpoint's offset.</summary>
+    /// <summary>
+    /// Advances each slot's replication position (mark) to the checkpoint's offset, provided that the slot still has
+    /// the position that the checkpoint recorded for it.
+    /// </summary>
     public static void Apply(byte[] checkpoint, Dictionary<int, SlotMark> marks)
     {
         using var reader = new BinaryReader(new MemoryStream(checkpoint));

@@ -33,7 +33,8 @@ sealed class ListMoves
     {
         while (_slots.Count > 0)
         {
-            // If all slots wait for each other, apply what precedes their pushes. The earliest pop is always ready.
+            // A push needs the element from another slot's pop. If every slot has such a waiting push, apply the
+            // changes before those pushes. This always makes progress, as the earliest pop waits for nothing.
             var fullyReady = _slots.FindAll(changes => changes.All(IsReady));
             var ready = fullyReady.Count > 0 ? fullyReady : _slots.FindAll(changes => IsReady(changes.Peek()));
             var updates = ready.ConvertAll(TakeReady);

@@ -17,12 +17,12 @@ sealed class MovedSlots(IPlatform platform)
     SlotSet _atRisk = SlotSet.Empty;
     bool _hasInherited;
 
-    /// <summary>The number of times that marks were invalidated.</summary>
+    /// <summary>How often slots' stored replication offsets were invalidated, so that caches can notice.</summary>
     public int Invalidations { get; private set; }
 
     /// <summary>
-    /// Invalidates the marks of slots at risk. If a master was lost while no follower ran, that includes all shards
-    /// whose slots have changed since the last report.
+    /// Invalidates the stored replication offsets of slots that may have lost keys by migrating during a failover. If a
+    /// master was lost while no follower ran, that includes all shards whose slots differ from those last saved.
     /// </summary>
     /// <returns>The masters and their slots, for the next follower; null while some slots have no master.</returns>
     public (string Lineup, string[] Layout)? Review(SlotRouter target, FollowReport report, CancellationToken token)

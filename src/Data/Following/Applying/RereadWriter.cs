@@ -5,7 +5,9 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>Writes values that were re-read from the source to the target, without advancing any mark.</summary>
+/// <summary>
+/// Writes values that were re-read from the source to the target. The slots' replication offsets stay unchanged.
+/// </summary>
 sealed class RereadWriter(SlotRouter router, SlotMarks marks, ImportTarget target, CancellationToken token)
     : IDisposable
 {
@@ -17,7 +19,7 @@ sealed class RereadWriter(SlotRouter router, SlotMarks marks, ImportTarget targe
     readonly List<string> _tempKeys = [];
     long _bufferedBytes;
 
-    /// <summary>The number of buffered changes whose offset has been confirmed.</summary>
+    /// <summary>How many of the buffered changes are known to have been read at an exact source offset.</summary>
     int _confirmed;
 
     public bool IsFull => _bufferedBytes > FileSurvey.MaxBuffered;
@@ -50,7 +52,10 @@ sealed class RereadWriter(SlotRouter router, SlotMarks marks, ImportTarget targe
         void Keep(RedisArgument[] command) => _changes.Add(new Change.Copied(offset, key.Name, command, effects));
     }
 
-    /// <summary>Accepts the keys added since the last call if their offset is exact, else leaves them queued.</summary>
+    /// <summary>
+    /// Accepts the values added since the last call if the source offset at which they were read is exact. Otherwise it
+    /// discards them, and their keys stay queued for another read.
+    /// </summary>
     public void Confirm(bool hasExactOffset)
     {
         if (!hasExactOffset)

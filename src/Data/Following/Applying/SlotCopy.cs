@@ -64,7 +64,7 @@ sealed class SlotCopy : IDisposable
                 copy.DeleteLeftovers();
             }
 
-            // Marks are written after the keys and to the same masters, so no replica has a mark without its keys.
+            // Slot offsets must go to the masters that got the keys, so no replica has an offset without its keys.
             cluster.AssertUnchangedAsync(token).Await();
             if (mark is not null)
             {

@@ -9,7 +9,10 @@ sealed record SlotMark(string Text, string ReplicationId, long Offset, int Datab
     /// <summary>The database of an offset that was not read from the stream. Streaming cannot resume there.</summary>
     public const int UnknownDatabase = -1;
 
-    /// <summary>The offset stored in <see cref="Text"/>. A checkpoint may advance <see cref="Offset"/> only.</summary>
+    /// <summary>
+    /// The offset as stored in the slot's own key. <c>Offset</c> may be later, if a checkpoint has since recorded that
+    /// the slot had no changes.
+    /// </summary>
     public long WrittenOffset { get; } = Offset;
 
     public bool IsValid => Text is [.., not '?'];
@@ -17,7 +20,10 @@ sealed record SlotMark(string Text, string ReplicationId, long Offset, int Datab
     public static SlotMark At(string replicationId, long offset, int database, string? choice) =>
         new($"{replicationId} {offset} {database} {choice}".TrimEnd(), replicationId, offset, database, choice);
 
-    /// <summary>Returns a unique invalid mark for a slot being copied, so only that copy can replace it.</summary>
+    /// <summary>
+    /// Returns the placeholder that is stored instead of a slot's replication position during a full copy. It is
+    /// invalid, so no stream resumes from it, and unique, so only that copy can replace it.
+    /// </summary>
     public static SlotMark Copying(string replicationId) => Parse($"{replicationId} {Random.Shared.Next()} 0?");
 
     public static SlotMark Parse(string text) =>

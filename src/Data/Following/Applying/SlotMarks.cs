@@ -15,7 +15,9 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     /// <summary>The slots that have had keys queued for re-reading since the last checkpoint.</summary>
     readonly HashSet<int> _hadRereads = [];
 
-    /// <summary>The slots that store an <see cref="IdleCheckpoint"/> key.</summary>
+    /// <summary>
+    /// The slots that contain a checkpoint key, which advances the offsets of many idle slots at once.
+    /// </summary>
     readonly HashSet<int> _withCheckpoints = [];
 
     /// <summary>The slots that may have keys waiting to be re-read from the source.</summary>
@@ -27,8 +29,8 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         SlotMark.At(replicationId, offset, database, choice.Id);
 
     /// <summary>
-    /// Returns the slots whose marks are not before the earliest mark with a known database, which is where a stream
-    /// can resume.
+    /// Returns the slots for which the source's stream can be resumed. It can only resume at a stored offset whose
+    /// selected database is known, so slots that are behind the earliest such offset are left out.
     /// </summary>
     public SlotSet FromKnownDatabase(SlotSet slots)
     {
@@ -40,7 +42,8 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     public SlotSet Where(SlotSet slots, Func<SlotMark, bool> test) =>
         SlotSet.Of([.. slots.Where(at => test(_marks[at]))]);
 
-    /// <returns>Whether the marks in the target equal the cached ones.</returns>
+    /// <summary>Reads the slots' replication positions from the target into the cache.</summary>
+    /// <returns>Whether they equal the ones that were cached before.</returns>
     public bool Load(SlotSet slots)
     {
         var areSame = true;
@@ -67,7 +70,7 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         return areSame;
     }
 
-    /// <summary>Advances the loaded marks by the last checkpoint.</summary>
+    /// <summary>Reads the checkpoint keys, and advances the cached offsets of the idle slots that they cover.</summary>
     public void LoadCheckpoint(SlotSet slots)
     {
         foreach (var some in Where(slots, mark => mark.IsValid).Chunk(4096))
@@ -83,18 +86,18 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
     }
 
     /// <summary>
-    /// Records that the slots have all changes up to the given position, with one command per master. Each checkpoint
-    /// key is stored on the master of its slots, so a failover rolls it back together with their marks.
+    /// Records that the slots have all changes up to the given position, with one checkpoint key per master. Each key
+    /// is stored on the master of its slots, so a failover rolls it back together with the slots' own offsets.
     /// </summary>
-    /// <param name="lineup">The masters on which the marks were verified.</param>
+    /// <param name="lineup">Identifies the set of target masters on which the slots' offsets were verified.</param>
     public void Checkpoint(SlotSet slots, SlotMark position, string lineup)
     {
-        // Advancing a mark makes apply.lua drop the offsets that it recorded for re-read keys.
+        // Slots with re-read keys get their own offset advanced, so that apply.lua drops its records of those reads.
         var settled = Where(SlotSet.Of([.. _hadRereads]).Intersect(slots), mark => mark.Offset < position.Offset);
         _hadRereads.ExceptWith(settled);
         Move(settled, position);
 
-        // Store each checkpoint in the middle slot, because slots at the ends of a range are migrated first.
+        // Store each master's checkpoint key in its middle slot, as slots at the ends of a range are migrated first.
         var checkpoints = slots.GroupBy(target.OwnerOf).Select(owned => owned.ToList()).ToDictionary(
             owned => owned[owned.Count / 2],
             owned => IdleCheckpoint.Write(
@@ -108,15 +111,19 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         _withCheckpoints.UnionWith(checkpoints.Keys);
     }
 
-    /// <summary>Throws if a failover has rolled marks back. An idle slot would not reveal that by itself.</summary>
+    /// <summary>
+    /// Throws if a failover in the target has rolled back the slots' stored offsets. Otherwise only the next write to a
+    /// slot would reveal that, and an idle slot gets none.
+    /// </summary>
     public void Verify(SlotSet slots, string lineup)
     {
         AssertExpectedMark(lineup == verified || Load(slots));
         verified = lineup;
     }
 
-    /// <param name="lineup">See <see cref="SlotRouter.Run"/>.</param>
-    /// <returns>The elements that were popped, with the offsets of their changes.</returns>
+    /// <summary>Applies each slot's changes atomically with its new replication offset.</summary>
+    /// <param name="lineup">Identifies the set of masters that the target must still have; null for any.</param>
+    /// <returns>The list elements that were popped, with the offsets of their changes.</returns>
     public List<(long Offset, RedisArgument Element)> Move(IEnumerable<SlotUpdate> updates, string? lineup = null)
     {
         var popped = new List<(long, RedisArgument)>();
@@ -151,7 +158,10 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         return [.. lists.SelectMany(list => list.Items.ToArray()).Select(key => key.Bytes.ToArray())];
     }
 
-    /// <summary>Creates the first marks by plain SET, which is faster than the script but fails at maxmemory.</summary>
+    /// <summary>
+    /// Stores the first replication position of slots that have none. It uses plain SET, which is faster than apply.lua
+    /// but fails at maxmemory.
+    /// </summary>
     public void Create(SlotSet slots, SlotMark first, string lineup)
     {
         var sets = slots.Select(at => (at, new RedisCommand("SET", FollowKeys.Mark(at), first.Text, "NX", "GET")));
@@ -170,7 +180,10 @@ sealed class SlotMarks(SlotRouter target, string verified, KeyChoice choice, Can
         }
     }
 
-    /// <summary>Parses a mark. One written for another key selection gets an empty replication ID.</summary>
+    /// <summary>
+    /// Parses a slot's stored replication position. If it was written for another key selection, its replication ID is
+    /// cleared, so that no stream resumes from it.
+    /// </summary>
     SlotMark Parse(RespValue text)
     {
         var mark = SlotMark.Parse(text.AsText() ?? "");

@@ -114,7 +114,8 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
             return null;
         }
 
-        // Reuse the link. Even a closed link is reused, until its buffer is drained and its error has been seen.
+        // Reuse the replication connection. Even a closed one is reused, until its buffered commands are applied and
+        // the reason for closing has been reported.
         if (state.Link is { } link && link.ReplicationId == master.ReplicationId
             && (link.CloseReason is null || link.CloseReason != state.Problem)
             && link.TrySeek(resumable.Min(slot => marks[slot].Offset)))
@@ -190,14 +191,14 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
 
     void CopyKeys(SourceMaster master, SlotMarks marks, SlotSet slots, bool needsMemory)
     {
-        // A managed service may require replicas (min-replicas-to-write) that nobody else can reach.
+        // With min-replicas-to-write, probe PSYNC first: a managed service may set it, yet hide its replicas.
         var mayStream = (state.ScanDuration is null && !master.RequiresReplicas())
             || SourceCheck.AllowsStream(master.Server, _token);
         using var replica = master.FindReplica(mayStream ? state.Shard.Replicas : []);
         var hasStream = mayStream && TryLink(master, replica, after: null);
         state.RecordCopyBegun();
 
-        // Check again: an entire restore of the source may have run while this copy waited for its turn.
+        // Check again: the source may have been restored from a backup while this copy waited for other copies.
         _restore.AssertIsCleared(master);
         _needsCopy = false;
         var fullCopy = new FullCopy(_status, state, master, slots, _token);

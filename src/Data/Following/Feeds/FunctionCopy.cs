@@ -16,7 +16,7 @@ static class FunctionCopy
         }
         catch (TransferException)
         {
-            // Keys continue to replicate. FollowLoop retries the copy and reports the error.
+            // Keys continue to replicate. FollowLoop retries copying the function libraries, and reports the error.
         }
     }
 }

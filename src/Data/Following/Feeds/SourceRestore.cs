@@ -20,7 +20,10 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
 
     static readonly TimeSpan ClearanceTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Probe commands. Every follower may run at least one, except while a restore blocks clients.</summary>
+    /// <summary>
+    /// Probes for whether the source allows reads. The follower's user may always run at least one of them, except
+    /// while a restore of the source blocks clients.
+    /// </summary>
     static readonly RedisCommand[] Reads = [new("PEXPIRETIME", FollowKeys.Report), new("SCAN", 0, "COUNT", 1)];
 
     readonly FollowerStatus _status = context.Status;
@@ -38,7 +41,10 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
         }
     }
 
-    /// <summary>Like <see cref="AwaitClearance"/>, but throws, since waiting would block other feeds' copies.</summary>
+    /// <summary>
+    /// Throws if copying now could show the standby's clients a partial restore of the source. It does not wait,
+    /// because that would block the full copies of other source masters.
+    /// </summary>
     public void AssertIsCleared(SourceMaster master)
     {
         AssertNotRestoring(master);
@@ -48,7 +54,10 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
         }
     }
 
-    /// <summary>Records a restore seen in the stream, even a known one: a shard may have loaded an old file.</summary>
+    /// <summary>
+    /// Records that the source's stream shows the start of a restore. Even a restore that was seen before counts,
+    /// because a shard may have loaded an old RDB file.
+    /// </summary>
     public void RecordMarkerInStream(SourceMaster master)
     {
         RecordRestore();
@@ -56,8 +65,9 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
     }
 
     /// <summary>
-    /// Waits until no client of the standby could see a partial restore. Reads are only blocked once every feed has
-    /// reached this point, so a follower that waits for the user or the source does not lock clients out.
+    /// After a restore of the source, waits until the operator has blocked the standby's reads, so that no client sees
+    /// a partial restore. The block is only requested once the streams of all source masters are ready to continue, so
+    /// a follower that waits for the user or the source does not lock clients out.
     /// </summary>
     public void AwaitClearance(SourceMaster master)
     {
@@ -126,7 +136,7 @@ sealed class SourceRestore(FollowContext context, FeedState feed)
             {
                 KnownRestores = [.. (report.KnownRestores ?? []).TakeLast(MaxKnownRestores - 1), id],
 
-                // Ignored during the first copy, which is partial anyway: the cluster is not ready until it completes.
+                // A source restore is ignored during the first copy, as the standby is not ready until that ends.
                 SawRestoreAt = report.SyncedAt is null ? report.SawRestoreAt : context.Now,
             });
         }

@@ -29,7 +29,7 @@ sealed class StreamReplay : IDisposable
     Task<bool>? _seeking;
     bool _lacksFunctions = true;
 
-    /// <param name="slots">The slots whose marks are at or after the position of the feed's link.</param>
+    /// <param name="slots">The slots to replicate. Their stored offsets are at or after the stream's position.</param>
     public StreamReplay(FollowContext context, FeedState feed, SourceMaster master, SlotMarks marks, SlotSet slots)
     {
         _context = context;
@@ -65,7 +65,7 @@ sealed class StreamReplay : IDisposable
             lost = error;
         }
 
-        // Checkpoint now: the next server's backlog may have started only a moment ago.
+        // Save the slots' offsets now: after a reconnect, the server's backlog may not reach back to older ones.
         _applier.Checkpoint();
         if ((lost ?? _log.CloseReason) is { } end)
         {
@@ -134,7 +134,7 @@ sealed class StreamReplay : IDisposable
             restore.RecordMarkerInStream(_master);
             restore.AwaitClearance(_master);
 
-            // Force a checkpoint, so that a later follower does not read this restore marker again.
+            // Force saving the offsets, so that a restarted follower does not see this restore begin again.
             _checkpoint = (default, _log.Offset, SlotSet.Empty);
         }
 
@@ -180,7 +180,10 @@ sealed class StreamReplay : IDisposable
         }
     }
 
-    /// <summary>Adopts slots that moved to this master or lost their mark. False if they need a full copy.</summary>
+    /// <summary>
+    /// Starts replicating the slots that moved to this source master or lost their stored offset. Returns false if they
+    /// need a full copy.
+    /// </summary>
     bool TryAdoptSlots()
     {
         var others = Status.AssignSlots(_feed, _master.Slots).Except(_applier.Slots);
@@ -206,7 +209,7 @@ sealed class StreamReplay : IDisposable
         return true;
     }
 
-    /// <summary>Publishes the sync progress to the shared state. All commands read so far have been applied.</summary>
+    /// <summary>Records up to what time the slots are in sync. Call it once all commands read are applied.</summary>
     void Confirm()
     {
         _applier.Verify();

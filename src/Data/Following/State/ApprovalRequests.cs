@@ -18,7 +18,7 @@ static class ApprovalRequests
             return report with { Objections = objections };
         }
 
-        // The newest objection is listed first, and a server that keeps restarting is listed only once.
+        // List the newest reason for needing approval first, and a server that keeps restarting only once.
         objections.RemoveAll(one => one.LostSlots is not null && one.LostSlots == objection.LostSlots);
         return report with
         {
@@ -46,7 +46,10 @@ static class ApprovalRequests
                 + "promote it by force";
     }
 
-    /// <summary>Returns the objections. Reports from commit f3a98a99 have a request but no objections.</summary>
+    /// <summary>
+    /// Returns the reasons why replacing the cluster's keys needs the user's approval. A status report written by
+    /// commit f3a98a99 has an approval code but no reasons, so it gets a placeholder.
+    /// </summary>
     static IReadOnlyList<FollowObjection> ObjectionsOf(FollowReport report) =>
         report.Objections
         ?? (report.ApprovalToken is null ? [] : [new FollowObjection("", "", $"{SlotSet.Full}", IsApproved: true)]);

@@ -32,10 +32,13 @@ sealed class FeedState(SourceShard shard, IPlatform platform, CancellationToken 
 
     public TransferException? Problem { get; private set; }
 
-    /// <summary>Whether the feed is streaming, or only waits for the operator to block client reads.</summary>
+    /// <summary>
+    /// Whether this source master's stream is being applied, or only waits for the operator to block the standby's
+    /// reads after a restore of the source.
+    /// </summary>
     public bool CanCatchUp => _isWaiting || (Problem is null && Link is not null);
 
-    /// <summary>The number of failures since the feed last made progress.</summary>
+    /// <summary>The number of failures since replication from this source master last made progress.</summary>
     public int Failures { get; private set; }
 
     /// <summary>The number of full copies started since the feed last caught up with the master.</summary>
@@ -123,7 +126,7 @@ sealed class FeedState(SourceShard shard, IPlatform platform, CancellationToken 
 
     public void RecordFailure(TransferException problem)
     {
-        // A wait that has merely timed out is restarted, so the feed still counts as waiting.
+        // The same error again means that the wait after a source restore timed out. It is restarted, so keep the flag.
         _isWaiting &= problem == Problem;
         Problem = problem;
         Failures++;

@@ -14,7 +14,10 @@ sealed record FollowContext(IPlatform Platform, FollowTarget Target, FollowerSta
 
     public void CopyFunctions() => Target.CopyFunctions(Status.Feeds.Select(feed => feed.Functions), Token);
 
-    /// <summary>Invalidates the marks of slots that may have lost keys. See <see cref="MovedSlots"/>.</summary>
+    /// <summary>
+    /// Invalidates the stored offsets of target slots that may have lost keys by migrating during a failover, and saves
+    /// the current masters and their slots for the next follower.
+    /// </summary>
     public void ReviewMoves()
     {
         if (Target.Moves.Review(Target.Router, Status.Report, Token) is var (lineup, layout))

@@ -8,7 +8,7 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
     readonly Lock _writing = new();
     readonly FollowerStatus _status = context.Status;
 
-    /// <summary>See <see cref="ReportKey.Number"/>.</summary>
+    /// <summary>This follower's sequence number in the cluster. A follower with a higher one replaces it.</summary>
     public long Number => key.Number;
 
     public bool IsReplaced { get; private set; }
@@ -24,7 +24,10 @@ sealed class Reporter(FollowContext context, ReportKey key, Action stop)
         }
     }
 
-    /// <summary>Writes a report change only if the cluster still has these masters. It is never retried.</summary>
+    /// <summary>
+    /// Writes a change to the follower's status report, but only if the cluster still has the given set of masters. A
+    /// failed write is never retried.
+    /// </summary>
     public void SaveOn(string lineup, Func<FollowReport, FollowReport> change)
     {
         lock (_writing)

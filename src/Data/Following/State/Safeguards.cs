@@ -68,7 +68,8 @@ static class Safeguards
             status.Change(report => report with { Upstream = runs });
         }
 
-        // Before the first copy the masters are checked in turn, and a later one may show that the cycle is gone.
+        // Before the first copy, only the master that stores the source's follower status may report a cycle. The
+        // masters are checked in turn, so for the others the list of upstream followers may be outdated.
         if (status.Report is { Upstream: { } upstream } own && upstream.Contains(own.Run) && master.IsInCluster
             && (own.Source is not null || master.Slots.Contains(FollowKeys.ReportSlot)))
         {
@@ -107,7 +108,7 @@ static class Safeguards
         var sourceKeys = master.CountKeys(counted);
         var report = status.Report;
 
-        // Once the switchover is decided, the cluster has writes that another replication history may lack.
+        // Past a switchover's point of no return, the cluster has writes that a source with a new ID may lack.
         var isDecided = report.Phase == FollowPhase.Decided;
         var isAnotherSource = report.Source != status.SourceName;
         var hasFewerKeys = sourceKeys < targetKeys * MinKeyRatio;

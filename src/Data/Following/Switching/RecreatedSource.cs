@@ -13,21 +13,27 @@ sealed class RecreatedSource(SourceFinder finder, IPlatform platform, Cancellati
     const string FollowerUser = "user slotwise-follower ";
 
     /// <summary>
-    /// The uptime limit for blocking writes. An older cluster may have replaced the promoted one while that was down or
-    /// partitioned.
+    /// A recreated source is only made read-only while its uptime is below this. One that has run longer may have
+    /// become the real primary while the promoted cluster was down or partitioned.
     /// </summary>
     static readonly TimeSpan MaxUptimeToClose = TimeSpan.FromMinutes(3);
 
-    /// <summary>The ACL poll interval, long enough for new orders to stop this watch after a switch back.</summary>
+    /// <summary>
+    /// How often the old source's ACLs are checked for whether it is writable again. After a switchover back to it,
+    /// this leaves the operator time to stop the checks.
+    /// </summary>
     static readonly TimeSpan AclPollInterval = TimeSpan.FromSeconds(30);
 
     DateTimeOffset _nextAclPoll;
     bool _wasOpen;
 
-    /// <summary>See <see cref="FollowReport.Former"/>. Null while the cluster in the orders is still current.</summary>
+    /// <summary>
+    /// The old source cluster as last checked, once it was recreated or made writable again. Null while the operator's
+    /// record of it is still current.
+    /// </summary>
     public SourceCluster? Evaluated { get; private set; }
 
-    /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>.</summary>
+    /// <summary>The last warning that the old source was, or may be, writable after the promotion.</summary>
     public string? WritableWarning { get; private set; }
 
     public void Watch(SourceCluster former, int markerToken, SlotRouter target)

@@ -28,7 +28,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
 
     public WriteCounters Counters { get; } = new(platform, token);
 
-    /// <summary>See <see cref="FollowReport.WritableSourceWarning"/>.</summary>
+    /// <summary>The last warning that the old source was, or may be, writable after the promotion.</summary>
     public string? WritableWarning { get; private set; }
 
     /// <param name="sourceUid">The UID of the RedisCluster that this process made read-only, if known.</param>
@@ -53,7 +53,10 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
         }
     }
 
-    /// <summary>Takes over the switchover's baseline, so that writes right after it are also detected.</summary>
+    /// <summary>
+    /// Takes over the switchover's last scan of the source's keys as the baseline for detecting writes, so that writes
+    /// right after the switchover are also detected.
+    /// </summary>
     public void Inherit(bool isShared, KeyDigest? digest)
     {
         _isShared |= isShared;
@@ -145,7 +148,8 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
             }
             catch (TransferException) when (_masters is [])
             {
-                // Only cluster servers can prove their identity. Other addresses may soon belong to another server.
+                // Forget the servers of an unreachable non-cluster source. Without node IDs, another server that gets
+                // one of their addresses would be made read-only by mistake.
                 _listed = [];
                 throw;
             }

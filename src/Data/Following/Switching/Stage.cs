@@ -11,7 +11,7 @@ enum Stage
     /// <summary>Runs the slow steps once in advance, while the source still accepts writes.</summary>
     Rehearsing,
 
-    /// <summary>Stores in the target and its replicas which source servers will be made read-only.</summary>
+    /// <summary>Saves in the standby which source servers will be made read-only, so that this can be undone.</summary>
     Recording,
     Closing,
 
@@ -29,7 +29,7 @@ enum Stage
     Promoting,
     Promoted,
 
-    /// <summary>A step or the process failed after the decision, so the checks must be repeated.</summary>
+    /// <summary>A step or the process failed after the point of no return, so the checks must be repeated.</summary>
     Recovering,
     Reclosing,
     Redraining,

@@ -41,7 +41,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         [(Stage.Reopening, Trigger.Done)] = Stage.Idle,
         [(Stage.Reopening, Trigger.Failed)] = Stage.Idle,
 
-        // In these stages, the source stays read-only.
+        // These stages are past the point of no return, so the source stays read-only even if one fails.
         [(Stage.Deciding, Trigger.Done)] = Stage.Sealing,
         [(Stage.Deciding, Trigger.Failed)] = Stage.Recovering,
         [(Stage.Sealing, Trigger.Done)] = Stage.Promoting,
@@ -80,7 +80,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     {
         Stage.Starting => state with { Closes = report.Token is not null, Writes = report.LastWrites },
 
-        // If the user has declared the writers stopped, a failed attempt to block writes is not repeated.
+        // If the user has declared the writers stopped, the source is made read-only in one attempt at most.
         Stage.Checking => state with
         {
             Closes = result.MayClose && (state.Orders.ClosesSource || state.Closings == 0),
@@ -94,9 +94,9 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     };
 
     /// <summary>
-    /// Returns an error if there are hazards that the user has not accepted. They are checked before the source is
-    /// changed and right before the decision. After that only new writers count: their source is writable, so a wait
-    /// blocks nobody.
+    /// Returns an error if the switchover has risks that the user has not accepted. They are checked before the source
+    /// is changed and right before the point of no return. After that only newly seen writers count: the source is then
+    /// still writable, so waiting for the user blocks no client.
     /// </summary>
     static TransferException? FindOpenHazards(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {
@@ -165,8 +165,8 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     }
 
     /// <summary>
-    /// Wraps a failure after the decision. Errors that need the user keep their reason, because the report hides mere
-    /// interruptions while the feeds keep up.
+    /// Wraps a failure after a switchover's point of no return. Errors that need the user keep their reason code,
+    /// because the follower's status hides mere interruptions while replication keeps up.
     /// </summary>
     static TransferException DescribeDelay(TransferException failure) => new(
         failure.Reason is Failure.SourceNotClosed or Failure.SourceRefused ? failure.Reason : Failure.Interrupted,

@@ -5,7 +5,7 @@ sealed record SwitchoverState
 {
     public Stage Stage { get; init; }
 
-    /// <summary>The orders under which the last attempts were made.</summary>
+    /// <summary>The operator's instructions under which the last switchover attempts were made.</summary>
     public FollowOrders Orders { get; init; } = new();
 
     /// <summary>Whether this attempt makes the source read-only.</summary>
@@ -16,7 +16,7 @@ sealed record SwitchoverState
 
     public bool HasSeenWriters { get; init; }
 
-    /// <summary>How many times the source was made read-only under these orders.</summary>
+    /// <summary>How many times the source was made read-only since the operator's instructions last changed.</summary>
     public int Closings { get; init; }
 
     public DateTimeOffset NextAttempt { get; init; }
@@ -36,6 +36,6 @@ sealed record SwitchoverState
 sealed record StageResult(TransferException? Failure = null, bool MayClose = false, SourceWrites? Writes = null);
 
 /// <summary>The inputs of the switchover state machine, observed right after a step.</summary>
-/// <param name="IsRequested">Whether the operator's latest orders still ask for a switchover.</param>
-/// <param name="KeepsUp">Whether the feeds have confirmed recent writes.</param>
+/// <param name="IsRequested">Whether the operator still asks for a switchover.</param>
+/// <param name="KeepsUp">Whether the standby is known to have the source's recent writes.</param>
 sealed record SwitchoverFacts(DateTimeOffset Now, FollowReport Report, bool IsRequested, bool KeepsUp);

@@ -14,7 +14,10 @@ sealed class SwitchoverSteps(
 {
     const string Moving = "the source is moving slots, which must finish first";
 
-    /// <summary>The quiet period once a writer was seen, so that a retry cannot fit between two writes.</summary>
+    /// <summary>
+    /// How long the source must have no writes once an earlier switchover attempt has seen one. It is longer than
+    /// usual, so that a retry does not succeed in the pause between two writes.
+    /// </summary>
     static readonly TimeSpan QuietAfterWriters = TimeSpan.FromSeconds(10);
 
     readonly FollowerStatus _status = context.Status;
@@ -26,17 +29,21 @@ sealed class SwitchoverSteps(
     /// <summary>The run IDs of the source servers that were still read-only when this attempt began.</summary>
     IReadOnlyList<string> _leftClosed = [];
 
-    /// <summary>Whether a previous follower or a failed step may have a request in flight to unblock writes.</summary>
+    /// <summary>
+    /// Whether a request to make the source writable, from a previous follower or a failed step, may still arrive.
+    /// </summary>
     bool _mayOpenLate = true;
 
-    /// <summary>The scan of the source's keys that the promotion relied on, or null if it used none.</summary>
+    /// <summary>The hash of the source's keys by which the switchover ruled out writes, or null if none.</summary>
     public KeyDigest? PromotedDigest { get; private set; }
 
     SwitchoverConnections Current => _connections ??= SwitchoverConnections.Connect(context, source, Name);
 
     GateClientName Name => new(_status.Report.Run, reporter.Number);
 
-    /// <summary>Collects the state machine's inputs. Unreadable orders count as no switchover request.</summary>
+    /// <summary>
+    /// Collects the state machine's inputs. If the operator's instructions are unreadable, no switchover is requested.
+    /// </summary>
     public SwitchoverFacts Observe(bool mayBegin)
     {
         var isOrdered = TransferException.Catch(AssertOrdered) is null;
@@ -178,7 +185,7 @@ sealed class SwitchoverSteps(
 
         KillLateRequests(Current.Gate, _leftClosed, _mayOpenLate);
 
-        // A slot migration that started since the last check must not complete.
+        // Cancel any slot migration that began on the source since the last check: it must not complete mid-switchover.
         if (Current.Gate.FindMovingSlots() is [_, ..] moving)
         {
             moving.ForEach(server => server.Run(new("CLUSTER", "MIGRATION", "CANCEL", "ALL"), context.Token));
@@ -267,11 +274,12 @@ sealed class SwitchoverSteps(
             state.Closes ? _status.Report.Token ?? Random.Shared.Next(ReadOnlyMarker.FirstToken, int.MaxValue) : null;
         reporter.Save(report => report with { Phase = FollowPhase.Decided, Token = token, LastWrites = state.Writes });
 
-        // A receipt lets the source follow this cluster without approval, which would delete its unselected keys.
+        // A receipt states that this cluster has all of the source's keys, so the source may later follow it without
+        // approval. With a key selection there is none, as following would delete the source's unselected keys.
         var givesReceipt = token is not null && _status.Report is { SourceUid: not null, Choice: null };
         foreach (var master in givesReceipt ? Current.Cluster.Masters : [])
         {
-            // A master at maxmemory refuses the receipt. Switching back then needs the user's approval.
+            // If a master at maxmemory refuses this, a switchover back to the source needs the user's approval.
             master.Send([Libraries.WriteReceipt(token!.Value)], context.Token);
         }
 
@@ -293,7 +301,10 @@ sealed class SwitchoverSteps(
         reporter.SaveOn(Current.MastersId, report => report with { Phase = FollowPhase.Promoted });
     }
 
-    /// <summary>Makes the source permanently read-only, once the target's replicas have the decision.</summary>
+    /// <summary>
+    /// Makes the source permanently read-only, once the target's replicas also store that the switchover is past its
+    /// point of no return.
+    /// </summary>
     void Reclose()
     {
         var (_, cluster, gate, _) = Current;

@@ -10,7 +10,10 @@ sealed class CrossSlotDetector
 
     public IEnumerable<Hazard> Hazards => _found.Values;
 
-    /// <summary>Converts cross-slot warnings, as a follower of commit f3a98a99 reported them, into hazards.</summary>
+    /// <summary>
+    /// Upgrades a status report of commit f3a98a99: its warnings about cross-slot commands become hazards, which the
+    /// user must accept before a switchover.
+    /// </summary>
     public static FollowReport Inherit(FollowReport report)
     {
         var warnings = (report.Warnings ?? []).ToLookup(

@@ -9,13 +9,14 @@ sealed record Translation(
     public bool WritesElsewhere { get; init; }
 
     /// <summary>
-    /// Whether the source has started an exact restore, by writing a <see cref="PartialRestoreMarker"/>.
+    /// Whether the stream shows that an in-place restore of the source has begun, by loading the function library that
+    /// marks such a restore as incomplete.
     /// </summary>
     public bool BeginsRestore { get; init; }
 
     public bool ChangesKeys => Batches.Any(batch => batch.Sweep is not null || batch.Changes.Count > 0);
 
-    /// <summary>Whether there are deletions or sweeps, which is how an outgoing slot migration appears.</summary>
+    /// <summary>Whether it deletes keys or affects entire slots, as an outgoing slot migration would.</summary>
     public bool MayShowMove =>
         Batches.Any(batch => batch.Sweep is not null || batch.Changes.Any(change => change is Change.Deleted));
 }

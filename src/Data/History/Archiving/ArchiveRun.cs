@@ -147,7 +147,7 @@ sealed class ArchiveRun : IDisposable
 
         if (second > _second + MaxClockStepBack)
         {
-            // Readers search for a second only in the segments that closely follow it.
+            // After a jump in time, close the segment: a restore looks for a second only in files written soon after.
             CloseSegment();
         }
 

@@ -48,7 +48,7 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 
             var source = SnapshotSources.Choose(shard);
 
-            // After this wait, the source has every write that is in a closed segment.
+            // Wait until the server to fork has every write archived so far, so a replay needs only later segments.
             SnapshotSources.AwaitAsync(shard, source, token).Await();
             onFork();
             var made = Store(source, sample, since, token);

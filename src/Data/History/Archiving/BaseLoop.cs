@@ -17,7 +17,7 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     DateTimeOffset _movedAt;
     DateTimeOffset? _failsSince;
 
-    /// <inheritdoc cref="ArchiveOrders.BasesAfter"/>
+    /// <summary>If set, the user has requested an RDB snapshot of each shard that is newer than this time.</summary>
     public DateTimeOffset? BasesAfter { get; set; }
 
     DateTimeOffset Now => context.Platform.Now;
@@ -103,7 +103,10 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         }
     }
 
-    /// <summary>Whether a base preempts a routine one. A failing base does not, or it would starve others.</summary>
+    /// <summary>
+    /// Whether a shard's RDB snapshot is urgent enough to abort a routine one in progress. One whose last attempt
+    /// failed is not, or its retries would starve the other shards.
+    /// </summary>
     bool IsMoreUrgent(DueBase due) =>
         due.Need == BaseNeed.Urgent && MayBegin(due) && _attempts.GetValueOrDefault(due.Master.Node.Id).Failure is null;
 

@@ -19,18 +19,20 @@ static class BaseNeeds
 {
     const int QuietSeconds = 2;
 
+    /// <summary>Decides how urgently a shard needs a new base, the RDB snapshot that a replay starts from.</summary>
     /// <param name="isMoving">Whether slots have moved recently. A fork would delay the next migration.</param>
     public static BaseNeed Of(ServerSample master, StreamChain? chain, long second, bool isMoving, ArchiveLimits limits)
     {
         if (chain is null)
         {
-            // If the master has a backlog, the archiver starts reading the stream before it takes a base.
+            // If the master has a backlog, the archiver starts reading its stream before it takes an RDB snapshot.
             return master.HasBacklog ? BaseNeed.None : BaseNeed.Urgent;
         }
 
         if (master.Second - chain.UnexplainedAt is >= 0 and < QuietSeconds)
         {
-            // During a reshard by redis-cli, the next command would invalidate the base and delay the next fork.
+            // Wait out a reshard by redis-cli: its next command would invalidate a new snapshot, and the fork backoff
+            // would then delay the next one.
             return BaseNeed.None;
         }
 

@@ -6,12 +6,14 @@ namespace Slotwise.Data.History.Archiving;
 /// <summary>Tracks the archived part of each shard's replication stream. Thread-safe.</summary>
 sealed class ChainLedger(IEnumerable<StreamChain> stored)
 {
-    /// <summary>A chain is dropped after this many sample rounds that cover all slots but lack its master.</summary>
+    /// <summary>
+    /// A master's stream is no longer tracked after this many samples in which other masters own all slots.
+    /// </summary>
     const int ForgottenAfter = 60;
 
     /// <summary>
-    /// A CONFIG RESETSTAT forces a new base at most once in this many seconds. With scheduled resets, each base would
-    /// otherwise wait for <see cref="ForkBackoff"/> and cause a gap.
+    /// A CONFIG RESETSTAT hides slot commands, so it forces a new RDB snapshot, but at most once in this many seconds.
+    /// With scheduled resets, each snapshot would otherwise wait for the fork backoff and cause a gap in the history.
     /// </summary>
     const int ResetCountsAfter = 3600;
 
@@ -38,7 +40,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Starts chains for new masters, and records the slots of all masters.</summary>
+    /// <summary>Starts tracking the replication streams of new masters, and records the slots of all masters.</summary>
     public void Observe(IReadOnlyList<ServerSample> samples)
     {
         lock (_lock)
@@ -63,7 +65,10 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Drops former masters and removed shards, but not while a shard is down, as it may return.</summary>
+    /// <summary>
+    /// Stops tracking the streams of former masters and removed shards, but not while a shard is down, as it may
+    /// return.
+    /// </summary>
     public void DropAbsent(SampleRound round)
     {
         lock (_lock)
@@ -81,7 +86,9 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Starts the chain of a master without a backlog, whose first fork creates a replication ID.</summary>
+    /// <summary>
+    /// Starts tracking the stream of a master that had no backlog, and so got its replication ID at its first fork.
+    /// </summary>
     public void Begin(string stream, long offset, ServerSample master)
     {
         lock (_lock)

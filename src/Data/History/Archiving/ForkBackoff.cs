@@ -10,7 +10,7 @@ sealed class ForkBackoff
     /// <summary>Returns 1 s for the first three forks, then 4 s, 16 s and so on, up to half an hour.</summary>
     public static TimeSpan DelayAfter(int forks) => TimeSpan.FromSeconds(Math.Clamp(Math.Pow(4, forks - 3), 1, 1800));
 
-    /// <summary>Records a fork that failed, or that was needed to repair a broken chain.</summary>
+    /// <summary>Records a fork that failed, or that was needed because the shard could not be restored.</summary>
     public void Record(NodeId master, DateTimeOffset now)
     {
         _forks.RemoveAll(fork => now - fork.At > RememberedFor);

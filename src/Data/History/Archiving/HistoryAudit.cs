@@ -15,7 +15,7 @@ sealed class HistoryAudit(
     readonly HistoryFiles _throttled = new(store, context.Owner, token) { ParallelListings = 1 };
     readonly HistoryFiles _unthrottled = new(context.Store, context.Owner, token);
 
-    /// <summary>Checks both ends of the history, and throws if it finds new damage.</summary>
+    /// <summary>Checks that the files of the oldest and newest seconds exist, and throws on new damage.</summary>
     public void Check()
     {
         var repaired = writer.Index.Broken.Where(IsRepaired).ToList();
@@ -53,7 +53,10 @@ sealed class HistoryAudit(
         files.ListRequiredSegments([.. found.Shards.Select(shard => shard.Base)], segment);
     });
 
-    /// <summary>Checks the newest files. A lost one forces new bases, or future seconds would be broken too.</summary>
+    /// <summary>
+    /// Checks that the newest RDB snapshots and the stream files since then exist. If one is lost, new snapshots are
+    /// forced, because no future second could be restored either.
+    /// </summary>
     TransferException? CheckNewest()
     {
         var index = writer.Index;

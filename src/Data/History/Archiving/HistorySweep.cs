@@ -12,15 +12,15 @@ namespace Slotwise.Data.History.Archiving;
 sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedger chains, CancellationToken token)
 {
     /// <summary>
-    /// The file count (three days of segments) at which deletions are no longer throttled. So many expire only after a
-    /// retention change.
+    /// If this many files have expired (three days' worth), they are deleted without throttling. That only happens
+    /// after the retention period was shortened.
     /// </summary>
     const int UnthrottledCount = 50_000;
     const int MaxDeletionsPerSweep = 5000;
 
     /// <summary>
-    /// The number of deletions between two checks of a base. Deletions use most of the request budget, so this leaves
-    /// one check a minute.
+    /// The number of deletions between two checks that a shard's RDB snapshot still exists. Deletions use most of the
+    /// allowed request rate, so this leaves one check a minute.
     /// </summary>
     const int DeletionsPerCheck = 14;
 
@@ -29,7 +29,7 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
 
     static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(20);
 
-    /// <summary>The indexes as of the previous sweep.</summary>
+    /// <summary>The history indexes at the previous cleanup. Files that they needed are kept for one more.</summary>
     List<HistoryIndex>? _before;
 
     DateTimeOffset _checkedAt;
@@ -117,7 +117,7 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
 
     void DeleteUnneeded(List<HistoryIndex> indexes, ThrottledStore throttled)
     {
-        // Stop listing at that hour: all later files are needed, and there may be millions.
+        // Stop listing at the hour of the retention cutoff: all later files are needed, and there may be millions.
         var kept = HistoryNames.OfHour(context.Owner, indexes.Max(index => index.KeptFrom));
         var unneeded = throttled.List(HistoryNames.OfData(context.Owner), token)
             .TakeWhile(file => !context.Store.ListsByName || string.CompareOrdinal(file.Name, kept) < 0)

@@ -11,8 +11,8 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
     const int MaxSinglePut = 8 << 20;
 
     /// <summary>
-    /// A run that has stored nothing for this many seconds counts as exited. If it is still alive, it writes a new
-    /// index.
+    /// Another archiver that has stored nothing for this many seconds counts as exited, and its index files are
+    /// deleted. If it is still alive, it writes a new index.
     /// </summary>
     const int ExitedAfter = 600;
 
@@ -27,7 +27,9 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
     /// <summary>The index as a reader of the store would see it.</summary>
     public HistoryIndex Index { get; private set; } = first;
 
-    /// <summary>Why this run cannot reuse the previous run's bases, or null if it can.</summary>
+    /// <summary>
+    /// Why the RDB snapshots from before this archiver's start cannot be reused, or null if they can.
+    /// </summary>
     public string? WhyNewBases { get; private init; }
 
     /// <summary>Starts a run that continues from the end of the stored history.</summary>
@@ -106,7 +108,7 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
     {
         lock (_lock)
         {
-            // Update memory first, so that the next index includes them if this write fails.
+            // Update memory first, so that the next index lists the unrestorable seconds even if this write fails.
             Index = Index with { Broken = RestorableSpan.Join(broken) };
             Write(Index, token);
         }

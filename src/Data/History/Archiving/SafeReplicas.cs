@@ -11,13 +11,14 @@ sealed class SafeReplicas(Shard shard, CancellationToken token)
     /// <summary>The maximum number of comparisons. Writes continue, so a busy slot can differ several times.</summary>
     const int Comparisons = 30;
 
-    /// <returns>The safe replicas, and what the chain must record about the others.</returns>
+    /// <returns>The replicas that are safe to snapshot, and a record of which servers' keys may differ.</returns>
     public (List<Server> Safe, ReplicaDivergence? Divergence) Find(ServerSample master, StreamChain? chain)
     {
         var divergence = (chain?.Doubt ?? ReplicaDivergence.None).WithServer(master.Node.Id, isAlike: true);
         var droppedAt = chain is { Stale.IsEmpty: false } ? chain.StaleAt : 0;
 
-        // If a slot has returned, clients may have rewritten the dropped keys, so only the master is safe.
+        // If a lost slot is back on this master, clients may have rewritten keys that the replicas failed to drop, so
+        // only the master is safe to snapshot.
         var hasReturned = chain?.Stale.Overlaps(master.AllSlots) == true;
         var safe = new List<Server>();
         TransferException? failure = null;

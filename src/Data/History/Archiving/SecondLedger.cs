@@ -21,11 +21,17 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     readonly List<SeenFlush> _flushes = [];
     readonly Lock _lock = new();
 
-    /// <summary>The last restorable second of this segment sequence. Another run may have read further.</summary>
+    /// <summary>
+    /// The last restorable second in the sequence of segment files that this archiver continues. A second stored by
+    /// another archiver is ignored, as that one may have read further in the streams.
+    /// </summary>
     long? _newest = earlier.Newest?.Run == earlier.Last.Run ? earlier.Newest.Second : null;
     string? _lastCause;
 
-    /// <summary>See <see cref="MixedMoment"/>. Empty from a restore until the next complete second.</summary>
+    /// <summary>
+    /// The newest restorable state of each slot, for restoring while a shard is down. Empty from a restore of the
+    /// cluster until the next second at which all shards are restorable.
+    /// </summary>
     IReadOnlyList<MixedPart> _parts = earlier.Parts;
     long _sawRestoreAt;
 
@@ -51,6 +57,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         _waiting.Add(Evaluate(isTaken ? round with { Veto = "the clock went back" } : round));
     }
 
+    /// <summary>Marks the sampled seconds whose data is now archived as restorable.</summary>
     /// <returns>Whether no second is left waiting.</returns>
     public bool Settle()
     {
@@ -69,7 +76,10 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
 
     public void RecordMissed(long second, string cause) => _missed.Add(new MissedSecond(second, cause));
 
-    /// <summary>Records a flush. Called before the chain passes it, so no restorable second includes it yet.</summary>
+    /// <summary>
+    /// Records a FLUSHALL or FLUSHDB with the last restorable second before it. This is called before the command
+    /// counts as archived, so no restorable second includes it yet.
+    /// </summary>
     public void RecordFlush(long second)
     {
         lock (_lock)
@@ -81,7 +91,10 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
     }
 
-    /// <summary>Discards the mixed moment, whose slots from before and after a restore would not match.</summary>
+    /// <summary>
+    /// Records a restore of the cluster. It discards the newest per-slot states, so that no restore point combines
+    /// slots from before and after the restore.
+    /// </summary>
     public void RecordRestore(long second)
     {
         lock (_lock)
@@ -108,7 +121,9 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         }
     }
 
-    /// <summary>Returns, for each shard, the last pending second at which that shard alone is restorable.</summary>
+    /// <summary>
+    /// Returns each shard's newest restorable state among the seconds that are not yet restorable for all shards.
+    /// </summary>
     List<MixedPart> ListCertainParts()
     {
         var parts =
@@ -199,7 +214,10 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
 
         public List<ShardCut>? Cuts => cuts;
 
-        /// <summary>The cuts that had a stale slot when sampled. A slot that is lost afterwards does no harm.</summary>
+        /// <summary>
+        /// The shards that, when sampled, owned a slot with key changes that their stream does not show. A slot that
+        /// gets such changes afterwards does not affect this second.
+        /// </summary>
         public List<ShardCut> StaleCuts { get; init; } = [];
 
         public ArchiveProblem? Why { get; set; }

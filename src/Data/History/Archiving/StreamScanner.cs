@@ -62,7 +62,10 @@ sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey,
         }
     }
 
-    /// <summary>Matches common single-key commands. Omitting one only costs some seconds while slots move.</summary>
+    /// <summary>
+    /// Whether it is a common single-key command. Any other counts as multi-key, which at worst makes some seconds
+    /// unrestorable during a slot migration.
+    /// </summary>
     static bool HasOneKey(ReadOnlySpan<char> name) => name
         is "SET" or "SETNX" or "SETBIT" or "APPEND" or "INCR" or "INCRBY" or "DECR" or "DECRBY" or "PEXPIREAT"
         or "HSET" or "HMSET" or "HSETNX" or "HSETEX" or "HDEL" or "HINCRBY" or "HPEXPIREAT"

@@ -4,7 +4,9 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.History.Archiving;
 
-/// <summary>Feeds a replication stream into its recorder, from a replica if possible, or else the master.</summary>
+/// <summary>
+/// Reads one shard's replication stream for the archiver, from a replica if possible, or else the master.
+/// </summary>
 sealed class StreamTap : IDisposable
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication");
@@ -34,7 +36,9 @@ sealed class StreamTap : IDisposable
 
     public string Stream => Recorder.Stream;
 
-    /// <summary>The reading task. It completes when the chain is dropped or the run is cancelled.</summary>
+    /// <summary>
+    /// The reading task. It completes when the stream is no longer tracked, or archiving is cancelled.
+    /// </summary>
     public Task Work { get; }
 
     /// <summary>Why the stream is not being received, or null.</summary>

@@ -7,7 +7,9 @@ namespace Slotwise.Data.History.Format;
 /// <param name="KeyCheck">An empty file encrypted with the run's key, or null if there is no key.</param>
 sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last, byte[]? KeyCheck)
 {
-    /// <summary>A new index must precede any segment this many seconds or more after <see cref="At"/>.</summary>
+    /// <summary>
+    /// Before storing a segment this many seconds or more after the index's time, the archiver must write a new index.
+    /// </summary>
     public const int ValidFor = 60;
 
     const int MaxEvents = 200;
@@ -23,7 +25,10 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     /// <summary>Hourly bitmaps, oldest first, of the seconds that do not fit into <see cref="Spans"/>.</summary>
     public IReadOnlyList<HourBitmap> Packed { get => field ?? []; init; }
 
-    /// <summary>Seconds that lack a file. They are unlisted, but keep their other files in case it returns.</summary>
+    /// <summary>
+    /// Seconds that cannot be restored because a file is missing. They are not listed to users, but their other files
+    /// are kept in case the missing one returns.
+    /// </summary>
     public IReadOnlyList<RestorableSpan> Broken { get => field ?? []; init; }
 
     public IReadOnlyList<MissedSecond> Missed { get; init; } = [];
@@ -44,7 +49,10 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     /// <summary>The newest archived state of each slot, as of the segment <see cref="Last"/>.</summary>
     public IReadOnlyList<MixedPart> Parts { get => field ?? []; init; }
 
-    /// <summary>Returns the mixed moment if it is notably newer than <see cref="Newest"/>, or else null.</summary>
+    /// <summary>
+    /// Returns a restore point made of each slot's newest archived state, if it is notably newer than the last second
+    /// at which all shards are restorable; otherwise null.
+    /// </summary>
     public MixedMoment? FindMixed()
     {
         var mixed = new MixedMoment(Last, Parts);
@@ -144,7 +152,8 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
             }
             else if (flush.Before < last.Before)
             {
-                // Keep the earlier one, because two archivers sample the same second at different instants.
+                // Two archivers saw this flush. Keep the earlier "last second before it": they sample a second at
+                // different instants, so the later one may already include the flush.
                 joined[^1] = last with { Before = flush.Before };
             }
         }

@@ -4,7 +4,10 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Format;
 
-/// <summary>Names history files. No name is a <see cref="BackupId"/> or starts with a cluster name.</summary>
+/// <summary>
+/// Names the files of the point-in-time history. No name can be mistaken for a backup's folder, or starts with a
+/// cluster name.
+/// </summary>
 static partial class HistoryNames
 {
     public const string Prefix = "_history";

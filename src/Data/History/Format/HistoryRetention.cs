@@ -10,7 +10,9 @@ static class HistoryRetention
     /// <summary>Limits the index, which must fit into the memory of archivers and Jobs. Each gap adds a span.</summary>
     public const int MaxSpans = 50_000;
 
-    /// <summary>Losses within this many seconds count as one, and the second before them is held.</summary>
+    /// <summary>
+    /// Losses of keys within this many seconds count as one, so only the second before them is exempt from retention.
+    /// </summary>
     const int OneLossWithin = 60;
 
     public static HistoryIndex Apply(HistoryIndex index, BackupOwner owner, ArchiveOrders orders)
@@ -66,7 +68,10 @@ static class HistoryRetention
         return held;
     }
 
-    /// <summary>Keeps only the hold with the most keys and the newest, however often a cache is emptied.</summary>
+    /// <summary>
+    /// Limits the seconds that are kept because a loss of keys followed them to two: the one with the most keys and the
+    /// newest. A cache that is emptied regularly would otherwise accumulate them.
+    /// </summary>
     public static IReadOnlyList<HeldSecond> Limit(IEnumerable<HeldSecond> held)
     {
         var all = held.DistinctBy(one => one.Second).OrderByDescending(one => one.Second).ToList();

@@ -10,7 +10,8 @@ sealed record HourBitmap(long Start, long Since, byte[] Bits)
 {
     const int Hour = HistoryNames.Hour;
 
-    /// <param name="listed">Spans whose seconds are cleared from the bitmaps, so that none counts twice.</param>
+    /// <summary>Adds ranges of restorable seconds to the hourly bitmaps.</summary>
+    /// <param name="listed">Ranges stored elsewhere. Their seconds are cleared, so that none counts twice.</param>
     public static List<HourBitmap> Build(
         IEnumerable<HourBitmap> hours, IEnumerable<RestorableSpan> added, IEnumerable<RestorableSpan> listed)
     {

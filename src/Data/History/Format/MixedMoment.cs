@@ -17,16 +17,19 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
 
     public long Oldest => Parts.Min(part => part.Second);
 
-    /// <summary>The mean time over all slots.</summary>
+    /// <summary>The mean of the times to which the slots would be restored, in Unix seconds.</summary>
     public long Mean => Parts.Sum(part => part.Second * part.Shard.Cut.Slots.Count) / SlotSet.SlotCount;
 
-    /// <summary>Whether the shards that were archived until the end have no keys.</summary>
+    /// <summary>Whether the shards with the newest data have no keys. Shards that lag behind are ignored.</summary>
     public bool EndsEmpty => Parts.All(part => IsOlder(part) || part.Shard.Cut.Keys == 0);
 
     public static List<MixedPart> Split(ArchivedSecond complete) =>
         [.. complete.Shards.Select(shard => new MixedPart(complete.Second, shard))];
 
-    /// <summary>Adds a part, which takes over the slots for which it is newer. It must have no open slots.</summary>
+    /// <summary>
+    /// Merges a shard's state at one second into the per-slot restore point, replacing any older state of its slots.
+    /// None of its slots may be migrating.
+    /// </summary>
     public static IReadOnlyList<MixedPart> Advance(IReadOnlyList<MixedPart> parts, MixedPart next)
     {
         var older = parts.Where(part => part.Second < next.Second).Select(part => part.Shard.Cut.Slots);
@@ -39,8 +42,8 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
     }
 
     /// <summary>
-    /// Whether this is preferable to a complete second. That second may come from another archiver, which could still
-    /// reach the shard that is oldest here.
+    /// Whether this per-slot restore point is preferable to a second at which all shards are restorable. That second
+    /// may be newer for some slots, if another archiver could still reach their shard, so the gain must outweigh that.
     /// </summary>
     public bool IsBetterThan(long completeSecond) => Newest - completeSecond >= MinGain + (completeSecond - Oldest);
 

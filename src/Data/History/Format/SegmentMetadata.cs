@@ -9,21 +9,30 @@ sealed record SegmentMetadata(
     IReadOnlyList<SeenFlush> Flushes,
     IReadOnlyList<StreamChain> Chains)
 {
-    /// <summary>The maximum delay in seconds between a second and the timestamp of the segment that lists it.</summary>
+    /// <summary>
+    /// The maximum delay in seconds from a restorable second to the timestamp of the segment file that lists it. It
+    /// bounds the search for that file.
+    /// </summary>
     public const int MaxDelay = 180;
 
     public int Format { get; init; } = HistoryDocument.CurrentFormat;
 
-    /// <summary>The <see cref="MixedMoment"/> parts, or null if they equal the last of <see cref="Seconds"/>.</summary>
+    /// <summary>
+    /// The newest restorable state of each slot, for restoring while a shard is down. Null if that equals the last
+    /// entry of <c>Seconds</c>.
+    /// </summary>
     public IReadOnlyList<MixedPart>? Parts { get; init; }
 }
 
 sealed record ArchivedSecond(long Second, string Run, IReadOnlyList<ShardRecipe> Shards)
 {
-    /// <summary>The <see cref="Servers.WriteDigest"/>. Null in files written up to commit 7130f71f.</summary>
+    /// <summary>
+    /// A hash of the masters' write counters. If two seconds have the same one, no command changed a key in between.
+    /// Null in files written up to commit 7130f71f.
+    /// </summary>
     public string? Writes { get; init; }
 
-    /// <summary>Counts each shard's keys once, although a mixed moment may list a shard twice.</summary>
+    /// <summary>Counts each shard's keys once, even if it is listed twice with slots from different seconds.</summary>
     public long CountKeys() => Shards.DistinctBy(shard => shard.Cut.Stream).Sum(shard => shard.Cut.Keys);
 }
 
@@ -34,14 +43,17 @@ sealed record ShardCut(string Stream, long Offset, SlotSet Slots, SlotSet Arrivi
 {
     public SlotSet AllSlots() => Slots.Union(Arriving);
 
-    /// <summary>See <see cref="Sampling.ServerSample.MayDropKeysSilently"/>.</summary>
+    /// <summary>Whether it is Redis 7.0, which does not replicate deleting the keys of a slot that it lost.</summary>
     public bool MayDropKeysSilently() => Server.StartsWith("redis 7.0.", StringComparison.Ordinal);
 }
 
 /// <summary>The inputs to rebuild a shard: its base, former masters' streams, and the cut's own stream.</summary>
 sealed record ShardRecipe(ShardCut Cut, ShardBase Base, IReadOnlyList<StreamLeg> Legs)
 {
-    /// <summary>See <see cref="StreamChain.Settings"/>. Null in files written up to commit 7130f71f.</summary>
+    /// <summary>
+    /// The master's settings that affect a replay, such as encodings, each valid from its offset on. Null in files
+    /// written up to commit 7130f71f.
+    /// </summary>
     public IReadOnlyList<DatedSettings>? Settings { get; init; }
 
     /// <summary>Returns the uncompressed length of the commands from the base to the cut.</summary>

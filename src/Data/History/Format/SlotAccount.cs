@@ -13,15 +13,15 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
     /// </summary>
     const int MaxSampleGap = 5;
 
-    /// <summary>The number of extra counts kept for replicas that miss a sample, as during their promotion.</summary>
+    /// <summary>How many replicas' command counts are kept while they miss a sample, as during a promotion.</summary>
     const int MaxAbsent = 2;
 
-    /// <summary>The replicas' counts, which are the baseline if one of them is promoted.</summary>
+    /// <summary>Each replica's count of slot commands, which is the baseline if that replica is promoted.</summary>
     public IReadOnlyList<CommandCount> Replicas { get; init; } = [];
 
     public SlotAccount WithReplicas(IReadOnlyList<CommandCount> present, SlotAccount? before)
     {
-        // A former master keeps its last checked count, so its later commands are noticed if it is promoted again.
+        // A former master keeps its last checked command count, so later commands are noticed if it is promoted again.
         List<CommandCount> earlier = [.. before?.ListCounts() ?? []];
         var known = present.Select(now => earlier.Find(one => one.Process == now.Process) ?? now)
             .Concat(earlier)
@@ -46,7 +46,8 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
         var commands = Count.Slots - counted.Slots;
         var surplus = commands - CountMoveCommands(start);
 
-        // After a peer's failover, its open slots may be reopened towards the new master before they are closed.
+        // If the other master of a migration fails over, CLUSTER SETSLOT may be repeated for its successor before the
+        // migration finishes, which adds one command per slot.
         var reopened = SlotsOf(start.Open.ExceptBy(masterIds, one => one.Peer)).Except(SlotsOf(Open)).Count;
         return commands == 0 ? SlotActivity.None
             : (surplus == 0 || surplus == reopened) && FitsEpoch(start) ? SlotActivity.Moves
@@ -55,14 +56,20 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
 
     static SlotSet SlotsOf(IEnumerable<PeerSlots> open) => SlotSet.UnionOf(open.Select(one => one.Slots));
 
-    /// <summary>Whether the epoch is plausible. Giving slots away or closing them unmoved never raises it.</summary>
+    /// <summary>
+    /// Whether ordinary migrations can explain the config epoch. Giving slots away, or cancelling their migration,
+    /// never raises it.
+    /// </summary>
     bool FitsEpoch(SlotAccount before) => Epoch == before.Epoch
         || !Owned.IsSubsetOf(before.Owned)
         || (Owned == before.Owned && SlotsOf(before.Open).IsSubsetOf(SlotsOf(Open)));
 
     IEnumerable<CommandCount> ListCounts() => Replicas.Prepend(Count);
 
-    /// <summary>Counts the expected commands: one each to open a slot, to change its peer and to close it.</summary>
+    /// <summary>
+    /// Counts the CLUSTER SETSLOT calls that ordinary migrations need between the two samples: one each to start a
+    /// slot's migration, to point it at another server, and to end it.
+    /// </summary>
     int CountMoveCommands(SlotAccount before)
     {
         var everOpen = SlotsOf(Open.Concat(before.Open));

@@ -21,27 +21,32 @@ sealed record StreamChain(string Stream, long Start, long End)
     /// <summary>Slots that the master has lost since the base, and whose keys a replay might still contain.</summary>
     public SlotSet Stale { get; init; } = SlotSet.Empty;
 
-    /// <summary>When a slot last became stale.</summary>
+    /// <summary>When a slot last may have gained or lost keys that the stream does not show, in Unix seconds.</summary>
     public long StaleAt { get; init; }
 
     /// <summary>When the master last ran slot commands that no migration explains.</summary>
     [JsonIgnore]
     public long? UnexplainedAt { get; init; }
 
-    /// <summary>The <see cref="Stale"/> slots that were lost after the last base copy started.</summary>
+    /// <summary>
+    /// The slots that the master lost after the last RDB snapshot began, so that it may still contain their keys.
+    /// </summary>
     [JsonIgnore]
     public SlotSet NewlyStale { get; init; } = SlotSet.Empty;
 
     /// <summary>The master's last slot sample, if it may delete keys without replicating that (Redis 7.0).</summary>
     public SlotAccount? SlotAccount { get; init; }
 
-    /// <summary>The servers whose keys may differ, as of the last base. Null if there never were any.</summary>
+    /// <summary>
+    /// Which servers may have other keys than the last RDB snapshot, as Redis 7.0 does not replicate some deletions.
+    /// Null if there never were any.
+    /// </summary>
     public ReplicaDivergence? Doubt { get; init; }
 
     /// <summary>The settings, each valid from its offset on, and the first also before it. Null if unknown.</summary>
     public IReadOnlyList<DatedSettings>? Settings { get; init; }
 
-    /// <summary>Returns the chain of a replica that was promoted at the given offset.</summary>
+    /// <summary>Continues this archived stream under the replication ID of a replica promoted at the offset.</summary>
     public StreamChain Branch(string stream, long offset)
     {
         var end = Math.Min(End, offset);
@@ -59,10 +64,11 @@ sealed record StreamChain(string Stream, long Start, long End)
         };
     }
 
-    /// <summary>Returns the chain restarted after a gap that ends at the given offset.</summary>
+    /// <summary>Restarts the archived stream at an offset after a gap, dropping the snapshots from before it.</summary>
     public StreamChain SkipTo(long offset) =>
         this with { Start = offset, End = offset, Legs = [], Bases = [.. Bases.Where(one => one.Offset >= offset)] };
 
+    /// <summary>Records the master's current slots.</summary>
     /// <param name="mayDropKeys">Whether the server deletes a lost slot's keys without replicating that.</param>
     public StreamChain WithSlots(SlotSet slots, bool mayDropKeys, long at) =>
         (mayDropKeys ? WithStale(Slots.Except(slots), at) : this) with { Slots = slots };
@@ -78,13 +84,14 @@ sealed record StreamChain(string Stream, long Start, long End)
         ? this
         : this with { Settings = [.. (Settings ?? []).TakeLast(MaxSettings - 1), new(offset, text)] };
 
-    /// <summary>Adds a base, unless its stream and offset are not part of this chain.</summary>
+    /// <summary>Adds an RDB snapshot, unless its replication ID and offset are outside this archived stream.</summary>
     public StreamChain WithBase(ShardBase made, ReplicaDivergence? divergence)
     {
         var isOnStream = made.Stream == Stream
             || Legs.Any(leg => leg.Stream == made.Stream && made.Offset <= leg.Until);
 
-        // A replica that was promoted during the copy may be one of those whose keys differ.
+        // Also reject a snapshot if a failover happened during it while some replicas' keys may differ (Redis 7.0): the
+        // new master may be one of those.
         if (!isOnStream || made.Offset < Start || (made.Stream != Stream && divergence is not null))
         {
             return this;
@@ -102,7 +109,10 @@ sealed record StreamChain(string Stream, long Start, long End)
         };
     }
 
-    /// <summary>Returns a recipe that uses the newest base before the cut, or null if there is none.</summary>
+    /// <summary>
+    /// Returns what is needed to rebuild a shard at a sampled offset, starting from the newest RDB snapshot before it;
+    /// null if there is no such snapshot.
+    /// </summary>
     public ShardRecipe? FindRecipe(ShardCut cut, long second) =>
         Bases.LastOrDefault(one => one.Offset <= cut.Offset && one.At < second) is { } found
             ? new ShardRecipe(cut, found, Legs) { Settings = SettingsFrom(found.Offset) }

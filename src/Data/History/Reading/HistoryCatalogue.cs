@@ -95,7 +95,10 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 
     void Trace(HistoryMoment moment) => moment.ListRequiredSegments(moment.Second.Shards, token);
 
-    /// <summary>Finds a mixed moment to suggest in an error message. A failure to find it is ignored.</summary>
+    /// <summary>
+    /// Finds a restore point with each slot's newest state up to a time, to suggest in an error message. Returns null
+    /// if there is none or the search fails.
+    /// </summary>
     MixedRestorePoint? FindMixed(ClusterHistory history, DateTimeOffset time)
     {
         MixedMoment? mixed = null;

@@ -73,7 +73,10 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     public MixedMoment ReadMixed(SegmentId id) =>
         ReadMixed(ListSegments(id.Stamp, id.Stamp).Find(segment => segment.Id == id)) ?? throw Missing(id);
 
-    /// <summary>Returns the mixed moment of the last segment up to a second, or null if it has none.</summary>
+    /// <summary>
+    /// Returns the restore point made of each slot's newest state, as recorded in the last segment file up to a second;
+    /// null if that file has none.
+    /// </summary>
     public MixedMoment? FindMixed(long second) =>
         ReadMixed(ListSegments(second - HistoryIndex.ValidFor, second).LastOrDefault());
 

@@ -4,7 +4,9 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.History.Reading;
 
-/// <summary>One restorable second of a cluster, or a <see cref="MixedMoment"/>.</summary>
+/// <summary>
+/// A point-in-time restore point: one archived second of a cluster or, if a shard was down, each slot's newest state.
+/// </summary>
 public sealed class HistoryMoment
 {
     readonly ClusterHistory _history;
@@ -30,7 +32,9 @@ public sealed class HistoryMoment
     /// <summary>The number of keys that the masters reported at that time.</summary>
     public long Keys => Second.CountKeys();
 
-    /// <summary>Describes the mixed moment. Null if all shards are from the same second.</summary>
+    /// <summary>
+    /// Which slots are restored to an older time, and to which. Null if all are from the same second.
+    /// </summary>
     public MixedRestorePoint? Mix { get; internal init; }
 
     internal ClusterHistory History => _history;

@@ -9,7 +9,7 @@ sealed class MomentChoice(List<ClusterHistory> histories, BackupOwner? own, Tran
 {
     static readonly TimeSpan UploadDelay = TimeSpan.FromSeconds(12);
 
-    /// <summary>Searches the store for the mixed moment just before a time.</summary>
+    /// <summary>Searches the store for a restore point that has each slot's newest state before a time.</summary>
     public Func<ClusterHistory, DateTimeOffset, MixedRestorePoint?> FindMixed { get; init; } = (_, _) => null;
 
     public (ClusterHistory History, DateTimeOffset At) ChooseAt(DateTimeOffset time, DateTimeOffset now)

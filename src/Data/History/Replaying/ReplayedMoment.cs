@@ -102,8 +102,8 @@ public sealed class ReplayedMoment : IDisposable
         RdbVersion.Of(new RdbInput(dump).Peek(RdbVersion.HeaderLength))!.Value;
 
     /// <summary>
-    /// Warns if a replayed shard has more keys than its master reported. This backs up <see cref="SlotAccount"/>, which
-    /// manual commands can mislead.
+    /// Warns if a replayed shard has more keys than its master reported. This catches keys that Redis 7.0 dropped
+    /// without replicating it, when manual slot commands have misled the archiver's own detection.
     /// </summary>
     string? FindSurplus(ShardRecipe shard, ReplayedShard replayed, CancellationToken token)
     {

@@ -39,7 +39,7 @@ sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, Encr
     /// <summary>Returns why the store cannot take this many bytes, or null if it can.</summary>
     public string? FindObstacle(long bytes, CancellationToken token)
     {
-        // On a volume, the archiver and the pinned backup need space too.
+        // On a volume, leave space for the archiver, and for the backup that is taken to undo this restore.
         if (store is DirectoryStore && new DriveInfo(store.Location).AvailableFreeSpace < 3 * bytes)
         {
             return $"{store.Location} has too little free space for the replayed shards";

@@ -79,7 +79,7 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         }
         catch (IOException)
         {
-            // The first replay's result is unaffected, and a warning already names the command.
+            // This second replay only finds the keys of failed commands, and a warning already names the commands.
         }
 
         bool Trace(ReplayReplica replica, CancellationToken stop)

@@ -17,7 +17,10 @@ sealed class ClusterSampler(ServerList list, IPlatform platform, CancellationTok
     Task _listing = Task.CompletedTask;
     TransferException? _listError;
 
-    /// <summary>Remembers a promotion, since the follower may delete its report before the orders reflect it.</summary>
+    /// <summary>
+    /// Whether this standby was promoted. It is remembered, because the follower may delete its status key before the
+    /// operator tells the archiver that the cluster is no longer a standby.
+    /// </summary>
     bool _isPromoted;
 
     public ServersClock Clock { get; } = new(platform);
@@ -103,7 +106,8 @@ sealed class ClusterSampler(ServerList list, IPlatform platform, CancellationTok
         var again = targets.ConvertAll(one => _servers[KeyOf(one.Address)].Server.PollAsync(one.Address, isStandby));
         Await(Task.WhenAll(again), end);
 
-        // A target that has meanwhile become a migration source was sampled too late.
+        // A migration's source must be sampled before its target. A target that now also migrates slots away was
+        // sampled too late for that, so its sample counts as unreliable.
         var later = Collect(again)
             .Select(one => one with { IsChanging = one.IsChanging || one.Node.Migrating.Count > 0 });
         var samples =

@@ -10,7 +10,7 @@ namespace Slotwise.Data.History.Sampling;
 /// </summary>
 sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
 {
-    /// <summary>Why the second is not restorable regardless of the samples, or null.</summary>
+    /// <summary>Why this second is not restorable whatever the samples show, such as a clock jump; or null.</summary>
     public string? Veto { get; init; }
 
     public IEnumerable<ServerSample> Masters => Samples.Where(sample => sample.IsActiveMaster);
@@ -24,7 +24,9 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
 
     public string Writes => WriteDigest.Of(Masters.Where(one => !one.Node.Slots.IsEmpty).Select(one => one.Info));
 
-    /// <summary>Returns why <see cref="ListCuts"/> may not cover every key, or null if it does.</summary>
+    /// <summary>
+    /// Returns why the masters' sampled offsets and slots may not cover every key, or null if they do.
+    /// </summary>
     public string? FindFlaw() => Veto
         ?? (HasPartialRestore ? "a restore was under way"
             : Unowned is { IsEmpty: false } unowned
@@ -48,7 +50,10 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
                SnapshotSources.FormatVersion(master.Info)),
     ];
 
-    /// <summary>Lists the cuts that hold even in a flawed round: closed slots that only one master claims.</summary>
+    /// <summary>
+    /// Lists each master's offset with the slots that are certain even if the samples miss some keys: those that are
+    /// not migrating, and that only one master claims.
+    /// </summary>
     public IEnumerable<ShardCut> ListCertainCuts()
     {
         var uncertain = SlotSet.Of([.. Masters.SelectMany(ListLeaving).Select(open => open.Slot)]);
@@ -100,7 +105,8 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
     }
 
     /// <summary>
-    /// Whether a master's migrations were sampled in order. That fails if it is both a target and a source.
+    /// Whether each of a master's slot migrations had its source sampled before its target, so that no key is missed.
+    /// That fails if the master is both a target and a source.
     /// </summary>
     bool IsSettled(ServerSample master)
     {

@@ -18,7 +18,9 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     public bool HasPartialRestore { get; init; }
 
-    /// <summary>The <see cref="ReplaySettings"/>. Null for a replica, or until the ACL allows reading them.</summary>
+    /// <summary>
+    /// The settings that affect a replay, such as encodings. Null for a replica, or until the ACL allows reading them.
+    /// </summary>
     public string? Settings { get; init; }
 
     /// <summary>The follower's report. Only set on the master of a standby cluster that stores it.</summary>
@@ -27,7 +29,10 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>The lower and upper bound of how far its clock is ahead of <see cref="IPlatform.Now"/>.</summary>
     public (TimeSpan Min, TimeSpan Max) ClockSkew { get; init; }
 
-    /// <summary>Its offset before any sample of the round was requested. Only set while slots are open.</summary>
+    /// <summary>
+    /// The master's replication offset from before any server was sampled for this second. Only set while slots
+    /// migrate.
+    /// </summary>
     public long? OffsetBeforeRound { get; init; }
 
     /// <summary>The time of the sample by the server's clock, in Unix seconds.</summary>
