@@ -25,7 +25,7 @@ public sealed record ShardMetricValues(int Index)
     /// <summary>The slowest replica's lag in bytes. Replicas without a complete copy do not count.</summary>
     public long? Lag { get; init; }
 
-    /// <summary>Returns the slots that have moved from this shard to other shards since these metrics.</summary>
+    /// <summary>Returns the slots that this shard had in these metrics, and that other shards serve now.</summary>
     internal SlotSet SlotsMovedAway(ClusterView view) =>
         Slots.Intersect(view.ServedSlots).Except(SlotsOf(view, Index));
 

@@ -9,7 +9,10 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 public static class ClosedModules
 {
-    /// <summary>The prefix of an ACL selector that allows nothing, and only marks a module as denied.</summary>
+    /// <summary>
+    /// The prefix of an ACL selector that grants nothing. It records in a user's rules which module's commands are
+    /// denied.
+    /// </summary>
     const string MarkerPrefix = "(~slotwise-closed:";
 
     /// <summary>The commands that can create a value of any type, and so are denied too.</summary>

@@ -25,7 +25,9 @@ public static class FirstPassword
         return new([.. IsInSecret(view) ? CredentialFiles.Refresh(view, delayed) : []], [wait], []);
     }
 
-    /// <summary>Whether the user is <c>default</c>, and must not be given its password on this server yet.</summary>
+    /// <summary>
+    /// Whether to withhold the first password of <c>default</c> from this server until the pods' ACL files have it.
+    /// </summary>
     public static bool IsDelayed(ClusterView view, AclUser user, ServerReference server) =>
         user.Name == AclUser.Default && DelayedPods(view).Any(pod => pod.Uid == server.PodUid);
 
@@ -42,7 +44,8 @@ public static class FirstPassword
         var open = view.Observation.Pods.Where(pod => NeedsNoPassword(pod.Server?.Users) == true).ToList();
         if (view.Members.Any(member => NeedsNoPassword(member.Server.Users) == false))
         {
-            // Other servers require the password, so it was removed by hand here. The files would never be confirmed.
+            // Other servers require the password, so on these pods someone removed it by hand. Restore it at once if a
+            // pod neither reports its file version nor was asked to refresh its files: that wait would never end.
             open.RemoveAll(pod =>
                 CredentialsSync.ReportedStampOf(pod) is null && CredentialsSync.RequestedAt(view, pod) is null);
         }
@@ -55,7 +58,8 @@ public static class FirstPassword
     }
 
     /// <summary>
-    /// Whether a restarting or loading server may come up without a password. Lost nodes are ignored.
+    /// Whether the pod's server is restarting or loading, and so may come up from an old ACL file that has no password.
+    /// Pods on nodes that are not ready are ignored.
     /// </summary>
     static bool MayStartWithoutPassword(ClusterView view, PodObservation pod) =>
         pod is { Server: null, IsTerminating: false, NeverStarted: false }

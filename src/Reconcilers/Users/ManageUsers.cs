@@ -18,14 +18,16 @@ public static class ManageUsers
             return RuleResult.Nothing;
         }
 
-        // How servers report rules is recorded on the Secret. If the Secret is missing, this reconcile creates it.
+        // Setting a user also writes an annotation on the credentials Secret, so nothing is planned without it. If it
+        // is missing, this reconcile creates it.
         var access = UserState.Of(view);
         if (view.Observation.CredentialsSecret is not { } secret)
         {
             return RuleResult.Of(access.Problems);
         }
 
-        // A server that denies ACL LIST has no exporter, so only clients, gateway, backups and fences need this.
+        // Servers from earlier releases deny the operator ACL LIST. Grant it only if clients' users, a restore, the
+        // gateway, backups or fencing need it. Such a server has no exporter.
         var steps = new List<IStep>();
         var needsUsers = access.IsManaged || WriteState.Of(view).Current.IsRestoring
             || view.Spec is { IsExposed: true } or { Backup: not null } or { FencesMasters: true };

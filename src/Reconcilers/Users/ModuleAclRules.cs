@@ -16,7 +16,7 @@ public static class ModuleAclRules
     public static IEnumerable<string> Commands(AclUser user) =>
         Names(user).Where(name => name is not ['@', ..]).Select(name => name.Split('|')[0]);
 
-    /// <summary>Returns the ACL categories in the user's rules that not every server has.</summary>
+    /// <summary>Returns the ACL categories in the user's rules that are not built in, such as a module's.</summary>
     public static IEnumerable<string> Categories(AclUser user) =>
         Names(user).Where(name => name is ['@', ..]).Select(name => name[1..]).Except(BuiltInCategories);
 
@@ -28,7 +28,8 @@ public static class ModuleAclRules
             modules.Loaded.Count == 0 || ModuleVariable.Files(wanted, modules.Bundled).Except(modules.Loaded).Any());
 
     /// <summary>
-    /// Whether all servers have a module that a new server may lack. If so, a rule that they all accept may still fail.
+    /// Whether all servers have loaded a module that a newly started server may lack. If so, an ACL rule that they all
+    /// accept may still keep that new server from starting.
     /// </summary>
     public static bool MayOutliveModule(ClusterView view) => view.Members is [var first, ..]
         && ClosedModules.OnServer(view, first)

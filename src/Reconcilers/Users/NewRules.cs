@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Users;
 /// </summary>
 public static class NewRules
 {
-    /// <summary>Returns the new rules as values for <see cref="RunCanaries"/> to test.</summary>
+    /// <summary>Returns the ACL rules that are not in the ACL file yet, to be tested on one replica first.</summary>
     public static IEnumerable<NewValue> Of(ClusterView view) =>
         UserState.Of(view).Users.Select(UserState.Of(view).FindNewRules).OfType<NewValue>();
 
@@ -47,7 +47,8 @@ public static class NewRules
                 Denied = ClosedModules.Of(view),
             })
         {
-            // No soak time is needed: a server reads rules only to list its users, which every reconcile requests.
+            // No soak time is needed: bad rules can crash a server only when it lists its users, and every reconcile
+            // makes it do that.
             ObservationPeriod = TimeSpan.Zero,
             Objection = RefuseFatal(user),
             IsDue = !ModuleAclRules.AwaitModules(view, user),

@@ -15,7 +15,7 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     /// <summary>Returns all optional users. The exporter's stays while an exporter needs it to restart.</summary>
     public static OptionalUser[] AllOf(ClusterView view) =>
     [
-        // This rule is not in the ACL file, as a server that does not know the command would fail to start.
+        // +commandlog|len is granted only at runtime: in the ACL file, it would keep older servers from starting.
         Of(view, Credentials.ExporterUser, HasExporters(view), () =>
             view.Members.All(HasCommandLog) ? " +commandlog|len" : ""),
         Of(view, GatewaySettings.User, view.Spec.IsExposed, () => ""),
@@ -42,9 +42,10 @@ public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<st
     }
 
     /// <summary>
-    /// Returns the state of a user that is being removed. Its password stays until no server has the user, as servers
-    /// are queried for their users while the password exists. A starting pod still has the user in its ACL file. So
-    /// does, for a minute, a container that restarts in place; there the user is deleted if users are queried anyway.
+    /// Returns the state of an optional ACL user that is no longer wanted. Its password stays in the Secret until no
+    /// server has the user, because the operator keeps listing the servers' users while that password exists. A
+    /// starting pod may still load the user from its ACL file. For a minute, so may a restarting container; that copy
+    /// is deleted only if the operator lists users for another reason.
     /// </summary>
     static OptionalUser BeingRemoved(ClusterView view, string name, string? password)
     {

@@ -88,7 +88,7 @@ public static class PublishBinding
         var generated = Read(FindOwn(view, ClusterNames.AuthSecret(view.Observation.Key.Name)));
         byte[]?[] candidates = view.Spec.Auth switch
         {
-            // Without spec.auth, a cluster keeps the password that it had.
+            // Without spec.auth, publish what the servers accept: no password, the published or the generated one.
             null => [[], Read(Find(view)), generated],
             { Enabled: false } => [[]],
             { PasswordSecret: { } given } =>

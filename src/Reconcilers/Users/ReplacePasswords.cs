@@ -29,7 +29,7 @@ public static class ReplacePasswords
             return RuleResult.Nothing;
         }
 
-        // ManageUsers grants these permissions only if the spec needs them.
+        // The operator needs ACL permissions to set passwords. Grant them here unless ManageUsers does so already.
         var own = Credentials.SystemUsers(view.Observation.CredentialsSecret);
         var grants = from member in view.Members
                      where member.Server.DeniesAclList && !UserState.Of(view).IsManaged && !view.Spec.IsExposed
@@ -64,21 +64,21 @@ public static class ReplacePasswords
     static List<SystemLogin> EditedLogins(ClusterView view) => view.GetOrCompute(nameof(ReplacePasswords), view =>
         SystemLogin.ReadAll(view.Observation.CredentialsSecret).Where(login => login.Rotations is not null).ToList());
 
-    /// <summary>Whether the ACL file in the Secret has caught up with the edit.</summary>
+    /// <summary>Whether the ACL file in the credentials Secret has every password that servers must accept.</summary>
     static bool IsWritten(ClusterView view) =>
         EditedLogins(view).TrueForAll(login => login.AcceptedHashes.All(login.HashesInFile.Contains));
 
-    /// <summary>Returns what the next stage waits for, as a phrase that follows "until"; null if nothing.</summary>
+    /// <summary>Returns what a password rotation waits for, as a phrase after "until"; null if nothing.</summary>
     static string? FindBlocker(ClusterView view, SystemLogin login)
     {
-        // The exporter's password is used at once, as an exporter reads the edited key whenever it starts.
+        // Switch to the exporter's new password at once, as an exporter reads it from the Secret at every start.
         var isUnused = login.Desired != login.Current;
         if (isUnused && (login.User == Credentials.ExporterUser || IsLockedOut(view, login)))
         {
             return null;
         }
 
-        // A preStop hook or a waiting gate.sh may have read its password long ago.
+        // Wait for starting and terminating pods: their gate.sh or preStop hook may still hold the old password.
         if (view.Observation.Pods.FirstOrDefault(IsUnsettled) is { } pod)
         {
             return $"{pod.Name} runs and answers";
@@ -98,7 +98,10 @@ public static class ReplacePasswords
 
     static bool IsUnsettled(PodObservation pod) => pod.NodeName.Length > 0 && (pod.Server is null || pod.IsTerminating);
 
-    /// <summary>Whether all servers reject the operator's password. The edit may restore the right one.</summary>
+    /// <summary>
+    /// Whether all running servers reject the operator's password. The user's edit of the Secret may then be putting
+    /// the right one back, so it is used at once.
+    /// </summary>
     static bool IsLockedOut(ClusterView view, SystemLogin login) =>
         login.User == Credentials.OperatorUser
         && view.Members.Count == 0
@@ -146,14 +149,17 @@ public static class ReplacePasswords
 }
 
 /// <summary>
-/// Makes a server accept exactly the passwords of these logins, and authenticate to its master with the one in use. No
-/// connection is closed.
+/// Sets the passwords that a server accepts for the operator's own ACL users, and the password with which it
+/// authenticates to its master. No connection is closed.
 /// </summary>
 public sealed record SetSystemPasswords(ServerReference Server, IReadOnlyList<SystemLogin> Logins) : IStep
 {
     public IReadOnlyList<ServerReference> Servers => [];
 
-    /// <summary>The Redis stage, set explicitly: the step reserves no server, so it blocks no other step.</summary>
+    /// <summary>
+    /// Runs with the other steps that send Redis commands. It is set explicitly, because the default depends on
+    /// <c>Servers</c>, which is empty so that this step blocks no other.
+    /// </summary>
     public int Stage => Stages.Redis;
 
     public StepLabel Label => new("set-own-passwords", Server.Pod);

@@ -32,7 +32,7 @@ public sealed record ReportedRules(IReadOnlyDictionary<string, string> ByUser)
     public override string ToString() =>
         new JsonObject(ByUser.Select(user => KeyValuePair.Create(user.Key, (JsonNode?)user.Value))).ToJsonString();
 
-    /// <summary>Whether some server has accepted these rules for this user.</summary>
+    /// <summary>Whether this annotation records that some server has accepted the user's current ACL rules.</summary>
     public bool AreAccepted(AclUser user) => HashesOf(user.Name) is [var given, ..] && given == user.RulesHash;
 
     /// <summary>Whether the reported rules are a known normalized form of the user's desired rules.</summary>

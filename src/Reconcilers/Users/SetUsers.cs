@@ -133,8 +133,8 @@ public sealed record SetUsers(
         }
 
         /// <summary>
-        /// Returns the user with the commands of closed modules denied, and writes too while the cluster is read-only;
-        /// null if the server is not ready.
+        /// Returns the ACL user with more commands denied: those of the given module files, which not every server has,
+        /// and writes while the cluster is read-only. Null if the server is not ready.
         /// </summary>
         async Task<AclUser?> AddDenialsAsync(ServerReference server, AclUser user, IReadOnlyList<string> files)
         {

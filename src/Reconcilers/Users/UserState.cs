@@ -36,7 +36,7 @@ public sealed class UserState
         OptionalLogins = [.. optional.Select(one => one.NameInSecret).OfType<string>()];
         if (!IsManaged)
         {
-            // A server of an earlier release lacks the permissions that the operator needs for fencing.
+            // Fencing needs ACL permissions that an earlier release did not give the operator, so update its own user.
             Users = view.Spec.FencesMasters ? [.. Credentials.SystemUsers(secret).Take(1), .. Users] : Users;
             File = ClientUsers.Unrestricted with { Writes = writes };
             return;
@@ -73,7 +73,7 @@ public sealed class UserState
     /// <summary>The users that were removed from the spec, and that servers may still have.</summary>
     public IReadOnlyList<string> Surplus { get; }
 
-    /// <summary>The desired ACL file and related state in the credentials Secret.</summary>
+    /// <summary>The desired content of the clients' ACL file, and the related state in the Secret.</summary>
     public ClientUsers File { get; }
 
     /// <summary>The normalized forms in which servers report each user's rules.</summary>
@@ -97,7 +97,8 @@ public sealed class UserState
     ];
 
     /// <summary>
-    /// Returns the servers that lack the <see cref="ApplicableNow"/> user, except a canary testing the wanted rules.
+    /// Returns the servers that lack <c>admitted</c>, the form of the ACL user that is safe to apply now. It skips the
+    /// replica that is testing the new rules of <c>wanted</c>.
     /// </summary>
     public IReadOnlyList<ServerReference> ServersLacking(AclUser admitted, AclUser wanted) =>
     [
@@ -107,12 +108,15 @@ public sealed class UserState
     ];
 
     /// <summary>
-    /// Returns the user as it may be applied to all servers now. Until its new rules have passed their canary test,
-    /// that is the user with the rules from the ACL file, or null if the file does not have the user.
+    /// Returns the ACL user in the form that is safe to apply to all servers now. Until its new rules have passed a
+    /// test on one replica, it keeps the rules from the ACL file; null if the file does not have the user.
     /// </summary>
     public AclUser? ApplicableNow(AclUser user) => FindNewRules(user)?.IsProven(_view) == false ? InFile(user) : user;
 
-    /// <summary>Returns the user's rules for a canary test; null if they are ours or in the ACL file.</summary>
+    /// <summary>
+    /// Returns the user's ACL rules if they must be tested on one replica first. Null if the operator wrote them
+    /// itself, or the ACL file has them already.
+    /// </summary>
     public NewValue? FindNewRules(AclUser user) =>
         user.Name == AclUser.Default
         || Credentials.IsSystemUser(user)
@@ -147,8 +151,9 @@ public sealed class UserState
         : null;
 
     /// <summary>
-    /// Returns the old rules of <c>default</c> while its last denied commands are being removed; otherwise null. They
-    /// stay in the file until no server has them, as the operator may stop managing users once they are gone.
+    /// Returns the old ACL rules of <c>default</c> while it goes back to being unrestricted; otherwise null. They stay
+    /// in the ACL file until no server has them: once the file restricts nothing, the operator may stop managing users,
+    /// and would leave the remaining servers restricted.
     /// </summary>
     string? FindRulesToKeep(AclUser user) =>
         user is { Name: AclUser.Default, Rules: AclUser.AllRules }
@@ -167,8 +172,8 @@ public sealed class UserState
         || exit.Message?.Contains("ACL", StringComparison.Ordinal) == true);
 
     /// <summary>
-    /// Whether the Secret records the user, as it must before a server gets that user. Otherwise, if the operator
-    /// crashed and the user was then removed from the spec, nothing would show that it has to be deleted.
+    /// Whether the credentials Secret lists the ACL user, as it must before a server gets that user. Otherwise, if the
+    /// operator crashed and the user was then removed from the spec, nothing would show that it has to be deleted.
     /// </summary>
     public bool IsRecorded(AclUser user) =>
         Credentials.IsSystemUser(user) || _stored?.Find(user.Name) is not null || FindNewUserEntry(user) is not null;
@@ -268,7 +273,7 @@ public sealed class UserState
         return hashes;
     }
 
-    /// <summary>Returns the user's current password hashes, without those that are being phased out.</summary>
+    /// <summary>Returns the user's password hashes in the stored ACL file, except replaced ones.</summary>
     SortedSet<string> KnownLogin(string user)
     {
         var old = from login in _stored?.OldLogins ?? []
@@ -290,7 +295,7 @@ public sealed class UserState
             var known = _stored!.OldLogins.FirstOrDefault(old => (old.User, old.Credential) == (name, hash));
             var old = known ?? new OldLogin(name, hash, now);
 
-            // While the Secret with the new password cannot be read, the old login is the only one.
+            // Keep an old password during its grace period, and beyond it while the new one's Secret cannot be read.
             if (login.Count == 0 || GraceEndOf(old) > now)
             {
                 _oldLogins.Add(old);

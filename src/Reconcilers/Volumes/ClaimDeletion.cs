@@ -3,7 +3,10 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Volumes;
 
-/// <summary>Decides every deletion of a server's PVC (law 1).</summary>
+/// <summary>
+/// Decides whether a server's PVC may be deleted. Every deletion goes through it, so that the operator never deletes
+/// the last copy of a key (law 1).
+/// </summary>
 public static class ClaimDeletion
 {
     /// <summary>
@@ -88,9 +91,9 @@ public static class ClaimDeletion
         pod.Server is { IsMaster: true, Slots.IsEmpty: true, HoldsKeys: false };
 
     /// <summary>
-    /// Whether the PVC may hold keys that its shard has lost. The <c>keys-lost</c> annotation lists only the last
-    /// loss's slots, so any loss since the PVC's creation counts. A server that is in sync or owns slots is exempt, as
-    /// it has exactly the keys of its shard.
+    /// Whether the PVC may still hold keys that the rest of its shard has lost. Any key loss in the cluster since the
+    /// PVC's creation counts, as the <c>keys-lost</c> annotation lists the slots of only the last one. A server that is
+    /// in sync or owns slots is exempt, as it has exactly the keys of its shard.
     /// </summary>
     static bool MayHoldLostKeys(ClusterView view, V1PersistentVolumeClaim claim, PodObservation pod)
     {

@@ -135,7 +135,8 @@ public static class GrowVolumes
     }
 
     /// <summary>
-    /// Removes release 1's <c>app.kubernetes.io/instance</c> label, by which other tools delete PVCs.
+    /// Removes the <c>app.kubernetes.io/instance</c> label that the operator's first release put on PVCs, as other
+    /// tools delete PVCs by that label.
     /// </summary>
     static ChangeClaim? RemoveInstanceLabel(ClusterView view, V1PersistentVolumeClaim claim)
     {

@@ -8,7 +8,10 @@ namespace Slotwise.Reconcilers.Volumes;
 /// </summary>
 static class LostTable
 {
-    /// <summary>Returns <c>ID,EPOCH,SLOTS</c> for dataset.sh; null while a pod that may know them is down.</summary>
+    /// <summary>
+    /// Returns the node ID, config epoch and slots as <c>ID,EPOCH,SLOTS</c>, from which the pod's dataset.sh rebuilds a
+    /// damaged nodes.conf. Null while a pod that may know them is down.
+    /// </summary>
     /// <param name="fallbackId">The node ID to use if no peer and no annotation remembers the old one.</param>
     public static string? Describe(ClusterView view, PodObservation pod, NodeId fallbackId)
     {

@@ -34,7 +34,7 @@ public static class RecreateStatefulSets
         select (saved is null ? null : Finish(view, saved))
             ?? RuleResult.Of([new RemoveSavedStatefulSet(holder, Set: null)]));
 
-    /// <summary>Returns the next step or wait for one saved StatefulSet; null once the copy is not needed.</summary>
+    /// <summary>Returns the next step or wait to recreate a StatefulSet from its saved copy; null when done.</summary>
     static RuleResult? Finish(ClusterView view, SavedStatefulSet saved)
     {
         var wait = RuleResult.Of(

@@ -23,7 +23,7 @@ public static class RefuseVolumeChange
                 ?? RefuseNearlyFull(view, due)
             : null);
 
-    /// <summary>Refuses a storage change up front if it would get stuck at a PVC that the user supplied.</summary>
+    /// <summary>Refuses a storage change up front if it would have to delete a PVC that the user created.</summary>
     static Refusal? RefuseUserSupplied(ClusterView view, List<ShardRollout> due) => (
         from replacement in due.SelectMany(shard => shard.VolumeReplacements)
         where replacement.Cause == DeletionCause.Storage && replacement.Decide(view) == DeletionVerdict.UserSupplied

@@ -97,7 +97,10 @@ public sealed record ReplaceStatefulSet(
         return RuleResult.Of([step]);
     }
 
-    /// <summary>Returns the storage to roll back to. A change that is corrected midway keeps the original.</summary>
+    /// <summary>
+    /// Returns the class and size to roll back to if the new volumes fail. If the user edits the spec again midway,
+    /// they stay those from before the first edit.
+    /// </summary>
     static VolumeSettings? FindFormerStorage(ClusterView view, ShardRollout shard) =>
         VolumeChange.HasBegun(view, shard.Shard) ? VolumeSettings.Former.Read(shard.Set)
         : shard.Outdated.Count > 0 ? VolumeSettings.Of(shard.Set)
@@ -163,8 +166,9 @@ public sealed record ReplaceStatefulSet(
         [this.AsChange<V1StatefulSet>(Set.Name, "the PVC template", Purpose)];
 
     /// <summary>
-    /// Returns how much longer the servers remember the shard's last failover; null if they no longer do. The operator
-    /// must not forget it earlier (law 13), and the new StatefulSet briefly has no annotations.
+    /// Returns how long to delay recreating the StatefulSet after the shard's last failover; null for no delay. Its
+    /// annotations record that failover and are briefly missing on the new one, but the operator must know of the
+    /// failover for as long as it affects the servers' elections (law 13).
     /// </summary>
     static TimeSpan? UntilFailoverForgotten(ClusterView view, V1StatefulSet set)
     {

@@ -62,8 +62,9 @@ public static class ReplaceVolumesOfBrokenPods
     }
 
     /// <summary>
-    /// Whether the pod may be the failed canary of a storage change. A pod that is only briefly down keeps its volume
-    /// until its turn, so that a bad StorageClass does not take down a second replica.
+    /// Whether this broken pod may be the first one that tried a new storage class or size, and failed. A pod that is
+    /// only briefly down keeps its volume until its turn, so that a bad StorageClass does not take down a second
+    /// replica.
     /// </summary>
     static bool MayBeFailedCanary(ClusterView view, ShardRollout shard, VolumeReplacement replacement) =>
         ClaimDeletion.IsBlank(view, replacement.Claim!, replacement.Pod)

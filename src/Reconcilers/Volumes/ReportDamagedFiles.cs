@@ -9,7 +9,10 @@ namespace Slotwise.Reconcilers.Volumes;
 /// </summary>
 public static class ReportDamagedFiles
 {
-    /// <summary>The restarts to allow for self-repair, as the scripts check files only after a failed start.</summary>
+    /// <summary>
+    /// How many restarts to wait for before reporting damage. The pod's scripts check and repair the files only after a
+    /// failed start.
+    /// </summary>
     const int RestartsToHeal = 2;
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Of(
@@ -50,8 +53,8 @@ public static class ReportDamagedFiles
     static bool IsSnapshot(FileDamage damage) => Path.GetExtension(damage.File) == ".rdb";
 
     /// <summary>
-    /// Whether the pod has its shard's best copy: no sibling has keys or is starting, and among damaged pods the last
-    /// master wins.
+    /// Whether this pod's damaged files are the best copy that its shard has left: no other pod of the shard has keys
+    /// or is starting. Among several damaged pods, the last master wins.
     /// </summary>
     static bool IsBestCopy(ClusterView view, PodObservation pod) => Siblings(view, pod).All(other => other switch
     {

@@ -39,7 +39,9 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
         _ => null,
     };
 
-    /// <summary>Sends the command as a client. On release 1's servers, only clients have the ACL permission.</summary>
+    /// <summary>
+    /// Sends BGREWRITEAOF with the clients' login, as servers started by the first release deny it to the operator.
+    /// </summary>
     async Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsClientAsync(
         StepContext context, CancellationToken cancellationToken)
     {

@@ -35,7 +35,10 @@ public static class RollBackStorage
             : RuleResult.Nothing;
     }
 
-    /// <summary>Whether the pod is the canary of a storage change, and a template rollback could not help it.</summary>
+    /// <summary>
+    /// Whether the pod is the first to try a new storage class or size and is down because of it, so that rolling back
+    /// the pod template would not help.
+    /// </summary>
     internal static bool IsCanary(ClusterView view, ShardRollout shard, PodObservation pod) =>
         view.Spec.Storage is not null
         && pod is { Server: null, LacksVolume: false }
@@ -65,7 +68,8 @@ public static class RollBackStorage
                 !pod.LacksVolume && shard.VolumeReplacementOf(pod) is null && shard.HasServed(pod))));
 
     /// <summary>
-    /// Raises the rollback size to that of volumes grown since, so that they do not count as too large.
+    /// Returns the storage settings to roll back to, with the size raised to that of the largest old volume. Otherwise
+    /// volumes that were expanded meanwhile would count as too large, and be replaced.
     /// </summary>
     static VolumeSettings AtPresentSize(VolumeSettings former, ShardRollout shard) =>
         shard.VolumeReplacements.Max(replacement => VolumeClaims.RequestOf(replacement.Claim)) is var largest

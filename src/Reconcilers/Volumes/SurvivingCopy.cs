@@ -5,7 +5,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Volumes;
 
-/// <summary>The master that holds a shard's keys, so that another pod's volume can be deleted (law 1).</summary>
+/// <summary>The master that holds a shard's keys, which makes it safe to delete another pod's volume (law 1).</summary>
 /// <param name="RunId">The master's <c>run_id</c>. A master that has restarted may have lost its keys.</param>
 public sealed record SurvivingCopy(MemberReference Master, string? RunId)
 {

@@ -49,7 +49,8 @@ public static class VolumeChange
             return isListed || template is not null;
         }
 
-        // The default class is unknown, so if the spec names none, only the previously named class counts as wrong.
+        // If the spec names no class, any class counts as right except the one in the claim template, because the
+        // operator does not know the default StorageClass.
         var (named, size) = (template?.Spec?.StorageClassName, VolumeClaims.RequestOf(claim));
         var hasWrongClass = storage.StorageClassName is { } wanted
             ? claim.Spec?.StorageClassName != wanted && (isListed || named != wanted)

@@ -48,8 +48,8 @@ public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeCla
         };
 
     /// <summary>
-    /// Whether the operator may replace pods unprompted, which it may once any pod was scheduled under this release. An
-    /// operator upgrade alone must restart no pod (law 11).
+    /// Whether the operator may replace working pods without being asked to. It may once a pod was scheduled under a
+    /// release that has this feature, as an operator upgrade alone must restart no pod (law 11).
     /// </summary>
     public static bool MayReplaceUnprompted(ClusterView view) =>
         view.Observation.Objects.StatefulSets.Any(ShardAnnotations.Placed.Read);

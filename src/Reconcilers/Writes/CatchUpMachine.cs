@@ -4,14 +4,15 @@ using Trigger = Slotwise.Reconcilers.Writes.CatchUpTrigger;
 namespace Slotwise.Reconcilers.Writes;
 
 /// <summary>
-/// The pure state machine that advances the <see cref="CatchUp"/> in a <see cref="WriteRecord"/> by one transition.
+/// The pure state machine of a catch-up, in which a standby blocks reads while it copies a restore from its source.
+/// Each call advances the stored <see cref="WriteRecord"/> by one transition.
 /// </summary>
 /// <param name="Transitions">The transition table. A null stage means that no catch-up is running.</param>
 public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger On, CatchUpStage? To)> Transitions)
 {
     public static CatchUpMachine Standard { get; } = new(
     [
-        // In these stages, clients can read.
+        // Before a catch-up and while Preparing, clients can still read.
         (null, Trigger.Asked, Preparing),
         (null, Trigger.FoundMark, Closing),
         (Preparing, Trigger.Asked, Preparing),
@@ -20,7 +21,7 @@ public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger O
         (Preparing, Trigger.Arrived, null),
         (Preparing, Trigger.Withdrawn, null),
 
-        // In these stages, clients cannot read.
+        // While Closing, Copying and Opening, clients cannot read.
         (Closing, Trigger.Asked, Closing),
         (Closing, Trigger.Done, Copying),
         (Closing, Trigger.Arrived, Opening),
@@ -43,7 +44,8 @@ public sealed record CatchUpMachine(IReadOnlyList<(CatchUpStage? From, Trigger O
             return record with { CatchUp = next };
         }
 
-        // After a forced promotion the remaining keys never arrive, so record a partial restore.
+        // The standby was promoted by force while it copied a restore. The remaining keys will never arrive, so record
+        // that its data is only partly restored.
         var partialRestore = PartialRestore.Begin(facts.ClusterUid, facts.Now, keyOptions: "", undoBackup: null);
         return record with { CatchUp = null, PartialRestore = partialRestore with { HasBegun = true } };
     }

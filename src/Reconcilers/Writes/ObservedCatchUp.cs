@@ -2,18 +2,18 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>The progress of a standby's <see cref="CatchUp"/>, as one reconcile observed it.</summary>
+/// <summary>What one reconcile observed of a standby that blocks reads to copy a restore from its source.</summary>
 sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReportFresh)
 {
     readonly ClusterObservation _seen = view.Observation;
     readonly FollowReport? _report = view.Observation.Follower.Report;
 
-    /// <summary>The masters with slots that are known to lack a <see cref="PartialRestoreMarker"/>.</summary>
+    /// <summary>The masters with slots that lack the function library that marks an unfinished restore.</summary>
     public IEnumerable<Member> Unmarked => Owners.Where(master => _seen.PartlyRestored?.Contains(master.Id) == false);
 
     /// <summary>
-    /// What the next stage is waiting for; null if nothing. Unresponsive servers are not waited for, as a standby that
-    /// has lost a replica must keep following its source.
+    /// What keeps the catch-up (the copying of the source's restore) in its current stage; null if nothing.
+    /// Unresponsive servers are not waited for, as a standby that has lost a replica must keep following its source.
     /// </summary>
     public string? Obstacle => record.CatchUp?.Stage switch
     {
@@ -22,7 +22,7 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
             "removing restore markers",
         CatchUpStage.Opening when view.Members.Any(MayTakeOverWithMarker) => "waiting for a failover",
 
-        // After a promotion, replicas that have lost their link are not waited for.
+        // Wait for replicas to drop the restore marker; on a promoted standby, only for those with a master link.
         CatchUpStage.Opening => FindLaggingReplica((info, master) =>
             (Follows || info.IsMasterLinkUp) && info.FunctionLibraries > master.FunctionLibraries),
         _ when !view.MastersAgree || _seen.PartlyRestored is null => "not every slot has a master that answers",
@@ -52,8 +52,9 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     };
 
     /// <summary>
-    /// Whether a replica of an unresponsive master may be promoted with the partial-restore marker. Replicas are not
-    /// queried for the marker: it is inferred from a second function library, beside <c>PartialRestoreMarker.Trace</c>.
+    /// Whether this replica of an unresponsive master still has the function library that marks an unfinished restore,
+    /// and would bring it back in a failover. Replicas are not queried for it: it is inferred from their having a
+    /// second library, beside <c>PartialRestoreMarker.TraceLibrary</c>.
     /// </summary>
     bool MayTakeOverWithMarker(Member replica) =>
         replica.Server is { Myself.MasterId: { } id, Info.FunctionLibraries: > 1 } && view.Find(id) is null;

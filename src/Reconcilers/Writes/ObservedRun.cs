@@ -2,16 +2,18 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>The progress of one run of a RedisRestore, as one reconcile observed it.</summary>
+/// <summary>What one reconcile observed of a RedisRestore in progress: its Job, and what it is waiting for.</summary>
 public sealed class ObservedRun(ClusterView view, RestoreRun run)
 {
     readonly ClusterObservation _seen = view.Observation;
 
-    /// <summary>The run's RedisRestore; null if it was deleted or changed, or cannot be listed.</summary>
+    /// <summary>The RedisRestore being executed; null if it was deleted or changed, or cannot be listed.</summary>
     public RequestedRestore? Order { get; } =
         view.Observation.Jobs?.Restores?.FirstOrDefault(order => order.IsUnfinished && run.IsOf(order.Resource));
 
-    /// <summary>The prefix of <see cref="JobAnnotations.InputHash"/> on the Jobs of the current attempt.</summary>
+    /// <summary>
+    /// Identifies the restore's current attempt. Its Jobs have this at the start of their input-hash annotation.
+    /// </summary>
     public string JobStamp => $"{run.Id}-{run.Attempt}";
 
     public JobRun? Job =>
@@ -20,18 +22,18 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
             ? found
             : null;
 
-    /// <summary>How long no Job pod has been running in the current stage.</summary>
+    /// <summary>How long the restore has been without a running Job pod in its current stage.</summary>
     public TimeSpan Idle => Job is { IsRunning: true } || _seen.RestoreSignal is not null || AwaitsNode
         ? TimeSpan.Zero
         : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.ObservedSince }.Max()!.Value;
 
-    /// <summary>Whether to wait for a node autoscaler, which is only done while clients are not blocked.</summary>
+    /// <summary>Whether the Job's pod may wait for an autoscaler to add a node: only while clients can write.</summary>
     bool AwaitsNode =>
         !run.BlocksWrites && Job?.Pods.Any(pod => SchedulingWait.IsWaitingForNode(pod, _seen.At)) == true;
 
     public bool IsApproved => run.IsApprovedBy(Order?.Resource);
 
-    /// <summary>What the next stage is waiting for; null if nothing.</summary>
+    /// <summary>What keeps the restore from advancing to its next stage; null if nothing.</summary>
     public string? Obstacle => run.Stage switch
     {
         _ when !view.MastersAgree => "not every slot has a master that answers",

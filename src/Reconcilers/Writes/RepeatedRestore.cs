@@ -18,7 +18,7 @@ public static class RepeatedRestore
     ];
 
     /// <summary>Returns why the restore may be a repetition and needs an approval; null if it needs none.</summary>
-    /// <param name="identity">See <see cref="JobSecret.IdentityOf"/>.</param>
+    /// <param name="identity">The ID that tells this cluster's backups from another's with the same name.</param>
     public static string? FindApprovalReason(
         RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, CompletedRestores? done) =>
         restore.Spec.From switch
@@ -37,7 +37,10 @@ public static class RepeatedRestore
             _ => null,
         };
 
-    /// <summary>Whether the cluster may have replaced another, whose backups its store may no longer show.</summary>
+    /// <summary>
+    /// Whether the cluster may replace an earlier one of the same name, as it was restored, follows a source, or has
+    /// inherited its backup identity. The backup store may no longer show that earlier cluster.
+    /// </summary>
     static bool IsSuccessor(RedisCluster cluster, string identity) =>
         cluster.Spec is not { RestoreFrom: null, Follow: null }
         || identity != JobSecret.IdentityOf(cluster, live: null);

@@ -1,12 +1,14 @@
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>The inputs of <see cref="RestoreMachine"/>, other than the cluster's stored write record.</summary>
+/// <summary>The observations of servers, Job and RedisRestore that drive the restore state machine.</summary>
 public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
 {
-    /// <summary>Whether a master with slots has the <see cref="PartialRestoreMarker"/>; null if unknown.</summary>
+    /// <summary>
+    /// Whether a master with slots has the function library that marks an unfinished restore; null if unknown.
+    /// </summary>
     public bool? HasRestoreMarker { get; init; }
 
-    /// <summary>Whether the user has accepted the partly restored keys as they are.</summary>
+    /// <summary>Whether the user has chosen to keep the keys of an unfinished restore as they are.</summary>
     public bool IsAccepted { get; init; }
 
     /// <summary>
@@ -19,26 +21,26 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
     /// <summary>Whether a server still restricts clients because of the restore.</summary>
     public bool RefusesClients { get; init; }
 
-    /// <summary>Whether the cluster is ready for a Job to start the stage Checking.</summary>
+    /// <summary>Whether a restore Job may start its first stage, which counts what the restore would change.</summary>
     public bool CanCheck { get; init; }
 
-    /// <summary>The run to start for the next RedisRestore; null if there is none.</summary>
+    /// <summary>The initial state for the next RedisRestore in the queue; null if none is waiting.</summary>
     public RestoreRun? NextRun { get; init; }
 
-    /// <summary>The spec of the recorded run's RedisRestore; null if it finished, changed or was deleted.</summary>
+    /// <summary>The spec of the RedisRestore being executed; null if it finished, changed or was deleted.</summary>
     public RedisRestoreSpec? Order { get; init; }
 
     public bool IsApproved { get; init; }
 
-    /// <summary>Why the run must be aborted, regardless of its Job; null if it may continue.</summary>
+    /// <summary>Why the restore must be aborted, whatever its Job does; null if it may continue.</summary>
     public JobReport? Cancellation { get; init; }
 
-    /// <summary>What the next stage is waiting for; null if nothing.</summary>
+    /// <summary>What keeps the restore from advancing to its next stage; null if nothing.</summary>
     public string? Obstacle { get; init; }
 
     public RestoreSignal? Signal { get; init; }
 
-    /// <summary>Why the run may be a repetition: see <see cref="RestoreRun.ApprovalReason"/>.</summary>
+    /// <summary>Why the user must approve this restore, which may have run before; null if there is no need.</summary>
     public string? ApprovalReason { get; init; }
 
     public JobReport? JobReport { get; init; }
@@ -48,6 +50,6 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
     /// <summary>Why the Job has no running pod, according to Kubernetes; null without a Job.</summary>
     public string? JobProblem { get; init; }
 
-    /// <summary>How long no Job pod has been running in this stage; null while Jobs cannot be listed.</summary>
+    /// <summary>How long the restore has had no running Job pod in its stage; null if Jobs cannot be listed.</summary>
     public TimeSpan? Idle { get; init; }
 }

@@ -4,9 +4,9 @@ using Trigger = Slotwise.Reconcilers.Writes.RestoreTrigger;
 namespace Slotwise.Reconcilers.Writes;
 
 /// <summary>
-/// The pure state machine that advances the restore in a <see cref="WriteRecord"/> by one transition. The ACL
-/// permissions of clients and of the Job are derived from the record. So each stage is stored before any server is
-/// changed, and ends when it has taken effect on the servers.
+/// The pure state machine of a RedisRestore. Each call advances the <see cref="WriteRecord"/>, the state stored in the
+/// credentials Secret, by one transition. The ACL permissions of clients and of the Job are derived from that state. So
+/// each stage is stored before any server is changed, and ends when it has taken effect on the servers.
 /// </summary>
 public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On, RestoreStage To)> Transitions)
 {
@@ -21,7 +21,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
 
     public static RestoreMachine Standard { get; } = new(
     [
-        // In these stages, clients are not affected.
+        // While a restore is checked, awaits approval or is being prepared, clients are not affected.
         (Ended, Trigger.Ordered, Checking),
         (Checking, Trigger.DryRunCounted, Ending),
         (Checking, Trigger.NeedsApproval, AwaitingApproval),
@@ -35,14 +35,14 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         (Preparing, Trigger.Done, ClosingWrites),
         (Preparing, Trigger.Failed, Ending),
 
-        // From here on, the clients of an exact restore cannot write.
+        // From here on, a restore in the mode Exact blocks the clients' writes.
         (ClosingWrites, Trigger.Done, BackingUp),
         (ClosingWrites, Trigger.HasEarlierBackup, ClosingReads),
         (ClosingWrites, Trigger.Failed, Ending),
         (BackingUp, Trigger.Done, ClosingReads),
         (BackingUp, Trigger.Failed, Ending),
 
-        // From here on, the clients of an exact restore cannot read either.
+        // From here on, a restore in the mode Exact blocks the clients' reads too.
         (ClosingReads, Trigger.Done, Writing),
         (ClosingReads, Trigger.Failed, Ending),
         (Writing, Trigger.Done, Ending),
@@ -75,12 +75,12 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         return next with { Restore = run };
     }
 
-    /// <summary>Returns the record with any update that does not change the stage; null if there is none.</summary>
+    /// <summary>Returns the stored restore state with any change due within its stage; null if none is.</summary>
     static WriteRecord? UpdateWithinStage(
         WriteRecord record, RestoreFacts facts) => (record.Restore, record.PartialRestore) switch
     {
-        // A marker that the record does not know means that a shard has recovered from a file or a replica that holds a
-        // partial restore.
+        // A master is marked as partly restored, but the stored state knows of no such restore. So a shard has loaded
+        // an old file, or promoted a replica, that holds one.
         (_, not { HasBegun: true }) when facts.HasRestoreMarker == true => record with
         {
             PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, keyOptions: "", undoBackup: null))
@@ -89,7 +89,8 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
             record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
 
-        // Missing markers count only after the Job is locked out, as a second pod may have started over.
+        // No master is marked as partly restored. Trust that only after the Job's ACL user is deleted, as a second Job
+        // pod may have begun the restore again.
         ({ Stage: Ending } run, { } partialRestore)
             when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
             && (IsReplaced(run) || !partialRestore.HasBegun) => record with { PartialRestore = null },
@@ -98,7 +99,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         _ => null,
     };
 
-    /// <summary>Returns the event that ends the current stage; null while the stage continues.</summary>
+    /// <summary>Returns the event that ends the restore's current stage; null while the stage continues.</summary>
     static Event? FindEvent(WriteRecord record, RestoreFacts facts) => record.Restore switch
     {
         null or { Stage: Ended } => facts is { IsAccepted: false, NextRun: not null, CanCheck: true, Order: null }
@@ -152,7 +153,8 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         };
 
     /// <summary>
-    /// Returns why the run has failed, or null. An exact restore that may have changed keys never fails on its own.
+    /// Returns why the restore has failed, or null. In the mode Exact, errors and timeouts no longer end a restore once
+    /// it may have changed keys.
     /// </summary>
     static JobReport? FindFailure(RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts)
     {
@@ -215,7 +217,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         };
     }
 
-    /// <summary>Records the run's result. If the Job never had write permission, no key can have changed.</summary>
+    /// <summary>Stores the restore's result. If its Job never had write permission, no key can have changed.</summary>
     static WriteRecord RecordResult(WriteRecord record, JobReport result)
     {
         var run = record.Restore!;
@@ -235,6 +237,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     static PartialRestore NewPartialRestore(RestoreFacts facts, string keyOptions, string? undoBackup) =>
         PartialRestore.Begin(facts.ClusterUid, facts.Now, keyOptions, undoBackup);
 
-    /// <param name="Result">The run's final result, if the event ends the run.</param>
+    /// <summary>An event that ends a stage of the restore.</summary>
+    /// <param name="Result">The restore's final result, if the event ends it.</param>
     sealed record Event(Trigger Trigger, JobReport? Result = null);
 }

@@ -2,8 +2,8 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Writes;
 
-/// <summary>Derives the <see cref="RestoreFacts"/> from a reconcile's view of the cluster.</summary>
-/// <param name="isSpecInvalid">If true, no Job can be created, so only a run that is already writing continues.</param>
+/// <summary>Collects the inputs of the restore state machine from a reconcile's view of the cluster.</summary>
+/// <param name="isSpecInvalid">If true, no Job can be created, so a restore continues only if it is writing.</param>
 sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecInvalid)
 {
     readonly ClusterObservation _seen = view.Observation;
@@ -11,8 +11,8 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
     bool IsAccepted => record.PartialRestore?.IsAcceptedBy(_seen.Cluster) == true;
 
     /// <summary>
-    /// Whether the last Job's password has yet to be removed from the Secret. Each check gets a new password, unless an
-    /// unresponsive pod keeps the old one there.
+    /// Whether the next restore Job must wait until the previous Job's password is removed from the Secret, so that it
+    /// gets a new one. It does not wait while an unresponsive pod keeps the old password there.
     /// </summary>
     bool AwaitsPassword => Credentials.CurrentPassword(_seen.CredentialsSecret, RestoreGrant.User) is not null
         && view.Unreachable.Count == 0 && view.Members.Count == _seen.Pods.Count;
@@ -46,7 +46,7 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         RefusesClients = HasUser(record.IsReadOnly ? ReadOnlyAcl.DeniesReads : ReadOnlyAcl.IsReadOnly),
         IsApproved = observed.IsApproved,
 
-        // Revalidate a run that waits for approval without a Job, as retention may have deleted its source.
+        // While a restore awaits approval without a Job, recheck it here: retention may have deleted its backup.
         Cancellation = FindCancellation(run, observed, next)
             ?? (run.IsSuspended
                 ? observed.Order?.FindEarlyResult(_seen.Cluster, _seen.CredentialsSecret, _seen.Jobs!)
@@ -84,7 +84,8 @@ sealed class RestoreObserver(ClusterView view, WriteRecord record, bool isSpecIn
         null when _seen.Jobs?.Restores is null => null,
         null => new JobReport("Cancelled", "the RedisRestore was deleted or changed"),
 
-        // An unapproved restore, which GitOps may have recreated, must not block a later, urgent one.
+        // Cancel an unapproved restore when another one is waiting. GitOps may have recreated it by accident, and it
+        // must not block an urgent one.
         _ when run.Stage == RestoreStage.AwaitingApproval && !observed.IsApproved
             && next is { Spec.DryRun: not true } =>
             new JobReport("NotApproved", $"RedisRestore {next.Resource.Metadata.Name} came before an approval"),

@@ -3,10 +3,10 @@ namespace Slotwise.Reconcilers.Writes;
 /// <summary>An event that ends a stage of a RedisRestore.</summary>
 public enum RestoreTrigger
 {
-    /// <summary>Another RedisRestore can start.</summary>
+    /// <summary>A RedisRestore is waiting, and the cluster is ready to start it.</summary>
     Ordered,
 
-    /// <summary>The servers and the Job have completed the stage.</summary>
+    /// <summary>The servers and the restore's Job have completed the current stage.</summary>
     Done,
 
     /// <summary>The run was cancelled or has timed out, or its Job has failed.</summary>
@@ -15,20 +15,22 @@ public enum RestoreTrigger
     NeedsApproval,
     NeedsNoApproval,
 
-    /// <summary>No approval came promptly. The run keeps waiting for one without a Job.</summary>
+    /// <summary>The user did not approve promptly. The restore keeps waiting for an approval, without a Job.</summary>
     Unanswered,
 
-    /// <summary>The approval came after the Job had gone, so the keys are counted again.</summary>
+    /// <summary>The user approved after the Job had gone, so a new Job counts the keys to change again.</summary>
     ApprovedLate,
     ApprovedExact,
     ApprovedMissing,
 
-    /// <summary>An earlier, partial restore has pinned an undo backup, and no client has written since.</summary>
+    /// <summary>
+    /// An unfinished earlier restore has already backed up the original keys, and no client has written since.
+    /// </summary>
     HasEarlierBackup,
 
-    /// <summary>A shard has fallen back to partly restored data, before clients regained access.</summary>
+    /// <summary>A shard has reverted to half-restored data while clients are still blocked: the Job reruns.</summary>
     ShardFellBack,
 
-    /// <summary>A shard has fallen back to partly restored data, after clients may have written again.</summary>
+    /// <summary>A shard has reverted to half-restored data after clients may have written: the restore fails.</summary>
     ShardFellBackTooLate,
 }

@@ -26,12 +26,14 @@ public sealed class WriteState
 
     public WriteRecord Current { get; }
 
-    /// <summary>The record to store next; null for a cluster whose clients were never restricted.</summary>
+    /// <summary>The write-access state to store next; null for a cluster whose clients were never restricted.</summary>
     public WriteRecord? Next { get; }
 
     public FollowReport? Report => _view.Observation.Follower.Report;
 
-    /// <summary>Whether the follower's report is recent, by our clock (which may be ahead) or the masters'.</summary>
+    /// <summary>
+    /// Whether the follower pod's status is recent, by the operator's clock (which may be ahead) or by the masters'.
+    /// </summary>
     public bool IsReportFresh => Report is { At: var at }
         && (_view.Observation.At - at < FollowReport.StaleAfter || LatestMasterClock - at < FollowReport.StaleAfter);
 
@@ -57,13 +59,14 @@ public sealed class WriteState
         view.GetOrCompute(nameof(WriteState), view => new WriteState(view, RestoreMachine.Standard));
 
     /// <summary>
-    /// Whether the server must keep the read-only marker that a follower set, as no read-only ACL has replaced it yet.
+    /// Whether the server must keep the high min-replicas-to-write with which another cluster's follower made it
+    /// read-only in a switchover, as no read-only ACL has replaced it yet.
     /// </summary>
     public bool NeedsMarker(Member member) =>
         MarkerOf(member) is >= ReadOnlyMarker.Tentative and var marker
         && (Current.IsHandedOver ? Writers.Any() : marker != Current.OwnToken);
 
-    /// <summary>Returns the next record while the spec is invalid, when only a restore may change it.</summary>
+    /// <summary>Returns the write-access state to store while the spec is invalid: only restores advance it.</summary>
     public WriteRecord AdvanceRestoreOnly()
     {
         var next = AdvanceRestores(Current, isSpecInvalid: true);
@@ -78,7 +81,9 @@ public sealed class WriteState
         where !Credentials.IsSystemUser(user) && !ReadOnlyAcl.IsReadOnly(user) && !user.RuleTokens.Contains("off")
         select user.Name;
 
-    /// <summary>Advances a standby's catch-up, and then a RedisRestore, which waits while a catch-up runs.</summary>
+    /// <summary>
+    /// Advances a standby's copying of a restore in its source, and then any RedisRestore, which waits for that copy.
+    /// </summary>
     WriteRecord AdvanceRestores(WriteRecord record, bool isSpecInvalid)
     {
         var ofStandby = new ObservedCatchUp(_view, record, IsReportFresh).ReadFacts(isSpecInvalid);
@@ -108,18 +113,21 @@ public sealed class WriteState
         if (_view.Members.Select(MarkerOf).DefaultIfEmpty().Max() is >= ReadOnlyMarker.FirstToken and var marker
             && marker != record.OwnToken)
         {
-            // The token arrives just after the promotion, when a script may already have ordered the failback.
+            // A follower has made this cluster read-only for good. That is seen just after its promotion, when a script
+            // may already have ordered the failback, so this cluster may be following without having copied a key.
             var hasOwnKeys = record.Stage != FollowStage.Following
                 || _view.Observation.Follower is { IsReportRead: true, Report: null or { Source: null } };
             var isProof = !record.IsHandedOver && hasOwnKeys && _view.ServedSlots.IsFull;
             record = record with { OwnToken = marker, IsHandedOver = true, IsUnchanged = isProof };
         }
 
-        // A follower adds 1 to the token on a server that it finds writable, as in a recreated cluster.
+        // The user lifts read-only by annotating the cluster with the switchover token. The stored token may be higher
+        // by 1: a follower adds 1 on a server that it finds writable, as in a recreated cluster.
         var reopened = RedisClusterAnnotations.Reopen.Read(_view.Observation.Cluster);
         var isReopened = record.OwnToken - reopened is 0 or 1;
 
-        // A master that restarted before its ACL file became read-only may have accepted writes.
+        // The keys no longer count as unchanged since the switchover if a master is writable, as after a restart before
+        // its ACL file became read-only.
         return record with
         {
             IsHandedOver = record.IsHandedOver && !isReopened,
@@ -146,11 +154,12 @@ public sealed class WriteState
             FollowStage.Following when Report is { Phase: FollowPhase.Promoted } => Promote(record, isForced: false),
             FollowStage.Following when wanted?.Promote == Promotion.Force => Promote(record, isForced: true),
 
-            // A cluster that has received no key is no second copy, so it can stop following without a promotion.
+            // A standby that has received no key has taken nothing over, so it can stop following without a promotion.
             FollowStage.Following when wanted is null && (Report is { Source: null } || IsEmpty()) => ended,
             FollowStage.Following => record with
             {
-                // Keep the recorded source once it is being made read-only, as only it can be made writable again.
+                // Ignore a change of source once the switchover has begun to make the old one read-only. Otherwise the
+                // follower could not make it writable again.
                 Follow = Report?.Phase >= FollowPhase.Closing && follow?.SourceName != record.Follow?.SourceName
                     ? record.Follow
                     : follow ?? record.Follow,
@@ -177,8 +186,8 @@ public sealed class WriteState
     }
 
     /// <summary>
-    /// Whether the cluster may start following. A <c>spec.follow</c> that is left in Git, or returns with a revert,
-    /// must neither make a cluster that serves writers read-only nor promote a recreated cluster.
+    /// Whether the cluster may become a read-only standby. A <c>spec.follow</c> that is left in Git, or returns with a
+    /// revert, must neither make a cluster that serves writers read-only nor promote a recreated cluster.
     /// </summary>
     bool MayStartFollowing(WriteRecord record, RedisClusterFollow wanted)
     {

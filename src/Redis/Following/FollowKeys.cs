@@ -8,16 +8,22 @@ public static class FollowKeys
 
     public static int ReportSlot { get; } = SlotHash.Of(Report);
 
-    /// <summary>The key with the slot's position in the source's replication stream.</summary>
+    /// <summary>The key that stores how far the slot has applied the source's replication stream.</summary>
     public static string Mark(int slot) => Prefix + SlotTags.Of(slot);
 
-    /// <summary>Fingerprints of the slot's keys that have a TTL, until the source deletes those keys.</summary>
+    /// <summary>
+    /// The key that stores fingerprints of the slot's keys with a TTL, until the source deletes those keys. They tell a
+    /// key that has expired in the standby from a new one.
+    /// </summary>
     public static string Expiring(int slot) => Mark(slot) + ":expiring";
 
-    /// <summary>The key that lists the slot's keys that must be re-read from the source.</summary>
+    /// <summary>The key that lists the slot's keys that the follower must fetch from the source again.</summary>
     public static string PendingRereads(int slot) => Mark(slot) + ":owed";
 
-    /// <summary>The checkpoint key: idle slots of the same master had no write up to its offset.</summary>
+    /// <summary>
+    /// The key that stores the source's replication offset up to which the idle slots of this slot's master had no
+    /// write. It spares updating each slot's own position.
+    /// </summary>
     public static string Idle(int slot) => Mark(slot) + ":idle";
 
     /// <summary>All persistent keys that a follower may have in the slot, except its report.</summary>

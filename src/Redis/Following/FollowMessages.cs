@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Redis;
 
-/// <summary>The operator's instructions to a running follower.</summary>
+/// <summary>The operator's instructions to a follower, the pod that copies another Redis into a standby.</summary>
 public sealed record FollowOrders
 {
     public bool Promotes { get; init; }
@@ -11,32 +11,43 @@ public sealed record FollowOrders
     /// <summary>Whether to make the source read-only. False if the user has declared its writers stopped.</summary>
     public bool ClosesSource { get; init; }
 
-    /// <summary>The <see cref="FollowReport.ApprovalToken"/> that the user has approved.</summary>
+    /// <summary>The token with which the user has approved that the follower replaces the standby's keys.</summary>
     public string? Approval { get; init; }
 
-    /// <summary>The comma-separated IDs of the <see cref="Hazard"/>s that the user has accepted.</summary>
+    /// <summary>The comma-separated IDs of the preflight findings that the user accepts for the switchover.</summary>
     public string? Accepted { get; init; }
 
-    /// <summary>The generation of the RedisCluster that these orders are based on.</summary>
+    /// <summary>The <c>metadata.generation</c> of the RedisCluster that these instructions are based on.</summary>
     public long Generation { get; init; }
 
-    /// <summary>The switchover token that made this cluster read-only, if it has taken no write since.</summary>
+    /// <summary>
+    /// The random number that identifies the switchover in which this cluster became read-only, if it has taken no
+    /// write since. If the source has the same number, following it loses no write.
+    /// </summary>
     public int? HandedOver { get; init; }
 
-    /// <summary>Whether the cluster was promoted, so only the follower's own keys are left to remove.</summary>
+    /// <summary>Whether the standby was promoted, so the follower only has to remove its bookkeeping keys.</summary>
     [JsonPropertyName("isOver")]
     public bool IsPromoted { get; init; }
 
-    /// <summary>The switchover token with which the source must stay read-only.</summary>
+    /// <summary>
+    /// After the promotion, the min-replicas-to-write value with which the follower keeps the old source read-only.
+    /// </summary>
     public int? KeepsClosed { get; init; }
 
-    /// <summary>The source to make read-only again if it is recreated; null while this cluster is read-only.</summary>
+    /// <summary>
+    /// After the promotion, the old source, which the follower makes read-only again if it is recreated. Null while the
+    /// promoted cluster is read-only itself.
+    /// </summary>
     public SourceCluster? Former { get; init; }
 
-    /// <summary>Whether the source was left writable, so later writes to it should be reported.</summary>
+    /// <summary>Whether the switchover left the source writable, so the follower reports later writes to it.</summary>
     public bool WatchesSource { get; init; }
 
-    /// <summary>The <see cref="FollowReport.CatchesUpSince"/> for which the operator has blocked reads.</summary>
+    /// <summary>
+    /// Confirms that the operator has blocked reads, so the follower may copy a restore from its source. The value is
+    /// the time of the follower's request.
+    /// </summary>
     [JsonPropertyName("hiddenFor")]
     public DateTimeOffset? ReadsBlockedFor { get; init; }
 }
@@ -45,12 +56,17 @@ public sealed record FollowOrders
 /// <param name="BusPort">Derived from its namespace and name, so a recreated cluster has the same port.</param>
 public sealed record SourceCluster(string Uid, string BusPort)
 {
-    /// <summary>Whether the user made it writable again. Clusters of that name are then left writable.</summary>
+    /// <summary>
+    /// Whether the user made the old source writable again after the switchover. The follower then leaves a recreated
+    /// cluster of that name writable too.
+    /// </summary>
     public bool IsReopened { get; init; }
 }
 
-/// <summary>The status that a follower publishes twice a second. Its successor resumes from it.</summary>
-/// <param name="Run">Identifies the period during which the cluster has rejected client writes.</param>
+/// <summary>
+/// The status that a follower pod writes to the standby twice a second. A restarted follower resumes from it.
+/// </summary>
+/// <param name="Run">Identifies this period of following, during which the standby has rejected client writes.</param>
 public sealed record FollowReport(string Run)
 {
     public const string Field = "json";
@@ -64,17 +80,19 @@ public sealed record FollowReport(string Run)
 
     public FollowPhase Phase { get; init; }
 
-    /// <summary>The address that the keys were copied from; null until the follower has changed a key.</summary>
+    /// <summary>The address of the source that was copied; null until the follower has changed a key.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The <see cref="KeyChoice.Id"/> of the key filter.</summary>
+    /// <summary>A hash of the database number and key patterns that select the keys to copy; null for all.</summary>
     public string? Choice { get; init; }
 
     /// <summary>The number of keys that the filter excluded when it was set; null without a filter.</summary>
     [JsonPropertyName("leftBehind")]
     public long? ExcludedKeys { get; init; }
 
-    /// <summary>Whether other applications may use the source: there are patterns, or other databases in use.</summary>
+    /// <summary>
+    /// Whether other applications may use the source: key patterns are set, or other databases are in use.
+    /// </summary>
     public bool IsShared { get; init; }
 
     public string? Reason { get; init; }
@@ -85,18 +103,23 @@ public sealed record FollowReport(string Run)
     [JsonPropertyName("question")]
     public string? ApprovalToken { get; init; }
 
-    /// <summary>The reasons for <see cref="ApprovalToken"/>, and the reasons that were approved earlier.</summary>
+    /// <summary>
+    /// Why the user must approve that the standby's keys are replaced, including reasons that are approved already.
+    /// </summary>
     [JsonPropertyName("doubts")]
     public IReadOnlyList<FollowObjection>? Objections { get; init; }
 
-    /// <summary>The generation of the current orders. Attempts under earlier orders can no longer succeed.</summary>
+    /// <summary>
+    /// The RedisCluster generation of the follower's current instructions. A switchover that an earlier generation
+    /// ordered can no longer succeed.
+    /// </summary>
     public long Generation { get; init; }
 
     public SourceTraits? Traits { get; init; }
 
     public IReadOnlyList<Hazard>? Hazards { get; init; }
 
-    /// <summary>What the switchover observed of writes to a source that stayed writable.</summary>
+    /// <summary>Whether the source still took writes at the end of a switchover that left it writable.</summary>
     public SourceWrites LastWrites { get; init; }
 
     /// <summary>Names a read-only source server that could not save its configuration file, and the fix.</summary>
@@ -107,23 +130,26 @@ public sealed record FollowReport(string Run)
     public DateTimeOffset? SyncedAt { get; init; }
 
     /// <summary>
-    /// When the follower last saw a <see cref="PartialRestoreMarker"/> or a new restore ID in the source.
+    /// When the follower last saw that a restore in the mode Exact was running, or had run, in the source.
     /// </summary>
     public DateTimeOffset? SawRestoreAt { get; init; }
 
-    /// <summary>The latest restore IDs from the source's <see cref="PartialRestoreMarker.TraceLibrary"/>.</summary>
+    /// <summary>The IDs of the latest Exact restores seen in the source. An unknown ID reveals a new restore.</summary>
     public IReadOnlyList<string>? KnownRestores { get; init; }
 
-    /// <summary>If set, asks the operator to block reads until a restore in the source has been replicated.</summary>
+    /// <summary>
+    /// When the follower asked the operator to block the standby's reads until it has copied a restore from the source;
+    /// null if no such request is open.
+    /// </summary>
     public DateTimeOffset? CatchesUpSince { get; init; }
 
-    /// <summary>During that request, whether every master of the source can still be followed.</summary>
+    /// <summary>Whether the follower can copy the source's restore: it can still follow every source master.</summary>
     public bool CanCatchUp { get; init; }
 
     [JsonIgnore]
     public bool LacksRestore => SyncedAt < SawRestoreAt;
 
-    /// <summary>Whether some keys may be older than others.</summary>
+    /// <summary>Whether a copy is unfinished, so the standby's keys may be from different points in time.</summary>
     [JsonIgnore]
     public bool MayBeMixed => CatchesUpSince is not null || Phase is FollowPhase.Copying or FollowPhase.Scanning;
 
@@ -134,40 +160,53 @@ public sealed record FollowReport(string Run)
     /// <summary>The total number of keys in the copies that are in progress.</summary>
     public long TotalKeys { get; init; }
 
-    /// <summary>How often slots had to be copied again.</summary>
+    /// <summary>The number of times that the follower had to copy slots from the source again in full.</summary>
     public int Recopies { get; init; }
 
     public string? LastRecopy { get; init; }
 
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    /// <summary>Identifies the cluster's master processes when its slot marks were last trusted.</summary>
+    /// <summary>
+    /// Identifies the standby's master processes when the per-slot replication positions were last known to be valid. A
+    /// restarted follower detects from it that a master was lost meanwhile.
+    /// </summary>
     [JsonPropertyName("lineup")]
     public string? MastersId { get; init; }
 
-    /// <summary>The slots of each of those masters.</summary>
+    /// <summary>The slots of each standby master, so a restarted follower can find the shards that changed.</summary>
     public IReadOnlyList<string>? Layout { get; init; }
 
-    /// <summary>The runs of the followers further up the replication chain, for detecting cycles.</summary>
+    /// <summary>If the source is a standby too, the IDs of all followers upstream, to detect cycles.</summary>
     public IReadOnlyList<string>? Upstream { get; init; }
 
-    /// <summary>See <see cref="ReadOnlyMarker.FirstToken"/>; null if the follower leaves the source writable.</summary>
+    /// <summary>
+    /// The random min-replicas-to-write value that keeps the source read-only and identifies the switchover; null if
+    /// the follower leaves the source writable.
+    /// </summary>
     public int? Token { get; init; }
 
     /// <summary>The source's UID if it is a RedisCluster, whose own operator keeps it read-only.</summary>
     public string? SourceUid { get; init; }
 
-    /// <summary>That RedisCluster. After the promotion, the last cluster of its name that was checked.</summary>
+    /// <summary>
+    /// The source, if it is a RedisCluster. After the promotion, the last cluster of that name that the follower
+    /// checked, as the source may be recreated.
+    /// </summary>
     public SourceCluster? Former { get; init; }
 
-    /// <summary>The run IDs of source servers that an attempt may have made read-only, until that is undone.</summary>
+    /// <summary>
+    /// The <c>run_id</c>s of source servers that a switchover may have made read-only, until that is undone.
+    /// </summary>
     public IReadOnlyList<string>? ClosedServers { get; init; }
 
-    /// <summary>On Redis 6, each user's ACL command rules from before the source was made read-only.</summary>
+    /// <summary>
+    /// For a Redis 6 source, each user's ACL command rules from before the switchover changed them, for a rollback.
+    /// </summary>
     [JsonPropertyName("sourceRights")]
     public IReadOnlyDictionary<string, string>? SourcePermissions { get; init; }
 
-    /// <summary>After the promotion: the last message that the source was, or may be, writable.</summary>
+    /// <summary>After the promotion, the latest warning that the old source was, or may be, writable.</summary>
     [JsonPropertyName("foundOpen")]
     public string? WritableSourceWarning { get; init; }
 
@@ -195,7 +234,7 @@ public sealed record FollowReport(string Run)
     }
 }
 
-/// <summary>A reason to ask for approval before the cluster's keys are replaced.</summary>
+/// <summary>A reason why the user must approve before the follower replaces the standby's keys.</summary>
 /// <param name="Subject">Identifies the reason, for example by the process that restarted empty.</param>
 /// <param name="LostSlots">The slots whose keys the source may have lost.</param>
 public sealed record FollowObjection(
@@ -207,13 +246,13 @@ public enum SourceWrites
     None,
     Seen,
 
-    /// <summary>Other applications may have written, but the stream had no change of a chosen key.</summary>
+    /// <summary>Other applications may have written, but the replication stream changed no copied key.</summary>
     NoneChosen,
 
-    /// <summary>Other applications may have written, but two scans of the chosen keys gave the same result.</summary>
+    /// <summary>Other applications may have written, but two scans found the keys that are copied unchanged.</summary>
     SameReadings,
 
-    /// <summary>The only changes to chosen keys look like expiry. Deletions by a client look the same.</summary>
+    /// <summary>The keys that are copied changed only as if by expiry. Deletions by a client look the same.</summary>
     LikeExpiry,
 }
 
@@ -224,13 +263,13 @@ public enum FollowPhase
     Streaming,
     Scanning,
 
-    /// <summary>The source may be read-only. A failure makes it writable again.</summary>
+    /// <summary>The switchover is making the source read-only. A failure makes the source writable again.</summary>
     Closing,
 
-    /// <summary>The recorded point of no return: the last write has arrived, and the source stays read-only.</summary>
+    /// <summary>The switchover's point of no return: all writes have arrived, and the source stays read-only.</summary>
     Decided,
 
-    /// <summary>The replicas have that record too, so the cluster may accept writes.</summary>
+    /// <summary>The standby's replicas have also stored the switchover's decision, so it may accept writes.</summary>
     Promoted,
 }
 

@@ -46,7 +46,10 @@ public sealed record Hazard(string Kind, string Text)
             + Annotation;
     }
 
-    /// <summary>The ID depends on the run, so an acceptance left in Git does not apply to a later migration.</summary>
+    /// <summary>
+    /// Returns the ID by which the user accepts this finding. It differs for each period of following (<c>run</c>), so
+    /// an acceptance left in Git does not apply to a later migration.
+    /// </summary>
     public string IdIn(string run) =>
         $"{Kind}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(run)), 0, 3)}";
 

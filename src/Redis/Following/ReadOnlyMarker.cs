@@ -8,19 +8,31 @@ public static class ReadOnlyMarker
 {
     public const string Directive = "min-replicas-to-write";
 
-    /// <summary>A multiple of this is added to the previous value while the switchover can be rolled back.</summary>
+    /// <summary>
+    /// While a switchover can still be rolled back, min-replicas-to-write is its original value plus a multiple of
+    /// this.
+    /// </summary>
     public const int Tentative = 1_000_000;
 
-    /// <summary>From this value on, the server stays read-only and the value is the switchover token.</summary>
+    /// <summary>
+    /// A min-replicas-to-write of at least this means that the switchover is final, and the server stays read-only. The
+    /// value is then a random token that identifies the switchover.
+    /// </summary>
     public const int FirstToken = 1_000_000_000;
 
     /// <summary>An ACL selector without commands that marks a RedisCluster's user as read-only.</summary>
     public const string ReadOnlySelector = "(~slotwise-read-only";
 
-    /// <summary>An ACL selector that shows that the operator now blocks writes without min-replicas-to-write.</summary>
+    /// <summary>
+    /// An ACL selector by which the source's operator shows the follower that ACLs now keep the source read-only, so
+    /// min-replicas-to-write is no longer needed.
+    /// </summary>
     public const string HandedOverSelector = "(~slotwise-handed-over";
 
-    /// <summary>The client name of operators that preserve this setting. Earlier releases would reset it.</summary>
+    /// <summary>
+    /// The operator's client name. It tells a follower that the source's operator keeps a min-replicas-to-write set by
+    /// a switchover, which earlier releases would reset.
+    /// </summary>
     public const string OperatorClientName = "slotwise-keeps-closed";
 
     public static int Read(IReadOnlyDictionary<string, string> directives) =>

@@ -13,10 +13,15 @@ public sealed record SourceTraits
 
     public int? SearchIndexes { get; init; }
 
-    /// <summary>Whether the follower authenticates. The spec does not show that for a source RedisCluster.</summary>
+    /// <summary>
+    /// Whether the follower logs in to the source, which the spec does not show if that is a RedisCluster.
+    /// </summary>
     public bool? HasPassword { get; init; }
 
     public bool? HasTls { get; init; }
-    /// <summary>Client commands that may span slots, but whose keys the stream does not fully show.</summary>
+    /// <summary>
+    /// Multi-key commands that the source's clients use, and that may span slots. The replication stream does not show
+    /// all their keys, so the follower cannot check them.
+    /// </summary>
     public IReadOnlyList<string>? UnseenCommands { get; init; }
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Redis;
 
-/// <summary>The operator's instructions to a running archiver.</summary>
+/// <summary>The operator's instructions to the archiver, which stores writes for point-in-time restores.</summary>
 public sealed record ArchiveOrders
 {
     public const int DefaultDays = 7;
@@ -13,16 +13,18 @@ public sealed record ArchiveOrders
 
     public bool IsOfStandby { get; init; }
 
-    /// <summary>When the cluster last lost keys. A standby lacks them until its follower has caught up.</summary>
+    /// <summary>
+    /// When the cluster last lost keys. A standby is not restorable again until its follower has synced past this time.
+    /// </summary>
     public DateTimeOffset? LostAt { get; init; }
 
-    /// <summary>The ids of the <see cref="HistoryHold"/>s that the user has released.</summary>
+    /// <summary>The IDs of restore points that were kept after a key loss, and that the user now lets expire.</summary>
     public IReadOnlyList<string>? Released { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DataOrigin? RestoredFrom { get; init; }
 
-    /// <summary>Requests a base snapshot of each shard that is newer than this time.</summary>
+    /// <summary>Asks the archiver to take a new RDB snapshot of each shard whose latest is older than this.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? BasesAfter { get; init; }
 }
@@ -37,10 +39,13 @@ public sealed record ArchiveReport(DateTimeOffset At, HistorySummary History)
     /// <summary>The bytes on the archiver's disk that are waiting for upload.</summary>
     public long SpooledBytes { get; init; }
 
-    /// <summary>The fork time of the oldest among the shards' latest base snapshots.</summary>
+    /// <summary>When the oldest of the shards' latest RDB snapshots, from which restores replay, was forked.</summary>
     public DateTimeOffset? OldestBaseAt { get; init; }
 
-    /// <summary>Why base snapshots keep failing. It and the next two can be set while archiving works.</summary>
+    /// <summary>
+    /// Why the archiver's RDB snapshots keep failing. Like <c>MissingFiles</c> and <c>UnreplayableCommands</c>, it can
+    /// be set while writes are still being archived.
+    /// </summary>
     public string? FailingBases { get; init; }
 
     public string? MissingFiles { get; init; }

@@ -12,7 +12,10 @@ public sealed record HistorySummary(
     /// <summary>The restorable second that was stored last.</summary>
     public DateTimeOffset? ArchivedUntil { get; init; }
 
-    /// <summary>Null unless some slots are archived beyond <see cref="ArchivedUntil"/>.</summary>
+    /// <summary>
+    /// A restore point with each slot's newest data; null unless some slots are archived further than the last second
+    /// that is restorable for all.
+    /// </summary>
     public MixedRestorePoint? Mixed { get; init; }
 }
 
@@ -41,5 +44,5 @@ public sealed record HistoryGap(DateTimeOffset From, DateTimeOffset To, string C
 /// <param name="Before">A restorable second that precedes it in the stream.</param>
 public sealed record HistoryFlush(DateTimeOffset At, DateTimeOffset? Before);
 
-/// <summary>The last second before keys were lost. It is exempt from retention.</summary>
+/// <summary>The last restorable second before the cluster lost keys. Retention does not delete it.</summary>
 public sealed record HistoryHold(string Id, DateTimeOffset At, long Keys);

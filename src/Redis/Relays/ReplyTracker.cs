@@ -130,7 +130,8 @@ sealed class ReplyTracker
         }
         else if (_slotJustLeft != NoSlot && Ascii.Equals(text[..(text.LastIndexOf((byte)' ') + 1)], $"MOVED {_slotJustLeft} "))
         {
-            // The slot moved before SUNSUBSCRIBE arrived. The earlier confirmation was unsolicited; this is the reply.
+            // The slot moved before SUNSUBSCRIBE arrived. So the confirmation just seen came from the move, and this
+            // MOVED error is the real reply to that request, which is already counted.
             _slotJustLeft = NoSlot;
         }
         else if (text.StartsWith("EXECABORT"u8))

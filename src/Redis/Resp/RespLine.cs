@@ -55,7 +55,7 @@ public readonly ref struct RespLine
     /// <summary>The line without its type byte and terminator.</summary>
     public ReadOnlySpan<byte> Text => Type == RespType.Invalid ? Content : _bytes[1..^(IsTruncated ? 0 : EndLength)];
 
-    /// <summary>An integer, or the <see cref="Count"/>; null if the line has neither.</summary>
+    /// <summary>The value of an integer, or the announced size of a blob or collection; otherwise null.</summary>
     public long? Number => Type switch
     {
         RespType.Integer when RespNumber.TryParseInteger(Text, out var number) => number,

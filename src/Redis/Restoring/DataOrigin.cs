@@ -12,7 +12,7 @@ namespace Slotwise.Redis;
 /// <param name="Writes">The digest of the masters' write counters when the restore completed.</param>
 public sealed record DataOrigin(string Id, DateTimeOffset WrittenAt, bool WasNamed, string Writes)
 {
-    /// <summary>Whether only some of its keys were restored.</summary>
+    /// <summary>Whether the cluster was restored with only some of the keys of that backup or point in time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPartial { get; init; }
 }

@@ -8,7 +8,10 @@ public static class InPlacePermissions
         + "+acl|list +client|setname +client|list +function|list +function|dump +wait +exists +scan +dump "
         + "+pexpiretime +memory|usage +client|no-evict";
 
-    /// <summary>Lets the check load one expired value per module. On a server at maxmemory, it uses a script.</summary>
+    /// <summary>
+    /// Lets the Job test that a server can load each module's data, by a RESTORE of one already expired value. On a
+    /// server at maxmemory, that runs in a script.
+    /// </summary>
     const string Probing = "(~slotwise-probe:* +restore +eval)";
 
     const string BackingUp = "+client|pause +client|unpause +replconf +psync";
@@ -19,7 +22,7 @@ public static class InPlacePermissions
 
     const string Replacing = $"{Adding} +function|delete +client|kill +config|set";
 
-    /// <summary>Returns the rules to append to <see cref="Reading"/> in the grant's stage.</summary>
+    /// <summary>Returns the ACL rules beyond reading that the restore's Job gets in the given stage.</summary>
     public static string ForStage(RestoreGrant grant, bool isExact)
     {
         var permissions = grant.Stage switch

@@ -8,7 +8,10 @@ public static class PartialRestoreMarker
 {
     public const string Library = "slotwise_restoring";
 
-    /// <summary>A second library that outlives the marker, so a standby can detect a restore that it missed.</summary>
+    /// <summary>
+    /// A function library with the ID of the last Exact restore. It stays after the restore, so a standby can detect
+    /// one that it missed.
+    /// </summary>
     public const string TraceLibrary = "slotwise_exact";
 
     /// <summary>
@@ -27,6 +30,7 @@ public static class PartialRestoreMarker
 
     public static RedisCommand Remove { get; } = new("FUNCTION", "DELETE", Library);
 
+    /// <summary>Returns the commands that mark a master as being restored, and record the restore's ID.</summary>
     /// <param name="id">A hash that is unique to this restore.</param>
     public static RedisCommand[] Begin(string id)
     {
@@ -35,7 +39,10 @@ public static class PartialRestoreMarker
         return [Write, new("FUNCTION", "LOAD", "REPLACE", code)];
     }
 
-    /// <summary>Lifts and restores maxmemory in the same packet, as a full server rejects FUNCTION LOAD.</summary>
+    /// <summary>
+    /// Marks a master at maxmemory as being restored. Such a server rejects FUNCTION LOAD, so the limit is lifted and
+    /// set again in the same packet.
+    /// </summary>
     public static RedisCommand[] BeginWhenFull(string id, string maxMemory) =>
         [ServerCommands.ConfigSet("maxmemory", "0"), .. Begin(id), ServerCommands.ConfigSet("maxmemory", maxMemory)];
 

@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Redis;
 
 /// <summary>
-/// The stage that a RedisRestore's Job may run. It is stored as a selector of the Job's ACL user, so each server
-/// receives it together with that stage's permissions.
+/// The stage that the operator allows a RedisRestore's Job to run. It is stored as a selector of the Job's ACL user, so
+/// each server receives it together with that stage's permissions.
 /// </summary>
-/// <param name="Source">The source that the first check read; empty until then.</param>
+/// <param name="Source">The ID of the backup or second that the Job chose at its first check; empty until then.</param>
 public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
 {
     public const string User = "slotwise-inplace";
@@ -39,7 +39,7 @@ public enum RestoreStage
     Checking,
     AwaitingApproval,
 
-    /// <summary>Pods get a restrictive ACL file while clients still run, as its delivery can take a minute.</summary>
+    /// <summary>Clients still work, while pods get the ACL file that will block them. That can take a minute.</summary>
     Preparing,
     ClosingWrites,
     BackingUp,

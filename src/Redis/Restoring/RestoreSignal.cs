@@ -43,7 +43,9 @@ public sealed record RestorePreview(string Source, long Added, long Changed, lon
 {
     public string? Warning { get; init; }
 
-    /// <summary>In mode Missing, whether the store has files of an earlier cluster with the same name.</summary>
+    /// <summary>
+    /// Whether the backup store has files of an earlier cluster with the same name. Only set in the mode Missing.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPredecessor { get; init; }
 

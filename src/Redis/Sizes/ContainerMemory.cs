@@ -33,10 +33,10 @@ public readonly record struct ContainerMemory(long Resident, long Limit)
     /// <summary>Whether a fork can complete if writes are throttled.</summary>
     public bool CanFork => Resident + (Resident / MinCopiedDivisor) <= Ceiling;
 
-    /// <summary>The limit with which <see cref="CanFork"/> holds.</summary>
+    /// <summary>The container memory limit that a fork needs to complete with throttled writes.</summary>
     public long LimitToFork => LimitFor(Resident + (Resident / MinCopiedDivisor));
 
-    /// <summary>The limit with which the server is not <see cref="IsTight"/>, even if it grows a little.</summary>
+    /// <summary>The container memory limit at which forks need no write throttling, even after some growth.</summary>
     public long LimitForFullSpeed => LimitFor(2 * (Resident + (Resident / MinCopiedDivisor)));
 
     /// <summary>Returns null if the container has no memory limit.</summary>

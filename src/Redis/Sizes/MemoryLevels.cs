@@ -1,8 +1,9 @@
 namespace Slotwise.Redis.Sizes;
 
 /// <summary>
-/// The thresholds of <see cref="MemoryUse.SteadyState"/> at which each mitigation starts. They divide the headroom of a
-/// full, unfragmented server, and leave a quarter of it for buffers and for the fork that copies the keys.
+/// The levels of memory use at which the operator defragments, evicts keys or refuses writes to prevent an OOM kill.
+/// They divide the container memory that is free when a server is at maxmemory without fragmentation, and leave a
+/// quarter of it for buffers and for the fork that copies the keys.
 /// </summary>
 public readonly record struct MemoryLevels
 {
@@ -24,7 +25,7 @@ public readonly record struct MemoryLevels
         var highest = new ContainerMemory(0, limit).Ceiling - (limit / 32);
         FullUsage = Math.Min(MaxMemory + (MaxMemory / MemoryUse.MetadataDivisor) + ProgramBytes, highest);
 
-        // A small pod can use a smaller reserve, as the binary's pages are not charged to its container.
+        // A small pod may count half of the binary as free memory, as its pages are not charged to the container.
         var least = Math.Min(MinHeadroom, limit - FullUsage + (ProgramBytes / 2));
         Headroom = Math.Max(new ContainerMemory(FullUsage, limit).Headroom, least);
     }
@@ -46,16 +47,19 @@ public readonly record struct MemoryLevels
     /// <summary>The size at which a consumer of memory is reported.</summary>
     public long ReportFrom => Math.Max(MinReportable, Headroom / 4);
 
-    /// <summary>Above this level, free pages and cached scripts are released, and a cache evicts more keys.</summary>
+    /// <summary>Above this memory use, free pages and cached scripts are released, and a cache evicts more.</summary>
     public long EvictFrom => At(0.35);
 
     /// <summary>Above this level, a server that cannot evict refuses writes.</summary>
     public long RefuseWritesFrom => At(0.55);
 
-    /// <summary>At this level, maxmemory has reached its minimum.</summary>
+    /// <summary>The memory use at which the operator has lowered maxmemory as far as it can.</summary>
     public long Critical => At(0.75);
 
-    /// <summary>Whether the server would need these bytes once it has filled up with values of another size.</summary>
+    /// <summary>
+    /// Whether these wasted bytes, added to the present use, reach what a server at maxmemory uses. The server would
+    /// then need them once it fills up with values of another size.
+    /// </summary>
     public bool WouldNeed(MemoryUse use, long bytes) => use.SteadyState + bytes >= FullUsage;
 
     /// <summary>Whether fragmentation is large, and takes memory that the server is about to need.</summary>

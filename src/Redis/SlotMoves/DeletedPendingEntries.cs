@@ -3,7 +3,7 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Finds out whether a stream has pending entries whose messages were deleted or trimmed.</summary>
 static class DeletedPendingEntries
 {
-    /// <summary>A consumer group with this many candidates is assumed to have a deleted pending entry.</summary>
+    /// <summary>The most pending entries checked per consumer group. With that many, one is assumed deleted.</summary>
     const int MaxChecked = 256;
 
     public static RedisCommand Describe(RedisArgument key) => new("XINFO", "STREAM", key, "FULL", "COUNT", 1);

@@ -18,7 +18,10 @@ public sealed class InterruptedTransfers
     /// <summary>The slots that this process has opened, and has not closed yet.</summary>
     public SlotSet Opened { get; private set; } = SlotSet.Empty;
 
-    /// <summary>Drops slots that are closed, or whose owner may have taken writes while not migrating.</summary>
+    /// <summary>
+    /// Stops tracking slots whose migration is over, or whose source may have taken writes while not in the migrating
+    /// state. Their keys on the target may then no longer be overwritten.
+    /// </summary>
     public void Forget(SlotSet slots)
     {
         lock (_lock)

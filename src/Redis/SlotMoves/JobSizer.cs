@@ -9,16 +9,25 @@ public sealed class JobSizer
 {
     const long InitialKeys = 100_000;
 
-    /// <summary>The minimum. With fewer keys, a long pause has another cause, which more jobs would repeat.</summary>
+    /// <summary>
+    /// The minimum keys per migration job. If a smaller job still blocks the server for long, deleting its keys is not
+    /// the cause, and more jobs would only repeat the pause.
+    /// </summary>
     const long MinKeys = 8000;
 
     /// <summary>Limits growth per job, because short pauses are measured imprecisely.</summary>
     const int MaxGrowth = 2;
 
-    /// <summary>A job's fixed cost grows with the server's size, and is many times its fork time.</summary>
+    /// <summary>
+    /// A migration job may block the server longer by this many fork durations, so large servers need fewer jobs. A
+    /// job's fixed cost grows with the server's size, and is many times its fork time.
+    /// </summary>
     const int ForksPerPause = 20;
 
-    /// <summary>The minimum time to delete a key. Clients gain nothing from a pause shorter than the fork.</summary>
+    /// <summary>
+    /// The least time that deleting a key takes. A job may always have as many keys as can be deleted in one fork's
+    /// duration, because the fork blocks clients that long anyway.
+    /// </summary>
     static readonly TimeSpan ForkPerKey = TimeSpan.FromMicroseconds(1);
 
     /// <summary>The target pause for a small server.</summary>

@@ -13,8 +13,8 @@ public sealed class ParallelSession(IReadOnlyList<IRedisSession> sessions) : IRe
     public const int MinSlots = 32;
 
     /// <summary>
-    /// The most slots that get their replies in time while writes are throttled, when a connection completes one
-    /// SETSLOT per pause. A normal group would time out, and be opened and closed again forever.
+    /// The most slots to migrate at once while the operator throttles writes with CLIENT PAUSE. A connection then
+    /// completes only one SETSLOT per pause, so more slots would time out, and be retried forever.
     /// </summary>
     public const int MaxThrottledSlots = 4 * Connections;
 

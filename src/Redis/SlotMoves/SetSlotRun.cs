@@ -1,6 +1,9 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>One call of <see cref="SetSlotMover"/>: opens groups of slots, sends their keys, closes them.</summary>
+/// <summary>
+/// One round of key-by-key slot migration: for each group of slots, it sets IMPORTING and MIGRATING, sends the keys
+/// with MIGRATE, and assigns the slots to the target.
+/// </summary>
 sealed class SetSlotRun
 {
     /// <summary>A slot with this many keys is a group of its own.</summary>
@@ -174,8 +177,8 @@ sealed class SetSlotRun
             slot => ClusterCommands.SetSlotImporting(slot, _move.Source.Id),
             cancellationToken);
 
-        // These slots were closed and are empty on the target, so all keys that arrive there come from the source or
-        // through its redirections.
+        // Track the slots that were not being migrated and are empty on the target. Every key that arrives there comes
+        // from the source or through its redirections, so it may be overwritten after an interrupted MIGRATE.
         _move.Interrupted.Forget(SlotSet.Of([.. group.Where(slot => !_state.IsMigrating(slot))]));
         _move.Interrupted.MarkOpened(emptySlots.Intersect(_state.Closed));
         return group.Except(slots).Union(accepted);
@@ -194,7 +197,8 @@ sealed class SetSlotRun
         return (accepted, accepted.Except(emptySlots));
     }
 
-    // Sends SETSLOT for toSet, and counts the keys of all slots. Rejected slots are in neither result.
+    // Sends SETSLOT for the slots in toSet, and COUNTKEYSINSLOT for all. Returns the slots without an error, and those
+    // of them that have no keys.
     async Task<(SlotSet Accepted, SlotSet Empty)> SetAndCountAsync(
         SlotMoveSide side,
         SlotSet slots,

@@ -1,9 +1,12 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Uses Redis 8's counts of strings, lists, sets, sorted sets and hashes, which all migrate safely.</summary>
+/// <summary>
+/// Detects from Redis 8's INFO keysizes that a server has only strings, lists, sets, sorted sets and hashes, which all
+/// migrate safely.
+/// </summary>
 public static class SimpleKeyTypes
 {
-    /// <summary>Each is a histogram, such as <c>1=20,64=3,1K=1</c>.</summary>
+    /// <summary>The INFO keysizes fields. Each is a histogram of keys by size, such as <c>1=20,64=3,1K=1</c>.</summary>
     static readonly string[] Fields = ["strings_sizes", "lists_items", "sets_items", "zsets_items", "hashes_items"];
 
     /// <summary>Checks whether all keys have these types. False if the server does not report the counts.</summary>
