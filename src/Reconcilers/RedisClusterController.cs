@@ -9,7 +9,7 @@ using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Status;
 using Slotwise.Reconcilers.Steps;
 using Slotwise.Reconcilers.Telemetry;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers;
 

@@ -14,9 +14,9 @@ public sealed partial class SourceTests
     /// <summary>Each may use those before it, so that it can be read without those after it.</summary>
     static readonly string[] Order =
     [
-        "Objects", "State", "Writes", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing", "Memory",
-        "Slots", "Forming", "Canaries", "Configuration", "Addresses", "Encryption", "Users", "Modules", "Access",
-        "Rollout", "Volumes", "PodReplacement", "Balancing", "Scaling", "Autoscaling", "Restores", "Backups",
+        "Objects", "State", "WriteAccess", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing",
+        "Memory", "Slots", "Forming", "Canaries", "Configuration", "Addresses", "Encryption", "Users", "Modules",
+        "Access", "Rollout", "Volumes", "PodReplacement", "Balancing", "Scaling", "Autoscaling", "Restores", "Backups",
         "Following", "Provisioning", "Status", "Telemetry",
     ];
 

@@ -7,7 +7,7 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Comparing;
 
-/// <param name="Key">The key, escaped as by redis-cli and truncated to 200 bytes.</param>
+/// <param name="Key">The key, with unprintable bytes as <c>\xNN</c>, truncated to 200 bytes.</param>
 public sealed record Difference(string Key, string What);
 
 /// <param name="Keys">How many keys of the source were compared.</param>

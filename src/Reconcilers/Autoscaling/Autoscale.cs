@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers.Autoscaling;
 

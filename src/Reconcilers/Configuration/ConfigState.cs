@@ -2,7 +2,7 @@ using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.Memory;
 using Slotwise.Reconcilers.Slots;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Redis.SlotMoves;
 
 namespace Slotwise.Reconcilers.Configuration;

@@ -4,7 +4,7 @@ using Slotwise.Kubernetes.Json;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers.Restores;
 

@@ -16,7 +16,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </remarks>
 public static class ReplaceStuckPods
 {
-    /// <summary>How long a pod may wait for a new volume before that is reported to the user.</summary>
+    /// <summary>How long a pod may stay unscheduled, as for a new volume, before that is reported.</summary>
     static readonly TimeSpan ProvisioningTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>How long until a scheduled pod counts as stuck on a missing mount or an unattachable volume.</summary>

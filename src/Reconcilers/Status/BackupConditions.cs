@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Backups;
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.Restores;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;

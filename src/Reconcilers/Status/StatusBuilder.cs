@@ -81,8 +81,9 @@ public static class StatusBuilder
             return new RedisClusterOperation { Kind = "Forming", StartTime = cluster.Metadata.CreationTimestamp };
         }
 
-        // There is no slot plan while some slots are unserved, so the number left to move is unknown then.
         var recorded = SlotOperation.Annotation.Read(view.StatefulSet(0));
+
+        // There is no slot plan while some slots are unserved, so the number left to move is unknown then.
         var plan = SlotPlan.Of(view);
         if ((plan?.Kind ?? recorded?.Kind) is { } kind)
         {

@@ -4,7 +4,7 @@ using Slotwise.Kubernetes.Events;
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers.Status;
 

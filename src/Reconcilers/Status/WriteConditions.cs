@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.Following;
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;

@@ -1,5 +1,5 @@
 using Slotwise.Reconcilers.State;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers.Users;
 

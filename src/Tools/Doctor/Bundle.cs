@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slotwise.Kubernetes.Client;
 using Slotwise.Kubernetes.Json;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Tools.Doctor.Diagnosis;
 using Slotwise.Tools.Live;
 

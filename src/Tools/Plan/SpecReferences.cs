@@ -1,4 +1,4 @@
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Tools.NamespaceChecks;
 using static Slotwise.Tools.Plan.SpecReference;
 

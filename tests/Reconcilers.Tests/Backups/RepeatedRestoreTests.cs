@@ -1,5 +1,5 @@
 using Slotwise.Entities;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Redis;
 
 namespace Slotwise.Reconcilers.Tests.Backups;

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Redis;
 using Slotwise.Simulation.Runs;
 

@@ -1,7 +1,7 @@
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 
-namespace Slotwise.Reconcilers.Tests.Writes;
+namespace Slotwise.Reconcilers.Tests.WriteAccess;
 
 public sealed class CatchUpMachineTests
 {

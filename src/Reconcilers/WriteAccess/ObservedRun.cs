@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>What one reconcile observed of a RedisRestore in progress: its Job, and what it is waiting for.</summary>
 public sealed class ObservedRun(ClusterView view, RestoreRun run)

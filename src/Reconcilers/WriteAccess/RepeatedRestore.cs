@@ -1,6 +1,6 @@
 using Slotwise.Entities.Validation;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>
 /// Detects that a restore in the mode Missing may have run before. A recreated cluster has no record of earlier

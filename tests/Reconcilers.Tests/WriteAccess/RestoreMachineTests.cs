@@ -1,8 +1,8 @@
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Redis;
 
-namespace Slotwise.Reconcilers.Tests.Writes;
+namespace Slotwise.Reconcilers.Tests.WriteAccess;
 
 public sealed class RestoreMachineTests
 {

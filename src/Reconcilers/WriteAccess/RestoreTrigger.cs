@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>An event that ends a stage of a RedisRestore.</summary>
 public enum RestoreTrigger

@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>What one reconcile observed of a standby that blocks reads to copy a restore from its source.</summary>
 sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReportFresh)

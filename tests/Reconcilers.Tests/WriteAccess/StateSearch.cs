@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Tests.Writes;
+namespace Slotwise.Reconcilers.Tests.WriteAccess;
 
 /// <summary>Visits every state that a small world can reach.</summary>
 static class StateSearch

@@ -1,6 +1,6 @@
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>Collects the inputs of the restore state machine from a reconcile's view of the cluster.</summary>
 /// <param name="isSpecInvalid">If true, no Job can be created, so a restore continues only if it is writing.</param>

@@ -1,7 +1,7 @@
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Reconcilers.State;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>The current and the next <see cref="WriteRecord"/>, which says whether clients may write.</summary>
 public sealed class WriteState

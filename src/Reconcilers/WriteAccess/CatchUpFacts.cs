@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>
 /// The observations that drive a catch-up, in which a standby blocks reads while it copies a restore from its source.

@@ -1,7 +1,7 @@
 using static Slotwise.Redis.RestoreStage;
-using Trigger = Slotwise.Reconcilers.Writes.RestoreTrigger;
+using Trigger = Slotwise.Reconcilers.WriteAccess.RestoreTrigger;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>
 /// The pure state machine of a RedisRestore. Each call advances the <see cref="WriteRecord"/>, the state stored in the

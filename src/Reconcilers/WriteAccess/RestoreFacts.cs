@@ -1,4 +1,4 @@
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>The observations of servers, Job and RedisRestore that drive the restore state machine.</summary>
 public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)

@@ -1,9 +1,9 @@
 using Slotwise.Entities;
 using Slotwise.Reconcilers.Objects;
-using Slotwise.Reconcilers.Writes;
+using Slotwise.Reconcilers.WriteAccess;
 using Slotwise.Redis;
 
-namespace Slotwise.Reconcilers.Tests.Writes;
+namespace Slotwise.Reconcilers.Tests.WriteAccess;
 
 enum Access
 {

@@ -1,7 +1,7 @@
 using static Slotwise.Reconcilers.Objects.CatchUpStage;
-using Trigger = Slotwise.Reconcilers.Writes.CatchUpTrigger;
+using Trigger = Slotwise.Reconcilers.WriteAccess.CatchUpTrigger;
 
-namespace Slotwise.Reconcilers.Writes;
+namespace Slotwise.Reconcilers.WriteAccess;
 
 /// <summary>
 /// The pure state machine of a catch-up, in which a standby blocks reads while it copies a restore from its source.
