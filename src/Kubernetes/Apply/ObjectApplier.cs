@@ -45,7 +45,7 @@ public sealed class ObjectApplier(IKubernetesApi api)
         return new Applied<T>(applied, Written: live is null || applied.Metadata.ResourceVersion != live.Metadata.ResourceVersion);
     }
 
-    /// <summary>Whether the live object was last applied from this desired one, ignoring later changes.</summary>
+    /// <summary>Whether the live object's hash annotation matches the desired one. Later edits are ignored.</summary>
     public static bool WasAppliedFrom<T>(T desired, T live)
         where T : class, IKubernetesObject<T> =>
         StampAnnotation.Read(live) is { } stamp && stamp == StampOf(desired);

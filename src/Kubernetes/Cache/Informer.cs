@@ -5,7 +5,7 @@ namespace Slotwise.Kubernetes.Cache;
 
 public interface IInformer
 {
-    /// <summary>For messages, such as <c>pods in shop</c>.</summary>
+    /// <summary>What the informer watches, for messages, such as <c>pods in shop</c>.</summary>
     string Name { get; }
 
     bool HasSynced { get; }
@@ -105,7 +105,8 @@ public sealed partial class Informer<T>(IKubernetesApi api, InformerOptions<T> o
     /// <summary>Reads all pages before it updates the cache, so objects on later pages do not look deleted.</summary>
     async Task ListAsync(string? from, CancellationToken cancellationToken)
     {
-        // The server pages a list at an old version by reading exactly that version, which etcd may have compacted.
+        // Page only a list that asks for no specific resourceVersion. The API server would read the pages at exactly
+        // that version, which etcd may have compacted.
         var page = new ListOptions
         {
             LabelSelector = options.LabelSelector,

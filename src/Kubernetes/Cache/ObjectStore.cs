@@ -32,7 +32,7 @@ sealed class ObjectStore<T>(Func<T, NamespacedName?>? ownerOf)
         }
     }
 
-    /// <summary>Returns the object that was there before.</summary>
+    /// <summary>Adds or replaces a cached object. Returns the replaced object; null if there was none.</summary>
     public T? Set(T obj)
     {
         lock (_lock)
@@ -46,7 +46,7 @@ sealed class ObjectStore<T>(Func<T, NamespacedName?>? ownerOf)
         }
     }
 
-    /// <summary>Returns the object that was there before.</summary>
+    /// <summary>Removes an object from the cache. Returns it; null if it was not cached.</summary>
     public T? Remove(NamespacedName name)
     {
         lock (_lock)

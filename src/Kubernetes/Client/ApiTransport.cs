@@ -93,7 +93,7 @@ sealed class ApiTransport(KubernetesConfiguration configuration, TimeProvider ti
         }
         catch (KubernetesConfigurationException exception)
         {
-            // Treat this as transient: a plugin or a token file may work again later.
+            // Treat missing credentials as transient: a login plugin or a token file may work again later.
             throw new KubernetesUnreachableException(exception.Message, exception);
         }
     }

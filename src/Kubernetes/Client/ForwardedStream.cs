@@ -19,7 +19,7 @@ public sealed class ForwardedStream(WebSocket socket) : DuplexStream
     int _dataToSkip = PortLength;
     int _errorToSkip = PortLength;
 
-    // The channel of the current message; null between messages.
+    // The port-forward channel (0 data, 1 errors) of the WebSocket message being read; null between messages.
     byte? _channel;
 
     /// <summary>With an empty buffer it waits until there is something to read.</summary>

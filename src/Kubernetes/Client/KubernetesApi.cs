@@ -326,7 +326,7 @@ public sealed class KubernetesApi(
 
     sealed record Call(HttpMethod Method, string Uri, bool Retryable, byte[]? Body = null, string? ContentType = null)
     {
-        /// <summary>Whether the URI asks for a dry run already.</summary>
+        /// <summary>Whether this API request already asks for a server-side dry run.</summary>
         public bool IsDryRun { get; init; }
 
         public HttpRequestMessage ToMessage()

@@ -39,6 +39,7 @@ sealed class ListReader<T>(Func<T, T> trim)
         return new KubernetesList<T>(_items, _metadata?.ResourceVersion ?? "", string.IsNullOrEmpty(_metadata?.Continue) ? null : _metadata.Continue);
     }
 
+    /// <summary>Parses the fields and items of a list response that have arrived completely.</summary>
     /// <returns>The end of the consumed input. The rest is parsed again when more has arrived.</returns>
     SequencePosition Take(System.Buffers.ReadOnlySequence<byte> buffer, bool isLast, ref JsonReaderState state)
     {

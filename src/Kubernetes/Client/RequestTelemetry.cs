@@ -38,7 +38,7 @@ sealed class RequestTelemetry : IDisposable
         _span = Activity.Current is { IsStopped: false } ? Traces.StartActivity($"api {_verb}", ActivityKind.Client)?.SetTag("url.path", uri.Split('?')[0]) : null;
     }
 
-    /// <summary>Null until a response arrives.</summary>
+    /// <summary>The API request's HTTP status; null until a response arrives.</summary>
     public HttpStatusCode? Code { get; set; }
 
     public void Dispose()

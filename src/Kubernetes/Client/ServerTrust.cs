@@ -24,7 +24,7 @@ static class ServerTrust
         options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Verify(certificate as X509Certificate2, chain, errors, authorities);
     }
 
-    // Throws instead of returning false, so that the message can give the reason.
+    // Checks the API server's certificate. Throws instead of returning false, so that the message gives the reason.
     static bool Verify(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection authorities)
     {
         if (certificate is null || chain is null)

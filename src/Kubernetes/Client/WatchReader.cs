@@ -8,7 +8,7 @@ namespace Slotwise.Kubernetes.Client;
 /// <summary>Parses a watch stream, which has one JSON event per line and may be split at any byte.</summary>
 static partial class WatchReader
 {
-    /// <summary>After buffering this much of an event, a watch must acquire the semaphore to continue.</summary>
+    /// <summary>The size in bytes from which a watch event counts as large. Only a few are read at once.</summary>
     const int LargeEvent = 32 << 10;
 
     /// <param name="stream">The response body.</param>

@@ -30,7 +30,7 @@ sealed record ConfigurationSources(
 /// </summary>
 sealed record LoginTerminal(bool HasInput, bool HasOutput, TextWriter Messages)
 {
-    /// <summary>Whether a user may be present, in which case a login has no timeout.</summary>
+    /// <summary>Whether stdin or stderr is a terminal, so a user may be logging in and no timeout applies.</summary>
     public bool IsAttended => HasInput || HasOutput;
 
     public static LoginTerminal OfThisProcess { get; } = new(!Console.IsInputRedirected, !Console.IsErrorRedirected, Console.Error);

@@ -8,7 +8,7 @@ namespace Slotwise.Kubernetes.Configuration;
 /// </summary>
 static class EnvironmentProxy
 {
-    /// <summary>Null if the server is reached directly.</summary>
+    /// <summary>Returns the proxy that the environment variables set for this API server; null for none.</summary>
     public static IWebProxy? For(Uri server, Func<string, string?> variable)
     {
         var name = server.Scheme == Uri.UriSchemeHttps ? "HTTPS_PROXY" : "HTTP_PROXY";

@@ -33,7 +33,7 @@ sealed record ExecPlugin
 
     public string? InstallHint { get; init; }
 
-    /// <summary>The cluster information that is passed to the plugin; null for none.</summary>
+    /// <summary>The API server details for a login plugin that sets <c>provideClusterInfo</c>; else null.</summary>
     public JsonObject? Cluster { get; init; }
 
     public required LoginTerminal Terminal { get; init; }

@@ -8,7 +8,9 @@ namespace Slotwise.Kubernetes.Configuration;
 /// </summary>
 sealed class HeaderLinesEncoding(string name) : Encoding
 {
-    /// <summary>Separates the values in the text that is given to .NET. No valid header contains it.</summary>
+    /// <summary>
+    /// Joins the values of a repeated HTTP header until each is written on its own line. No valid header contains it.
+    /// </summary>
     public const char Separator = '\u001f';
 
     public override int GetByteCount(char[] chars, int index, int count) =>

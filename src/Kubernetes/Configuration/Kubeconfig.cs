@@ -121,7 +121,7 @@ sealed class Kubeconfig
             : throw cluster.Invalid("server", $"\"{text}\" is not an address such as https://10.0.0.1:6443");
     }
 
-    /// <summary>Drops a password, a query, a fragment and empty path segments.</summary>
+    /// <summary>Normalizes the API server's URL: drops a password, query, fragment and empty path segments.</summary>
     static Uri Clean(Uri server)
     {
         var path = string.Join('/', server.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries));

@@ -8,7 +8,7 @@ sealed record KubeconfigSection(JsonObject Body, string File, string Field)
     /// <summary>The name of the cluster, user or context. A nested section has none.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Null if it is missing or empty.</summary>
+    /// <summary>Returns a string field of this kubeconfig section; null if it is missing or empty.</summary>
     public string? Text(string name) => Body[name]?.GetValueKind() switch
     {
         null => null,

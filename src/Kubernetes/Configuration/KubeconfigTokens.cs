@@ -3,7 +3,7 @@ namespace Slotwise.Kubernetes.Configuration;
 /// <summary>Replaces a token in a kubeconfig file, and leaves the rest of the file unchanged.</summary>
 static class KubeconfigTokens
 {
-    /// <summary>True if the file now has the new token.</summary>
+    /// <summary>Replaces an old token in a kubeconfig file. Returns whether the file now has the new one.</summary>
     public static async Task<bool> TryReplaceAsync(string file, string old, string current, TimeProvider time)
     {
         if (old == current)

@@ -41,7 +41,10 @@ static class KubeconfigUser
             : new StaticCredentials(certificate);
     }
 
-    /// <summary>Reads the <c>name:password</c> of a server's address, which replaces any other header.</summary>
+    /// <summary>
+    /// Uses the <c>name:password</c> in an API server's URL for Basic authentication, instead of the user's token or
+    /// password.
+    /// </summary>
     public static ICredentialSource ReadAddress(string userInfo, KubeconfigSection? user)
     {
         var parts = userInfo.Split(':', 2).Select(Uri.UnescapeDataString).ToList();

@@ -11,7 +11,7 @@ public sealed record KubernetesConfiguration
     /// <summary>The default namespace for commands.</summary>
     public string Namespace { get; init; } = "default";
 
-    /// <summary>For messages: a file and its context, or the pod's service account.</summary>
+    /// <summary>Where the API credentials came from, for messages: a kubeconfig context or a service account.</summary>
     public string Source { get; init; } = "";
 
     /// <summary>Whether this process runs in a pod and uses its service account.</summary>
@@ -85,6 +85,6 @@ public sealed record KubernetesConfiguration
 public sealed class KubernetesConfigurationException(string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
-    /// <summary>Whether there is no configuration at all, as opposed to an invalid one.</summary>
+    /// <summary>Whether no kubeconfig was found at all, as opposed to an invalid one.</summary>
     public bool IsAbsent { get; init; }
 }

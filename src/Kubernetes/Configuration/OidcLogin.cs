@@ -12,7 +12,7 @@ namespace Slotwise.Kubernetes.Configuration;
 /// </summary>
 sealed class OidcLogin
 {
-    /// <summary>The server's clock may be ahead of ours.</summary>
+    /// <summary>How much earlier an OIDC id-token counts as expired, as the API server's clock may be ahead.</summary>
     static readonly TimeSpan ClockSkew = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
@@ -67,7 +67,7 @@ sealed class OidcLogin
             RefreshRequest(endpoint, refreshToken, secret, secretInHeader: secret is not null));
         if (status is 400 or 401 && secret is not null)
         {
-            // Some issuers accept the secret only in the body.
+            // Some OIDC issuers accept the client secret only in the request body, so retry that way.
             (status, answer) = await SendAsync(RefreshRequest(endpoint, refreshToken, secret, secretInHeader: false));
         }
 

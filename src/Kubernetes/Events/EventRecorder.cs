@@ -238,10 +238,13 @@ public sealed partial class EventRecorder(IKubernetesApi api, string controller,
 
         public DateTimeOffset LastSeen { get; set; }
 
-        /// <summary>When it was last handed to the writing loop.</summary>
+        /// <summary>When this event was last queued for sending to the API server, to throttle repeats.</summary>
         public DateTimeOffset LastWritten { get; set; }
 
-        /// <summary>The stored event that repeats are added to as a series. Only the writing loop uses it.</summary>
+        /// <summary>
+        /// The metadata of the Event created in the API server, which is patched to count repeats. Only the background
+        /// loop that sends events uses it.
+        /// </summary>
         public V1ObjectMeta? Written { get; set; }
     }
 }

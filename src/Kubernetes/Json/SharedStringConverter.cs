@@ -12,7 +12,7 @@ sealed class SharedStringConverter : JsonConverter<string>
     /// <summary>Indexed by hash. A collision replaces the entry, so this needs no lock and does not grow.</summary>
     readonly string?[] _recent = new string?[Slots];
 
-    /// <summary>The table for long strings. Weak references keep them only while an object uses them.</summary>
+    /// <summary>Interns long JSON strings by hash. Weak references keep each only while an object uses it.</summary>
     readonly WeakReference<string>?[] _recentLong = new WeakReference<string>?[Slots];
 
     public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -9,7 +9,7 @@ namespace Slotwise.Kubernetes.LeaderElection;
 /// </summary>
 public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName name, string identity, TimeProvider time, Random random, ILogger logger)
 {
-    /// <summary>How long others wait after the last renewal that they saw.</summary>
+    /// <summary>How long other candidates wait to take over the lease, after the last renewal that they saw.</summary>
     static readonly TimeSpan LeaseDuration = TimeSpan.FromSeconds(15);
 
     /// <summary>How long the leader continues without a renewal. It must stop before another can start.</summary>
@@ -22,7 +22,10 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
 
     static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A standby exits after this long without a response, so that a restart loads changed CAs.</summary>
+    /// <summary>
+    /// How long a process that waits for the leader lease tolerates an unreachable API server. It then exits, so that
+    /// the restart loads changed CAs.
+    /// </summary>
     static readonly TimeSpan UnreachableTimeout = TimeSpan.FromMinutes(10);
 
     V1Lease? _observed;
@@ -66,7 +69,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         await work;
     }
 
-    /// <summary>Returns the timestamp at which the successful attempt started.</summary>
+    /// <summary>Retries until it acquires the leader lease. Returns the start time of the last attempt.</summary>
     async Task<long> AcquireAsync(CancellationToken cancellationToken)
     {
         var reached = time.GetTimestamp();
@@ -199,7 +202,7 @@ public sealed partial class LeaderElector(IKubernetesApi api, NamespacedName nam
         _observed = lease;
     }
 
-    /// <summary>For how long another process still holds the lease.</summary>
+    /// <summary>How long until another process's leader lease expires; zero or less if it can be taken now.</summary>
     TimeSpan UntilFree(V1LeaseSpec? spec)
     {
         if (spec is null || string.IsNullOrEmpty(spec.HolderIdentity) || spec.HolderIdentity == identity)

@@ -7,7 +7,7 @@ public sealed record V1ControllerRevision
 {
     public static JsonTypeInfo<V1ControllerRevision> JsonTypeInfo => KubernetesJson.Default.V1ControllerRevision;
 
-    /// <summary>A higher number is more recent.</summary>
+    /// <summary>The position in the StatefulSet's history of pod templates. A higher number is more recent.</summary>
     public long Revision { get; init; }
 
     public StatefulSetPatch? Data { get; init; }

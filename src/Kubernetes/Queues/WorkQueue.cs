@@ -254,7 +254,7 @@ public sealed class WorkQueue<TKey> : IDisposable
 
         public bool Urgent { get; set; }
 
-        /// <summary>When it last began to wait for a worker.</summary>
+        /// <summary>The timestamp at which the key last entered the queue to wait for a worker.</summary>
         public long Queued { get; set; }
 
         /// <summary>When processing started; null if no worker has the key.</summary>

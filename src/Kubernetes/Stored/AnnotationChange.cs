@@ -1,6 +1,9 @@
 namespace Slotwise.Kubernetes.Stored;
 
-/// <summary>Sets or removes an annotation. It comes from an <see cref="Annotation{T}"/>, or is a copy.</summary>
+/// <summary>
+/// A pending write or removal of one annotation on a Kubernetes object. It comes from an <see cref="Annotation{T}"/>,
+/// or copies another object's annotation.
+/// </summary>
 public sealed record AnnotationChange
 {
     internal AnnotationChange(string name, string? text)
@@ -11,7 +14,7 @@ public sealed record AnnotationChange
 
     public string Name { get; }
 
-    /// <summary>Null removes the annotation.</summary>
+    /// <summary>The annotation's new value; null removes the annotation.</summary>
     public string? Text { get; }
 
     /// <summary>Whether applying this change would modify the object.</summary>
@@ -52,7 +55,10 @@ public static class AnnotationChanges
         return metadata with { Annotations = annotations.Count == 0 ? null : annotations };
     }
 
-    /// <summary>Copies all annotations verbatim, so that those of a later release survive too.</summary>
+    /// <summary>
+    /// Returns changes that copy all of an object's annotations verbatim to another object, including those that only a
+    /// later operator release knows.
+    /// </summary>
     public static IEnumerable<AnnotationChange> CopyOf(V1ObjectMeta? metadata) =>
         metadata?.Annotations?.Select(annotation => new AnnotationChange(annotation.Key, annotation.Value)) ?? [];
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Slotwise.Kubernetes.Stored;
 
-/// <summary>The codecs that several declarations share.</summary>
+/// <summary>Common converters between typed values and the strings that store them, as in annotations.</summary>
 public static class Codecs
 {
     /// <summary>For strings that are only compared or passed on: hashes, IDs, files and messages.</summary>
@@ -25,7 +25,7 @@ public static class Codecs
     /// <summary>A flag that is true if the annotation is present, whatever its value.</summary>
     public static Codec<bool> Flag(string text) => new(_ => true, isSet => isSet ? text : null);
 
-    /// <summary>For a type whose <c>ToString</c> is its stored form.</summary>
+    /// <summary>Creates a string converter for a type that is stored as its <c>ToString</c> text.</summary>
     public static Codec<T> Of<T>(Func<string, T?> parse)
         where T : class => new(parse, value => value.ToString());
 

@@ -50,7 +50,7 @@ static class CrdCommand
         }
         catch (KubernetesApiException error) when (error.IsNotFound)
         {
-            // The apply below creates it.
+            // The CRD does not exist yet. The apply below creates it.
         }
 
         if (live is not null && VersionOf(live) > VersionOf(ours))

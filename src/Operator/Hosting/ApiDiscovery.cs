@@ -42,7 +42,7 @@ sealed class ApiDiscovery(
         return await pipeline.ExecuteAsync(DiscoverAsync, cancellationToken);
     }
 
-    /// <summary>Returns null if waiting would not help.</summary>
+    /// <summary>Describes a transient startup error, such as a missing CRD; null if waiting would not help.</summary>
     static string? ReasonToWait(Exception? error) => error switch
     {
         KubernetesApiException refusal when ErrorText.IsKindUnknown(refusal) => ErrorText.NotInstalled,

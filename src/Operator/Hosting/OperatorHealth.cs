@@ -11,7 +11,10 @@ sealed class OperatorHealth
     /// <summary>Sets the reason why the process is not ready, or clears it with null.</summary>
     public void SetNotReady(string? what) => _notReady = what;
 
-    /// <summary>From now on the caches decide readiness, and <paramref name="findFault"/> decides liveness.</summary>
+    /// <summary>
+    /// Marks the operator as started. From now on it is ready once the informers have synced, and live while
+    /// <paramref name="findFault"/> returns null.
+    /// </summary>
     public void SetRunning(IReadOnlyList<IInformer> informers, Func<string?> findFault)
     {
         Informers = informers;

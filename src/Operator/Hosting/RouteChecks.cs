@@ -29,7 +29,7 @@ sealed partial class RouteChecks(TimeProvider time) : IRouteChecks, IDisposable
     readonly Lock _lock = new();
     readonly Dictionary<NamespacedName, Dictionary<RouteProbe, ProbeLoop>> _clusters = [];
 
-    /// <summary>Called with the cluster whenever a probe's result changes.</summary>
+    /// <summary>Called with the cluster's name when the probe result of one of its gateway routes changes.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     public IReadOnlyList<RouteCheck> Track(NamespacedName cluster, IReadOnlyList<RouteProbe> probes)

@@ -35,7 +35,7 @@ sealed class ClusterMetrics : IMetricsStore, IDisposable
             "slotwise.clusters", BeginCollection, null, "RedisClusters that this process manages.");
     }
 
-    /// <summary>Returns an instrument's cardinality limit; null if it is not a cluster metric.</summary>
+    /// <summary>Returns how many series a per-RedisCluster metric may have; null for any other instrument.</summary>
     public int? CardinalityLimitFor(Instrument instrument) =>
         _cardinalityLimits.TryGetValue(instrument.Name, out var limit) ? limit : null;
 

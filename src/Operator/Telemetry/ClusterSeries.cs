@@ -118,10 +118,10 @@ sealed record ClusterSeries(
 
     public bool IsCounter { get; init; }
 
-    /// <summary>The label that distinguishes its series within a cluster; null if there is only one.</summary>
+    /// <summary>The label that tells this metric's series for one RedisCluster apart; null for one series.</summary>
     public string? Label { get; init; }
 
-    /// <summary>How many series a cluster has at most, or a shard if <see cref="IsByShard"/>.</summary>
+    /// <summary>The most series of this metric per RedisCluster, or per shard if <see cref="IsByShard"/>.</summary>
     public int MaxSeries { get; init; } = 1;
 
     public bool IsByShard => Label == ShardLabel;

@@ -24,7 +24,7 @@ sealed class ScraperAuthorizer(IKubernetesApi kubernetes, TimeProvider time) : I
     /// <summary>When tokens were allowed, by hash. Rejected ones are not cached, so attackers cannot fill it.</summary>
     readonly ConcurrentDictionary<string, long> _allowed = [];
 
-    /// <summary>Serializes reviews, so that a flood of requests cannot starve reconciles of API capacity.</summary>
+    /// <summary>Runs one token review at a time, so that many scrapes cannot starve reconciles of API calls.</summary>
     readonly SemaphoreSlim _gate = new(1);
 
     /// <summary>Returns why the scraper is rejected; null if it may read.</summary>

@@ -38,7 +38,7 @@ public sealed record ApplyExternalService(V1Service Desired, string Target, stri
 
     public void Project(ProjectedCluster cluster)
     {
-        // Simulate that a new Service is assigned a unique port and hostname.
+        // For a forecast, simulate that Kubernetes gives a new Service a unique node port and load balancer hostname.
         var (name, port) = (Desired.Metadata.Name!, Desired.Spec!.Ports![0]);
         var before = cluster.Objects.Find<V1Service>(name);
         var nodePort = port.NodePort ?? before?.Spec?.Ports?[0].NodePort ?? (int?)port.TargetPort?.Number;

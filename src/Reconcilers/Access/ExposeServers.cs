@@ -54,7 +54,8 @@ public static class ExposeServers
             return settings;
         }
 
-        // Servers see only the gateway's certificate, so the gateway must verify clients once the spec demands it.
+        // Servers see only the gateway's certificate, not an external client's. So the gateway must verify client
+        // certificates itself as soon as the spec demands them.
         var mode = view.Spec.Tls?.Mode ?? TlsMode.Optional;
         var clients = view.Spec.Tls?.ClientCertificates ?? presented.ClientCertificates;
         var roots = clients == ClientCertificates.None ? tls.Stored.AllRoots : tls.Stored.ClientRoots;
@@ -69,8 +70,8 @@ public static class ExposeServers
         ?? GatewayObjects.ImageOf(view.Observation.Gateway.Deployment);
 
     /// <summary>
-    /// Limits the steps per reconcile. The selection rotates, because a rejected Service may need a port that a later
-    /// step frees.
+    /// Caps how many Services one reconcile writes. The selection rotates, because a rejected Service may need a port
+    /// that a later write frees.
     /// </summary>
     static IEnumerable<IStep> Limit(ClusterView view, List<IStep> steps) =>
         steps.Count <= MaxServiceSteps ? steps : RoundRobin.Order(view.Observation.At, steps).Take(MaxServiceSteps);

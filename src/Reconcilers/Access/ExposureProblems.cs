@@ -18,7 +18,7 @@ public static class ExposureProblems
     /// <summary>The requeue interval. Watches report every change, so it only detects expired timeouts.</summary>
     static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(15);
 
-    /// <summary>Returns the problems as waits and refusals, without any steps.</summary>
+    /// <summary>Reports what keeps external clients from reaching the servers. It plans no changes.</summary>
     public static RuleResult Find(ClusterView view) => view.GetOrCompute(
         nameof(ExposureProblems),
         view => RuleResult.Join(
@@ -125,7 +125,7 @@ public static class ExposureProblems
             : NonBlocking(new Wait("GatewayStarting", $"no pod of Deployment {name} is ready yet", RequeueDelay));
     }
 
-    /// <summary>Explains an unready gateway pod; null if it is starting, or has no server to reach yet.</summary>
+    /// <summary>Explains why a gateway pod is not ready; null if it is starting, or has no Redis server yet.</summary>
     static string? Explain(ClusterObservation seen, V1Pod pod, string image)
     {
         var (name, status) = (pod.Metadata.Name, pod.Status);

@@ -41,7 +41,10 @@ public static class ExposureProtection
             : null;
     }
 
-    /// <summary>Whether an unresponsive pod may run a server, as kubelets report starts seconds late.</summary>
+    /// <summary>
+    /// Whether a pod that does not respond may still run a Redis server, perhaps without the password. Kubelets report
+    /// starts seconds late, so only a pod that has never started and has a known start problem is ruled out.
+    /// </summary>
     static bool MayRunUnobserved(PodObservation pod) =>
         pod is { Server: null } and not { NeverStarted: true, StartProblem: not null };
 }

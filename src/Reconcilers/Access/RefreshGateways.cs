@@ -9,7 +9,10 @@ namespace Slotwise.Reconcilers.Access;
 /// </summary>
 static class RefreshGateways
 {
-    /// <summary>The delay before another refresh, as the kubelet may still have had the old Secret.</summary>
+    /// <summary>
+    /// How long until a gateway pod with outdated settings is annotated again to refresh its mounted Secret. The
+    /// kubelet may still have had the old Secret the last time.
+    /// </summary>
     static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(3);
 
     public static IEnumerable<IStep> Plan(ClusterObservation seen) =>

@@ -13,7 +13,7 @@ public static class Routes
     /// </summary>
     public static IReadOnlyList<Route> Of(ClusterView view) => view.GetOrCompute(nameof(Routes), Find);
 
-    /// <summary>The routes of the pods that the spec asks for.</summary>
+    /// <summary>Returns a gateway route, for external clients, to each Redis pod that the spec asks for.</summary>
     public static IEnumerable<GatewayRoute> Wanted(ClusterView view) =>
         from shard in Enumerable.Range(0, view.Spec.Shards)
         from ordinal in Enumerable.Range(0, view.Spec.ServersPerShard)
@@ -31,7 +31,7 @@ public static class Routes
             seen.Objects.Services.Where(view.IsOurs).ToDictionary(service => service.Metadata.Name!),
             StringComparer.Ordinal);
 
-        // A shard that is being emptied keeps its routes while one of its pods restarts.
+        // Count the StatefulSets' pods too: a shard being drained must keep its gateway routes while a pod restarts.
         var existing = seen.Pods.Select(pod => (pod.Shard, pod.Ordinal)).Concat(
             from set in seen.Objects.StatefulSets.Where(view.IsOurs)
             let shard = ClusterMetadata.ShardOf(set.Metadata)
@@ -112,7 +112,7 @@ public static class Routes
 /// <param name="Service">The route's Service; null while it does not exist.</param>
 public sealed record Route(GatewayRoute Entry, string ServiceName, V1Service? Service)
 {
-    /// <summary>What the route leads to, for messages.</summary>
+    /// <summary>The destination of this gateway route, for messages: a pod, or a client's first connection.</summary>
     public string Target => TargetOf(Entry);
 
     public static string TargetOf(GatewayRoute entry) => entry.Pod is { } pod ? $"pod {pod}" : "the first connection";

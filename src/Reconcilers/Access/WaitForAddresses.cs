@@ -15,7 +15,10 @@ public static class WaitForAddresses
     /// </summary>
     static readonly TimeSpan ProbeTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>The requeue interval. Watches and probes report changes, so it only detects the timeout.</summary>
+    /// <summary>
+    /// The requeue interval while external clients cannot reach a pod yet. Watches and probes report changes, so it
+    /// only serves to notice that the wait has timed out.
+    /// </summary>
     static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(15);
 
     public static RuleResult Plan(ClusterView view)

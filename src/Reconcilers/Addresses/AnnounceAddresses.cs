@@ -11,7 +11,9 @@ namespace Slotwise.Reconcilers.Addresses;
 /// </summary>
 public static class AnnounceAddresses
 {
-    /// <summary>How long a Service may take to route to its pod. Nodes usually need less than a second.</summary>
+    /// <summary>
+    /// How long a per-pod Service may fail to reach its pod before that is reported. It usually works within a second.
+    /// </summary>
     static readonly TimeSpan RoutingTimeout = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -31,7 +33,7 @@ public static class AnnounceAddresses
             return RuleResult.Of([AnnounceAddress.Of(member, service: null)]);
         }
 
-        // Skip a terminating pod, because new connections would disturb its handover.
+        // Do not change a terminating pod's announced address: the reconnects would disturb its master handover.
         return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
             : member.IsAnnouncedAt(service) && !view.Observation.UnreachableServices.ContainsKey(member.Id)
                 ? ReportBlockedBus(view, member) with { Waits = AwaitGossip(view, member) }

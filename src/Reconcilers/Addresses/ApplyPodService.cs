@@ -10,11 +10,15 @@ namespace Slotwise.Reconcilers.Addresses;
 public sealed record ApplyPodService(V1Service Desired, string ClusterUid) : IObjectStep
 {
     /// <summary>
-    /// The retry delay. Hundreds of Services may be rejected, and reconciles can be milliseconds apart.
+    /// The delay before a per-pod Service that the API server rejected is applied again. Hundreds may be rejected, and
+    /// reconciles can be milliseconds apart.
     /// </summary>
     static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
-    /// <summary>The cluster IP of the deleted Service, which clients know. It is reused if it is still free.</summary>
+    /// <summary>
+    /// The cluster IP that the pod's Service had before it was deleted. Clients know it, so the recreated Service gets
+    /// it again if it is still free.
+    /// </summary>
     public string? FormerAddress { get; init; }
 
     /// <summary>

@@ -21,6 +21,7 @@ public static class Autoscale
     /// </summary>
     static readonly TimeSpan FillTimeout = TimeSpan.FromMinutes(15);
 
+    /// <summary>Plans recording the number of shards that autoscaling chooses.</summary>
     /// <param name="isSettled">Whether no other rule has anything to do.</param>
     public static RuleResult Plan(ClusterView view, bool isSettled) =>
         view.ConfigMap is not null && Decide(view, isSettled) is { } step ? RuleResult.Of([step]) : RuleResult.Nothing;
@@ -37,7 +38,7 @@ public static class Autoscale
             return recorded is not null && shards == seen.SpecShards ? new(map, null, "forget autoscaling") : null;
         }
 
-        // A restore has checked that its keys fit the current shards, so their number must not change.
+        // Do not autoscale during a restore: it has checked that the backup's keys fit the current shards.
         if (ShardDemand.Of(view) is not { } demand || RestoreState.Of(view).WasLocked
             || WriteState.Of(view).Current.IsRestoring)
         {
@@ -86,8 +87,8 @@ public static class Autoscale
     }
 
     /// <summary>
-    /// Returns the first new shard with a pod that has failed to start in time; or null. No slot moves before all pods
-    /// run, so that shard would keep the other new ones empty.
+    /// Returns the first shard added by autoscaling that has a pod which failed to start in time; or null. No slot
+    /// moves before all pods run, so that shard would keep the other new ones empty.
     /// </summary>
     static int? FindUnstarted(ClusterView view, TimeSpan waited) => (
         from shard in Enumerable.Range(0, view.Spec.Shards).Reverse().TakeWhile(shard => view.MasterOf(shard) is null)

@@ -12,7 +12,10 @@ public sealed class ShardDemand
     /// <summary>The default memory target, as a fraction of maxmemory.</summary>
     const double DefaultTarget = 0.7;
 
-    /// <summary>The fraction of the targets that the remaining shards may reach after one is removed.</summary>
+    /// <summary>
+    /// Autoscaling removes a shard only if the others would then use at most this fraction of their memory and CPU
+    /// targets.
+    /// </summary>
     const double ScaleInThreshold = 0.75;
 
     /// <summary>How far ahead steady growth is extrapolated: the time that new shards need to receive keys.</summary>
@@ -25,7 +28,7 @@ public sealed class ShardDemand
     readonly SlotPlan _plan;
     readonly List<RedisInfo> _masters;
 
-    /// <summary>The key bytes and CPU cores that one shard may use within the targets.</summary>
+    /// <summary>The bytes of keys and the CPU cores that one shard may use under the autoscaling targets.</summary>
     readonly (double Bytes, double Cores) _budget;
 
     ShardDemand(ClusterView view, SlotPlan plan, RedisClusterAutoscaling range)
@@ -34,7 +37,7 @@ public sealed class ShardDemand
         _masters = [.. view.Masters.Where(master => !master.Server.Slots.IsEmpty).Select(master => master.Server.Info)];
         var limits = view.Spec.Resources.Limits!;
 
-        // While the limit is being changed, its larger value counts, so that a typo does not add shards.
+        // Use the larger of the spec's and the running maxmemory, so that a mistyped memory limit adds no shards.
         var wanted = RedisConfig.Directives(view.Observation.Cluster, limits["memory"].Amount)["maxmemory"];
         var asked = DirectiveValues.ParseBytes(wanted) is > 0 and var bytes ? bytes : (double)limits["memory"].Amount;
         var capacity = Math.Max(asked, _masters.Min(info => info.MaxMemory));
@@ -91,7 +94,8 @@ public sealed class ShardDemand
     double? SustainedCores => SamplesOver(LoadWindow)?.Min(sample => sample.Cores ?? 0);
 
     /// <summary>
-    /// The lowest growth in bytes per second between recent samples, so that one large write is no trend.
+    /// How fast the keys' memory grows, in bytes per second. It is the lowest rate between recent samples, so that one
+    /// large write does not count as a trend.
     /// </summary>
     double GrowthPerSecond => SamplesOver(GrowthWindow) is [_, _, ..] last
         ? Math.Max(0, last.Zip(last.Skip(1), (a, b) => (b.Bytes - a.Bytes) / (b.At - a.At).TotalSeconds).Min())
@@ -120,15 +124,15 @@ public sealed class ShardDemand
             && sample.Bytes <= ScaleInThreshold * _budget.Bytes * (Shards - 1)
             && sample.Cores <= ScaleInThreshold * _budget.Cores * (Shards - 1)) == true;
 
-    /// <summary>Returns the samples that cover this span up to now; null if they do not reach back that far.</summary>
+    /// <summary>Returns the memory and CPU samples of the last <c>span</c>; null if they cover less time.</summary>
     List<UsageSample>? SamplesOver(TimeSpan span) =>
         Samples.Count(sample => sample.At <= _view.Observation.At - span) is > 0 and var earlier
             ? [.. Samples.Skip(earlier - 1)]
             : null;
 
     /// <summary>
-    /// Whether another shard would relieve one that is about to reject writes, which the mean hides. False when
-    /// balancing by memory, which relieves that shard anyway.
+    /// Whether adding a shard would relieve a nearly full master, which the average memory usage hides. False when
+    /// slots are balanced by memory, as that relieves the master anyway.
     /// </summary>
     bool RelievesFullest() =>
         IsIdle && UsageBalancing.MeasureOf(_view) != RebalanceMeasure.Memory

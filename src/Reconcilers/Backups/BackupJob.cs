@@ -38,7 +38,7 @@ public static class BackupJob
     /// </summary>
     public static bool IsOutdated(JobRun run, V1Job wanted)
     {
-        // Jobs of an earlier operator (commit f3a98a99) have "true" in this annotation instead of a hash.
+        // Jobs of an earlier operator (commit f3a98a99) store "true" instead of a hash of their retention settings.
         var isRetentionChanged = JobAnnotations.RetentionHash.Read(run.Job) == "true"
             ? !JobAnnotations.RetentionHash.IsOn(wanted)
             : Differs(JobAnnotations.RetentionHash);

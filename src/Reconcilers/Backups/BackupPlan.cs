@@ -69,7 +69,7 @@ public sealed class BackupPlan
     /// <summary>Whether the current backup has waited too long for its Job. It still starts when it can.</summary>
     public bool IsOverdue { get; private set; }
 
-    /// <summary>What the current backup is doing or waiting for.</summary>
+    /// <summary>A status message that says what the running or next RedisBackup is doing or waiting for.</summary>
     public string Message { get; private set; } = "";
 
     /// <summary>Whether retention has deleted the backup's files.</summary>
@@ -77,14 +77,14 @@ public sealed class BackupPlan
         _backups.Exists(later => later.Report?.Kept?.Excludes(backup) == true);
 
     /// <summary>
-    /// Whether another cluster may be restoring from the source's store, which suspends retention. Only its first day
-    /// counts, so that a stalled restore cannot fill the store.
+    /// Whether the new cluster <c>other</c> may be restoring from the backup store of <c>source</c>, so that no backup
+    /// there may be deleted. Only its first day counts, so that a stalled restore cannot fill the store.
     /// </summary>
     public static bool MayRestoreFrom(RedisCluster other, RedisCluster source, DateTimeOffset now) =>
         other is { Spec.RestoreFrom: { } from } and not { Status.Binding: not null }
         && MayRead(other.Metadata, from.Store, ConditionOf(other, "Stalled")?.Status == "True", source, now);
 
-    /// <summary>Whether an unfinished RedisRestore may be reading from the source's store.</summary>
+    /// <summary>Whether an unfinished RedisRestore may be reading from the backup store of <c>source</c>.</summary>
     public static bool MayRestoreFrom(RedisRestore restore, RedisCluster source, DateTimeOffset now)
     {
         var isStalled = restore.Status?.Conditions.Any(condition => condition.Type == "Stalled") == true;
@@ -109,7 +109,7 @@ public sealed class BackupPlan
         static bool IsInside(BackupStore inner, BackupStore outer) =>
             FolderOf(inner).StartsWith(FolderOf(outer), StringComparison.Ordinal);
 
-        // Compares only bucket and prefix: different endpoints, credentials and namespaces may reach the same files.
+        // A backup store's bucket and prefix: different endpoints, credentials and namespaces may reach the same files.
         static string FolderOf(BackupStore store) =>
             $"{store.S3?.Bucket ?? store.Azure?.Container ?? store.Volume?.ClaimName}/{store.Prefix?.Trim('/')}";
     }
@@ -120,7 +120,10 @@ public sealed class BackupPlan
     static bool IsScheduled(RedisBackup backup) =>
         backup.Metadata.Labels?.ContainsKey(RedisClusterLabels.Scheduled) == true;
 
-    /// <summary>Tracks the Job. It is deleted only after its result is in the cache, so no backup runs twice.</summary>
+    /// <summary>
+    /// Plans recording a backup Job's result on the RedisBackup, and deleting the Job. A finished Job is deleted only
+    /// once the informer cache shows that result, so that no backup runs twice.
+    /// </summary>
     void TrackJob(JobRun run, V1Job? wanted)
     {
         IsRunning = run.IsRunning || run.Report is not null;
@@ -183,7 +186,7 @@ public sealed class BackupPlan
             Steps.Add(new CreateOnce<V1Job>(BackupJob.Build(cluster!, Current!, _seen, isOpenShift)));
         }
 
-        // The wait restarts when a restore finishes, because the backup may have been waiting for that restore.
+        // A backup's start timeout restarts when a restore finishes, because the backup may have been waiting for it.
         DateTimeOffset?[] times =
             [Current!.Metadata.CreationTimestamp, ConditionOf(cluster, "Restored")?.LastTransitionTime];
         var timeout = following == "Copying" || _seen.HasLivePod(_now) ? FillTimeout : StartTimeout;
@@ -240,7 +243,7 @@ public sealed class BackupPlan
         var oldFailed = finished.Where(one => one.Report!.Backup is null).SkipLast(MaxFailed);
         var oldCompleted = unprotected.SkipLast(MaxCompleted);
 
-        // Keep the newest one, because the next scheduled time is computed from it.
+        // Keep the newest scheduled RedisBackup even if it expired: the next run's time is computed from it.
         var oldExpired = finished.SkipLast(1).Intersect(expired);
         var old = oldFailed.Union(oldCompleted).Union(oldExpired).Select(one => ObjectReference.Of(one.Resource));
         Steps.AddRange(old.Select(one => new DeleteObject<RedisBackup>(one.Namespace, one.Name, one.Uid)));

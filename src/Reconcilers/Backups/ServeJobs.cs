@@ -50,7 +50,10 @@ public static class ServeJobs
             ? new Wait("BackingUp", "changes wait for the running backup, at most an hour", TimeSpan.FromSeconds(5))
         : null;
 
-    /// <summary>Lists the existing and desired pods for a Job. At least one server must be responding.</summary>
+    /// <summary>
+    /// Lists the existing and desired Redis pods, so that a backup, restore or replication pod can connect to them. At
+    /// least one server must be responding.
+    /// </summary>
     internal static JobServers ListServers(ClusterView view)
     {
         var seen = view.Observation;
@@ -73,7 +76,10 @@ public static class ServeJobs
         };
     }
 
-    /// <summary>Returns a user's credentials; null until all servers know the user, so the first Job waits.</summary>
+    /// <summary>
+    /// Returns the credentials of the ACL user as which a Job or helper pod logs in to Redis. For a user that is not in
+    /// that pod's Secret yet, it returns null until all servers know the user.
+    /// </summary>
     internal static RedisCredentials? FindLogin(ClusterView view, string user, V1Secret? live) =>
         Credentials.CurrentPassword(view.Observation.CredentialsSecret, user) is { } password
         && (Credentials.Read(live, user) is not null

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Balancing;
 public sealed record BalanceProblem(
     IReadOnlyList<ShardShare> Shards, SlotWeights Weights, SlotWeights Bytes, IReadOnlyList<double> Headroom)
 {
-    /// <summary>Slots that move only if their shard is removed.</summary>
+    /// <summary>Slots that balancing moves only if their shard is removed, such as those with huge keys.</summary>
     public SlotSet Pinned { get; init; } = SlotSet.Empty;
 
     /// <summary>
@@ -33,7 +33,8 @@ public sealed record BalanceProblem(
     }
 
     /// <summary>
-    /// Zeroes the weights of slots that are negligible even in total, so that moves do not scatter them.
+    /// Zeroes the weights (size or load) of the lightest slots if they are negligible even in total, so that balancing
+    /// does not scatter them over the shards.
     /// </summary>
     internal BalanceProblem WithoutNegligible()
     {
@@ -44,7 +45,7 @@ public sealed record BalanceProblem(
             : this with { Weights = new(slot => negligible.Contains(slot) ? 0 : Weights[slot]) };
     }
 
-    /// <summary>Returns the slots plus the short runs of empty slots between them, so that they form ranges.</summary>
+    /// <summary>Adds the short runs of empty slots between these slots, so that they move as ranges.</summary>
     internal SlotSet FillGaps(SlotSet slots)
     {
         const int MaxGap = 32;
@@ -54,7 +55,10 @@ public sealed record BalanceProblem(
             .Aggregate(slots, (a, b) => a.Union(b));
     }
 
-    /// <summary>Caps an oversized slot's weight at one share, so that the slot gets a shard to itself.</summary>
+    /// <summary>
+    /// Caps each slot's weight (size or load) at what one shard should carry, so that a heavier slot gets a shard to
+    /// itself.
+    /// </summary>
     internal BalanceProblem CapOversized()
     {
         var (slots, share) = FindOversized(Weights, Shards.Count(shard => shard.Stays));

@@ -26,7 +26,8 @@ public sealed record EnableSlotStats(ServerReference Server) : IStep
     ]);
 
     /// <summary>
-    /// Whether the server supports the directive, and spec.config, which takes precedence, does not set it.
+    /// Whether the operator may enable per-slot statistics: the server supports them, and spec.config does not set
+    /// them.
     /// </summary>
     public static bool IsPossible(ClusterView view, Member member) =>
         member.Server.Config.ContainsKey(SlotStats.Directive)
@@ -34,7 +35,7 @@ public sealed record EnableSlotStats(ServerReference Server) : IStep
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // Since Redis 8.6, "yes" includes memory statistics, which can be enabled only at startup.
+        // Fall back to "cpu": since Redis 8.6, "yes" includes per-slot memory statistics, which need a restart.
         return await SetAsync("yes") is { Result: not StepResult.Failed } outcome ? outcome : await SetAsync("cpu");
 
         async Task<StepOutcome> SetAsync(string value) => StepOutcome.Of(

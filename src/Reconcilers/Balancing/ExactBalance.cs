@@ -18,12 +18,18 @@ sealed class ExactBalance(SlotLayout layout)
     readonly int[] _chosen = new int[MaxHeavySlots];
     readonly double[] _headroom = [.. layout.Problem.Headroom];
 
-    /// <summary>Per shard: the weight placed so far, and the weight of its own slots that are not placed yet.</summary>
+    /// <summary>
+    /// Per shard, during the search for the best slot placement: the weight (size or load) assigned to it so far, and
+    /// the weight of its original slots that are still unassigned.
+    /// </summary>
     readonly (double Placed, double Unplaced)[] _weights = new (double, double)[layout.Problem.Shards.Count];
 
     (double Excess, double Bytes, int[] Owners) _best = (layout.Excess, layout.MovedBytes, []);
 
-    /// <summary>The lowest cost, in bytes, of moving one unit of weight.</summary>
+    /// <summary>
+    /// The lowest ratio of size to weight among the slots. It gives a lower bound on the bytes that balancing must
+    /// still move, which prunes the search.
+    /// </summary>
     double _minBytesPerWeight;
 
     int _searchBudget = 1_500_000;

@@ -5,7 +5,7 @@ sealed class GreedyBalance(SlotLayout layout)
 {
     const int NoSlot = -1;
 
-    /// <summary>How many more slots or slot pairs may be examined. This bounds the duration of a reconcile.</summary>
+    /// <summary>How many more slots or slot pairs balancing may examine. This bounds a reconcile's duration.</summary>
     int _searchBudget = 2_000_000;
 
     public void Run()
@@ -23,7 +23,8 @@ sealed class GreedyBalance(SlotLayout layout)
     double BytesOf(int slot) => slot == NoSlot ? 0 : layout.Problem.Bytes[slot];
 
     /// <summary>
-    /// Returns a slot's sort key. Light slots all tie and keep their order, so that they move in ranges.
+    /// Returns a slot's priority for being moved: its weight (size or load), or 0 for a light slot. Light slots thus
+    /// keep their order and move in contiguous ranges.
     /// </summary>
     double RankOf(int slot) => layout.IsHeavy(slot) ? WeightOf(slot) : 0;
 
@@ -58,7 +59,10 @@ sealed class GreedyBalance(SlotLayout layout)
                select (heavy, light);
     }
 
-    /// <summary>Moves slots between two shards without overshooting on either. Returns whether any moved.</summary>
+    /// <summary>
+    /// Moves slots from a heavier shard to a lighter one in the balancing plan, without overshooting the target weight
+    /// of either. Returns whether any moved.
+    /// </summary>
     bool Transfer(int from, int to)
     {
         double[] bounds = [layout[from] - layout.High, layout.Low - layout[to]];
@@ -77,7 +81,7 @@ sealed class GreedyBalance(SlotLayout layout)
 
         return slots.Count > 0;
 
-        // The slot's weight per byte, in coarse steps.
+        // How much weight moving the slot shifts per byte copied, in powers of two so that similar slots tie.
         double YieldOf(int slot) => Math.Round(Math.Log2(WeightOf(slot) / (1 + BytesOf(slot)) / averageYield));
     }
 

@@ -23,7 +23,8 @@ public static class SlotBalancer
         var targets = new SortedDictionary<int, int>();
         if (!rebalance)
         {
-            // Shards above their share keep their slots. That lowers the others' share, so repeat.
+            // Without rebalancing, shards with more than an equal share of slots keep them. That lowers the share of
+            // the others, so repeat.
             while (sharing.FindAll(shard => shard.Slots.Count * sharing.Count > slots) is { Count: > 0 } full)
             {
                 foreach (var shard in full)
@@ -97,7 +98,7 @@ public static class SlotBalancer
         return shares;
     }
 
-    /// <summary>Whether exactly the shards that stay own slots.</summary>
+    /// <summary>Whether every shard that is to remain owns slots, and no shard that is being removed does.</summary>
     public static bool OwnersMatchSpec(IEnumerable<ShardShare> shards) =>
         shards.All(one => one.Stays != one.Slots.IsEmpty);
 
@@ -112,7 +113,7 @@ public static class SlotBalancer
             : shard.Slots.IsEmpty);
     }
 
-    /// <summary>Whether a shard with this many slots is within the tolerance of its share.</summary>
+    /// <summary>Whether a shard's slot count is within the tolerance (at least one slot) of an equal share.</summary>
     public static bool IsNearShare(int slots, double share, int tolerancePercent) =>
         Math.Abs(slots - share) <= Math.Max(1, share * tolerancePercent / 100);
 }

@@ -42,7 +42,7 @@ sealed class SlotLayout
 
     public double High { get; }
 
-    /// <summary>The threshold below which weight differences count as rounding errors.</summary>
+    /// <summary>The threshold below which differences in shard size or load count as rounding errors.</summary>
     public double Epsilon => Mean / 1e7;
 
     public IEnumerable<int> Movable => _movable.SelectMany(slots => slots);
@@ -64,7 +64,7 @@ sealed class SlotLayout
            select new SlotTransfer(slots.Key.From, slots.Key.To, SlotSet.Of([.. slots])),
     ];
 
-    /// <summary>The weight of a shard.</summary>
+    /// <summary>The total weight (size or load) of the slots that the balancing plan assigns to a shard.</summary>
     public double this[int shard] => _weights[shard];
 
     public SlotSet MovableOf(int shard) => _movable[shard];

@@ -13,7 +13,8 @@ public static class UsageBalancing
     public const double NearlyFull = 0.8;
 
     /// <summary>
-    /// The fraction of headroom that a plan may use, because sizes are estimates and clients keep writing.
+    /// The fraction of a shard's free memory that planned slot moves may fill, because slot sizes are estimates and
+    /// clients keep writing.
     /// </summary>
     const double UsableHeadroom = 0.95;
 
@@ -39,7 +40,10 @@ public static class UsageBalancing
         view.Observation.At - view.Observation.Usage.SkewedSince
             >= (IsAnyMasterAbove(view, NearlyFull) ? MinUrgentSkewDuration : MinSkewDuration);
 
-    /// <summary>Returns the weighted moves for adding or removing shards; null if only slot counts apply.</summary>
+    /// <summary>
+    /// Plans the slot moves for adding or removing shards by the slots' size or load; null if the caller should balance
+    /// by slot count instead.
+    /// </summary>
     public static IReadOnlyList<SlotTransfer>? PlanScaling(
         ClusterView view, IReadOnlyList<ShardShare> shards, bool rebalance)
     {
@@ -72,7 +76,8 @@ public static class UsageBalancing
     }
 
     /// <summary>
-    /// Returns the moves that reduce a lasting skew; null if there is none, or if they gain too little.
+    /// Returns slot moves that reduce a lasting imbalance of memory or load between shards; null if there is none, or
+    /// if they gain too little.
     /// </summary>
     public static IReadOnlyList<SlotTransfer>? PlanSkewCorrection(ClusterView view, IReadOnlyList<ShardShare> shards)
     {
@@ -91,7 +96,7 @@ public static class UsageBalancing
             var after = SlotBalancer.After(shards, moves);
             var rest = Skew.Find([.. after.Select(shard => (shard.Shard, problem.Weights.Of(shard.Slots)))], 0);
 
-            // If the skew remains, require a larger gain, so that noise does not swap two heavy slots back and forth.
+            // If shards stay unbalanced, require a larger gain, so that noise does not swap heavy slots back and forth.
             var minGain = rest is { IsNotable: true }
                 ? Math.Max(skew.Mean / 20, moves.Sum(move => problem.Weights.Of(move.Slots)) / 4)
                 : skew.Mean / 200;
@@ -102,7 +107,9 @@ public static class UsageBalancing
     public static bool IsAnyMasterAbove(ClusterView view, double fraction) =>
         view.Masters.Any(master => master.Server.Info.UsedMemory > fraction * MemoryHeadroom.CapacityOf(view, master));
 
-    /// <summary>Caches a plan until the next usage survey or move, as planning can take tenths of a second.</summary>
+    /// <summary>
+    /// Caches planned slot moves until slots are measured again or move, as planning can take tenths of a second.
+    /// </summary>
     static IReadOnlyList<SlotTransfer>? GetOrPlan(
         ClusterView view, string what, IReadOnlyList<ShardShare> shards, Func<IReadOnlyList<SlotTransfer>?> plan) =>
         view.Cache.GetOrCompute(

@@ -4,11 +4,12 @@ namespace Slotwise.Reconcilers.Balancing;
 public static class WeightBalancer
 {
     /// <summary>
-    /// The target deviation from the mean: below the tolerated skew, so that a skew does not recur at once.
+    /// How far balancing lets a shard's size or load deviate from the mean, as a fraction. It is below the deviation
+    /// that triggers balancing, so that balancing does not start again at once.
     /// </summary>
     public const double TargetDeviation = 0.09;
 
-    /// <summary>A closer balance is chosen if it moves at most this many times the bytes.</summary>
+    /// <summary>A more even slot plan wins if it moves at most this many times the cheapest plan's bytes.</summary>
     const double MaxCostFactor = 1.2;
 
     static readonly double[] TighterDeviations = [0.01, 0.04, 0.07];

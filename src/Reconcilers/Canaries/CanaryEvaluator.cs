@@ -22,7 +22,10 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
     /// </summary>
     static readonly TimeSpan UnresponsiveTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>The longest that a value may block the canary, as it would then block all servers at once.</summary>
+    /// <summary>
+    /// The longest that the one server testing a new setting may hang and still pass. Applied everywhere, the setting
+    /// would hang all servers at once.
+    /// </summary>
     static readonly TimeSpan MaxBlockTime = TimeSpan.FromSeconds(10);
 
     /// <summary>How long to keep trying to set a value on the canary before other values get their turn.</summary>
@@ -32,7 +35,10 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
 
     CanaryTestRun Run => _test.Run!;
 
-    /// <summary>How long this operator process has been observing the test.</summary>
+    /// <summary>
+    /// How long a new setting has been under test on one server, counting only the time that this operator process has
+    /// observed.
+    /// </summary>
     TimeSpan Age =>
         view.Observation.At - (Run.Since > view.Observation.ObservedSince ? Run.Since : view.Observation.ObservedSince);
 
@@ -58,7 +64,7 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
             return Abandon($"{Run.Pod} was deleted or evicted");
         }
 
-        // After a node reboot, the kubelet does not know why the earlier containers terminated.
+        // An unknown exit reason also means a lost node: after a reboot, the kubelet does not know why containers died.
         if (view.Observation.FindNode(pod.NodeName)?.ReadySince != Run.NodeReadySince
             || exit?.Reason is "Unknown" or "ContainerStatusUnknown")
         {
@@ -157,7 +163,10 @@ sealed class CanaryEvaluator(ClusterView view, NewValue value)
             view, RecordsWith(_test with { Run = Run with { IsUnresponsive = false } }), value, member));
     }
 
-    /// <summary>Whether the server is still a safe canary. It may have become a master or the last copy.</summary>
+    /// <summary>
+    /// Whether a new setting may still be tested on this server. It may since have become a master, or its shard's last
+    /// copy.
+    /// </summary>
     bool IsStillSafe(Member member) =>
         CanarySelector.IsExpendable(view, member) || CanarySelector.For(view, value) == member;
 

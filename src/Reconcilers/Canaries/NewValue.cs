@@ -31,13 +31,13 @@ public sealed record NewValue(
     /// </summary>
     public Func<Member, string?> FindHarm { get; init; } = _ => null;
 
-    /// <summary>Why not even a canary may get the value; null unless the value is known to be fatal.</summary>
+    /// <summary>Why this setting may not even be tested on one server; null unless it is known to be fatal.</summary>
     public Refusal? Objection { get; init; }
 
-    /// <summary>Whether the value may be tested now. While false, its recorded test results are kept.</summary>
+    /// <summary>Whether this new setting may be tested on a server now. While false, past results are kept.</summary>
     public bool IsDue { get; init; } = true;
 
-    /// <summary>Whether the Ready condition stays False until servers have the value, as users wait for that.</summary>
+    /// <summary>Whether the Ready condition is False while this new setting is tested, as users wait for it.</summary>
     public bool BlocksReady { get; init; } = true;
 
     /// <summary>Returns the server's version. A value may crash only some versions, so each is tested.</summary>

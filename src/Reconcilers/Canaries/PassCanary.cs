@@ -16,7 +16,7 @@ public sealed record PassCanary(ServerReference Server, string RunId, RecordCana
 {
     static readonly RedisCommand<RedisInfo> ServerInfo = ServerCommands.Info("server");
 
-    /// <summary>Empty, as this step changes no server.</summary>
+    /// <summary>The Redis servers that this step changes: none, as it only records a test result.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -13,10 +13,12 @@ namespace Slotwise.Reconcilers.Canaries;
 public static class RunCanaries
 {
     /// <summary>
-    /// How long until a value that no server accepts is reported. Kubelets usually sync certificates within 2 minutes.
+    /// How long a new setting may be rejected by the server that tests it before that is reported. It may name a
+    /// certificate file, which kubelets usually deliver within 2 minutes.
     /// </summary>
     static readonly TimeSpan AcceptTimeout = TimeSpan.FromMinutes(5);
 
+    /// <summary>Starts or evaluates the test of a new setting on one server, before the others get it.</summary>
     /// <param name="findValues">Returns the new values of all kinds, in the order in which they are tested.</param>
     public static RuleResult Plan(ClusterView view, Func<ClusterView, IEnumerable<NewValue>> findValues)
     {
@@ -35,8 +37,8 @@ public static class RunCanaries
     }
 
     /// <summary>
-    /// Reports a value that no server has accepted in time. Retries continue, because a server gives the same error for
-    /// a file that has not arrived yet as for an unusable one.
+    /// Reports a new setting that no server has accepted in time. Retries continue, because a server gives the same
+    /// error for a certificate file that has not arrived yet as for an unusable one.
     /// </summary>
     static Refusal? ReportUnaccepted(ClusterView view, NewValue value) =>
         view.Observation.At - value.FindTest(view)?.UnappliedSince > AcceptTimeout
@@ -47,7 +49,10 @@ public static class RunCanaries
                 + "says why: correct or revert the value")
             : null;
 
-    /// <summary>Returns the wait for a running test. It blocks handovers, which could promote the canary.</summary>
+    /// <summary>
+    /// Returns a wait that lasts while one server tests a new setting. It blocks master handovers, which could promote
+    /// that server.
+    /// </summary>
     internal static Wait WaitFor(ClusterView view, NewValue value, CanaryTestRun run)
     {
         var age = (view.Observation.At - run.Since).Duration();

@@ -75,7 +75,9 @@ public sealed record StartCanary(RecordCanaries Record, MemberReference Server, 
     string? CheckRole(ClusterNodesTable nodes) =>
         !Server.IsMaster && nodes.Myself is { IsMaster: true } ? $"{Server} has become a master" : null;
 
-    /// <summary>Aborts the test. The server did not get the value, so a later crash must not be blamed on it.</summary>
+    /// <summary>
+    /// Records that a new setting's test ended before the server got it, so that no later crash is blamed on it.
+    /// </summary>
     Task<StepOutcome> AbortAsync(
         CanaryTestFailure? failure, StepContext context, CancellationToken cancellationToken) =>
         (Record with

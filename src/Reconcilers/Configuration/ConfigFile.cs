@@ -19,7 +19,7 @@ public static class ConfigFile
 
     public static SortedDictionary<string, string> Next(ClusterView view)
     {
-        // A new cluster has no running servers that a bad value could break, so the file follows the spec directly.
+        // A new cluster has no running servers that a bad value could break, so redis.conf follows the spec directly.
         var config = ConfigState.Of(view);
         if (!view.Observation.WasFormed || (view.Members.Count == 0 && config.File is null))
         {

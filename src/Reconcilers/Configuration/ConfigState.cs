@@ -167,7 +167,7 @@ public sealed class ConfigState
     /// <summary>Whether servers accept the directive only at startup.</summary>
     public bool IsStartupOnly(string name) => _startupOnly.Contains(name);
 
-    /// <summary>Whether the user removed the directive, and only new pods bring its default back.</summary>
+    /// <summary>Whether the directive left the spec and its default is unknown, so only new pods reset it.</summary>
     public bool ResetsAtNextStart(string name) =>
         !Wanted.ContainsKey(name) && _removed.Contains(name) && DefaultOf(name) is null;
 
@@ -221,7 +221,7 @@ public sealed class ConfigState
             (name == ReadOnlyMarker.Directive || Fence.PeriodDirectives.Contains(name)) && IsFencedFormerMaster(member);
     }
 
-    /// <summary>Whether the server needs no CONFIG SET for this value.</summary>
+    /// <summary>Whether the server already has this directive value, or its value must not be overwritten.</summary>
     bool Has(Member member, string name, string value)
     {
         if (MustNotOverwrite(member, name, value))
@@ -237,7 +237,7 @@ public sealed class ConfigState
                     && recorded.Reported.Contains(reported, StringComparer.Ordinal));
         }
 
-        // Assume that an unreported directive has the file's value. Otherwise it would be set in every reconcile.
+        // If CONFIG GET omits a directive, assume the value in redis.conf. Otherwise every reconcile would set it.
         return File?.GetValueOrDefault(name) == value;
     }
 
@@ -301,8 +301,8 @@ public sealed class ConfigState
     }
 
     /// <summary>
-    /// Builds <see cref="StartupOnlyLines"/>. A directive is omitted if redis.conf has the same value, unless the pods
-    /// already have its line: dropping that line would replace them.
+    /// Builds the config lines that the pod template adds for startup-only directives. A directive is omitted if
+    /// redis.conf has the same value, unless the pods already have its line: dropping that line would replace them.
     /// </summary>
     string BuildStartupOnlyLines(IReadOnlyList<StartupDirective> lines)
     {
@@ -324,8 +324,8 @@ public sealed class ConfigState
             : seen.Cluster;
 
     /// <summary>
-    /// Keeps the default <c>maxMemoryPercent</c> of a cluster without volumes until the first volume is created. The
-    /// default with volumes is lower, and a refused change must not reduce the capacity.
+    /// After <c>spec.storage</c> is added, keeps the volumeless default of <c>maxMemoryPercent</c> until the first
+    /// volume is created. The default with volumes is lower, and must not apply if adding them is refused.
     /// </summary>
     RedisCluster WithMemoryShareInEffect(RedisCluster cluster)
     {

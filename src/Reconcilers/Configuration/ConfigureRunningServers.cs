@@ -37,7 +37,7 @@ public static class ConfigureRunningServers
             yield break;
         }
 
-        // The servers' replies are recorded on the ConfigMap. If that is missing, this reconcile is creating it.
+        // What CONFIG SET reveals is recorded on the ConfigMap. If that is missing, this reconcile is creating it.
         var config = ConfigState.Of(view);
         if (config.Map is not { Metadata.Uid: not null } live)
         {

@@ -48,7 +48,7 @@ public sealed record ConfigureServers(
         var changes = Changes.ToList();
         while (changes.Count > 0 && await SetAsync(context, first, changes, cancellationToken) is { } refusal)
         {
-            // Only ERR rejects a value. A busy or replaced server says nothing about the values.
+            // Only an ERR reply means that CONFIG SET rejects a value. Other failures, such as a busy server, do not.
             if (!refusal.StartsWith("ERR", StringComparison.Ordinal))
             {
                 return StepOutcome.Failed(refusal);
@@ -95,7 +95,10 @@ public sealed record ConfigureServers(
         new RecordDirectives(Map, learned, Description).Project(cluster);
     }
 
-    /// <summary>Lists the live changes. A startup-only directive appears as the reason for new pods instead.</summary>
+    /// <summary>
+    /// Describes for a forecast which directives would be set on running servers. A startup-only directive appears as
+    /// the reason for new pods instead.
+    /// </summary>
     public IEnumerable<ForecastAction> Explain(ClusterView view) =>
         from change in Changes
         where !DirectiveForecast.IsStartupOnly(change.Name, ServerVersion.Of(FirstServer(view).Server.Info))
@@ -107,7 +110,7 @@ public sealed record ConfigureServers(
             : "the server's default applies again"
         select this.AsConfigure(reason, $"{topic} on {servers}") with { Topic = topic };
 
-    /// <summary>Returns the server that is configured first, whose replies are taken to hold for all.</summary>
+    /// <summary>Returns the server that gets CONFIG SET first. Its replies are assumed to hold for all.</summary>
     public Member FirstServer(ClusterView view) => view.Members.First(one => one.Pod.Name == Changes[0].Servers[0].Pod);
 
     /// <summary>
@@ -166,7 +169,8 @@ public sealed record ConfigureServers(
     }
 
     /// <summary>
-    /// Sets the directives and checks that they read back as on the first server. Null means success.
+    /// Runs CONFIG SET on a server, and checks that CONFIG GET returns what it did on the first server that got the
+    /// values. Returns the error, or null.
     /// </summary>
     static async Task<string?> SetAndCheckAsync(
         StepContext context,
@@ -236,7 +240,10 @@ public sealed record ConfigureServers(
         return replies is null ? null : Get(Changes).Read(replies[0]);
     }
 
-    /// <summary>Writes the findings to the ConfigMap. Returns the failed outcome, or null on success.</summary>
+    /// <summary>
+    /// Records on the ConfigMap what servers revealed about directives, such as their defaults. Returns the failed
+    /// outcome, or null on success.
+    /// </summary>
     async Task<StepOutcome?> RecordAsync(
         StepContext context,
         DirectiveAnnotation learned,

@@ -48,7 +48,7 @@ public sealed record DirectiveAnnotation(
         }
     }
 
-    /// <summary>The text of the annotation.</summary>
+    /// <summary>Serializes what is known about directives as the JSON stored in the ConfigMap's annotation.</summary>
     public override string ToString() => new JsonObject
     {
         ["fixed"] = WriteNames(StartupOnly.Order(StringComparer.Ordinal)),
@@ -111,7 +111,7 @@ public sealed record DirectiveAnnotation(
     }
 }
 
-/// <summary>A value of a directive, and the ways in which servers report it.</summary>
+/// <summary>A value given to CONFIG SET, and the different spellings in which CONFIG GET returns it.</summary>
 public sealed record ReportedValue(string Value, IReadOnlyList<string> Reported);
 
 /// <summary>Writes what was learned about directives to the ConfigMap's annotation.</summary>

@@ -30,7 +30,7 @@ public static class DirectiveForecast
         StartupOnly.Contains(name.Replace('_', '-'))
         && !(name == "io-threads" && version is { IsValkey: true, Major: >= 9 });
 
-    /// <summary>Returns the refusal that the server would probably give; null if it may accept the value.</summary>
+    /// <summary>Predicts the error that CONFIG SET would return for this directive; null if it may succeed.</summary>
     public static Refusal? Refuse(Member server, DirectiveChange change)
     {
         var (name, value) = (change.Name, change.Value);

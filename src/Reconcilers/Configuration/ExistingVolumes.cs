@@ -31,8 +31,9 @@ public static class ExistingVolumes
     public static bool IsUnlimited(ClusterView view, Member member) => member.Server.Info.MaxMemory == 0 && Exist(view);
 
     /// <summary>
-    /// Whether the keys need more than this <c>maxmemory</c>. The volume does not record the former value, and a full
-    /// cache can be slightly above that value after loading. So a small excess is tolerated.
+    /// Whether the keys that a master loaded from an existing volume need more than this <c>maxmemory</c>. A small
+    /// excess is tolerated: the former <c>maxmemory</c> is unknown, and a full cache can be slightly above it after
+    /// loading.
     /// </summary>
     public static bool KeysExceed(Member master, long maxMemory)
     {

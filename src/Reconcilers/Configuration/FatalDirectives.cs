@@ -17,7 +17,10 @@ public static class FatalDirectives
     /// </summary>
     const long MaxClients = 10_000_000;
 
-    /// <summary>The lowest buffer limit. Buffers grow in 16kb blocks, and exceeding it closes the connection.</summary>
+    /// <summary>
+    /// The lowest allowed client buffer limit. Buffers grow in 16kb blocks, and a client that exceeds the limit is
+    /// disconnected.
+    /// </summary>
     const long MinBuffer = 64 << 10;
 
     /// <summary>

@@ -12,7 +12,10 @@ public static class MemoryLimit
     public const string Directive = "maxmemory";
     public const string Backlog = "repl-backlog-size";
 
-    /// <summary>Returns the memory directives that must not be set on running servers yet.</summary>
+    /// <summary>
+    /// Returns <c>maxmemory</c> and any custom <c>repl-backlog-size</c> while they are unsafe to set on running
+    /// servers; otherwise nothing.
+    /// </summary>
     public static IReadOnlyList<string> Postponed(ClusterView view)
     {
         var isUnsafe = RefuseMaxMemory(view) is not null
@@ -77,7 +80,8 @@ public static class MemoryLimit
             : null;
 
     /// <summary>
-    /// Returns the pods' memory limit if the user's <c>maxmemory</c> exceeds it. A derived one never does.
+    /// Returns the pods' memory limit if the <c>maxmemory</c> in <c>spec.config</c> exceeds it; otherwise null. A
+    /// <c>maxmemory</c> that the operator computes never does.
     /// </summary>
     static decimal? FindExceededLimit(ClusterView view) =>
         view.Spec.Config.Keys.Contains(Directive, StringComparer.OrdinalIgnoreCase)
@@ -88,7 +92,10 @@ public static class MemoryLimit
             ? limit
             : null;
 
-    /// <summary>Returns the smallest memory limit that admission added to a pod whose template has none.</summary>
+    /// <summary>
+    /// Returns the smallest memory limit that admission, such as a LimitRange, added to a Redis pod whose template has
+    /// none.
+    /// </summary>
     static decimal? FindImposedLimit(ClusterView view) => (
         from pod in view.Observation.Pods
         let template = view.StatefulSet(pod.Shard)?.Spec?.Template
@@ -112,7 +119,7 @@ public static class MemoryLimit
             + "or raise spec.resources.limits.memory";
     }
 
-    /// <summary>Whether all pods have this limit, and all servers already have the spec's <c>maxmemory</c>.</summary>
+    /// <summary>Whether all pods have this memory limit, and all servers the spec's <c>maxmemory</c>.</summary>
     static bool IsAlreadyApplied(ClusterView view, decimal limit) =>
         view.Observation.Pods.All(pod => LimitOf(pod) == limit)
         && !ConfigState.Of(view).Changes().Any(change => change.Name == Directive);
@@ -160,8 +167,8 @@ public static class MemoryLimit
     }
 
     /// <summary>
-    /// Whether the change lowers memory while a master is unresponsive. That master may be the fullest, and its replica
-    /// would evict keys once promoted.
+    /// Whether the desired <c>maxmemory</c> leaves less memory for keys while a master is unresponsive. That master may
+    /// be the fullest, and its replica would evict keys once promoted.
     /// </summary>
     static bool MayShrinkUnreachableShard(ClusterView view) =>
         view is { Observation.WasFormed: true, AllowsEviction: false }
@@ -172,7 +179,7 @@ public static class MemoryLimit
             && MemberAnnotation.ReadAll(set).Count > 0)
         && view.Members.Any(member => ReducesKeyMemory(view, member, config.Wanted));
 
-    /// <summary>Whether the directives leave less memory for keys than the server has for them now.</summary>
+    /// <summary>Whether these directives lower the server's <c>maxmemory</c> minus its replication backlog.</summary>
     static bool ReducesKeyMemory(ClusterView view, Member member, IReadOnlyDictionary<string, string> directives)
     {
         var present = member.Server.Info.MaxMemory;

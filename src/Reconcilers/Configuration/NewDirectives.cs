@@ -16,10 +16,16 @@ public sealed class NewDirectives
     readonly ConfigState _config;
     readonly SortedDictionary<string, NewValue> _new = new(StringComparer.Ordinal);
 
-    /// <summary>Directives that a canary test left on a server, and that are no longer in the spec.</summary>
+    /// <summary>
+    /// Directives that were set on one server as a test and then removed from the spec, and that a server may still
+    /// have.
+    /// </summary>
     readonly List<NewValue> _abandoned = [];
 
-    /// <summary>Directives that would do harm now, and are neither tested nor set. They block no others.</summary>
+    /// <summary>
+    /// The names of directives whose new values would do harm now, such as a too low <c>maxmemory</c>. They are neither
+    /// tested nor set, and do not delay other directives.
+    /// </summary>
     readonly IReadOnlyList<string> _postponed;
 
     NewDirectives(ClusterView view)
@@ -74,7 +80,7 @@ public sealed class NewDirectives
     /// <summary>Whether a directive's desired value is known to be fatal, or has failed its canary test.</summary>
     public bool IsRefused(string name) => _new.GetValueOrDefault(name)?.Refuse(_view) is not null;
 
-    /// <summary>Returns the directives to set on running servers now, apart from canary tests.</summary>
+    /// <summary>Returns the CONFIG SET changes to make now, except tests of a new value on a single server.</summary>
     public IReadOnlyList<DirectiveChange> Changes() =>
     [
         .. from entry in _config.LiveValues
@@ -87,7 +93,8 @@ public sealed class NewDirectives
     ];
 
     /// <summary>
-    /// Returns the value to set: the desired one, the old one after a failure, or null for no change.
+    /// Returns the value to give a directive on running servers: the desired one once tested, the old one after a
+    /// failed test, or null for no change.
     /// </summary>
     string? ChooseValue(string name, string value)
     {

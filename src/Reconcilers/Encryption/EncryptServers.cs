@@ -19,7 +19,7 @@ public static class EncryptServers
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long it usually takes until the scripts in the pods connect with TLS.</summary>
+    /// <summary>How long it usually takes until the pods' preStop hooks see the file that enables TLS.</summary>
     static readonly TimeSpan ScriptSwitchDelay = TimeSpan.FromMinutes(2.5);
 
     public static RuleResult Plan(ClusterView view)
@@ -43,7 +43,8 @@ public static class EncryptServers
     }
 
     /// <summary>
-    /// Blocks changes after the certificate expires: a new pod could not join, and its shard would lose a copy.
+    /// Blocks pod replacements and slot moves once the servers' certificate has expired: a new pod could not join, and
+    /// its shard would lose a copy.
     /// </summary>
     static RuleResult BlockChanges(ClusterView view)
     {
@@ -99,8 +100,8 @@ public static class EncryptServers
 
     static RuleResult? SwitchOff(ClusterView view, TlsState tls)
     {
-        // Wait until servers have gossiped their plaintext ports, or one that switches would redirect clients to a TLS
-        // port. Do not wait if the certificates are invalid or differ, because that gossip would never arrive.
+        // Before the links between servers drop TLS, wait until servers have gossiped their plaintext ports, or they
+        // would redirect clients to a TLS port. With invalid or differing certificates that gossip never arrives.
         var isTooEarly = tls is { Config.Settings.Certificate: var id, IsUniform: true }
             && TlsState.LinksOf(view.Members[0]) == LinkEncryption.BusOnly
             && tls.Stored.IsValid(id, view.Observation.At)

@@ -15,7 +15,7 @@ public static class NewCertificate
     /// <summary>Returns the canary tests that a new certificate needs: one for its roots, one for itself.</summary>
     public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrCompute(nameof(NewCertificate), Find);
 
-    /// <summary>Whether the certificate has failed one of its canary tests.</summary>
+    /// <summary>Whether the certificate or its roots failed when they were tried on a single server first.</summary>
     public static bool HasFailed(ClusterView view, TlsSettings settings) => CanaryTests(view, settings)
         .Any(test => test.Failure?.StillApplies(view.Observation) == true);
 

@@ -11,7 +11,7 @@ namespace Slotwise.Reconcilers.Encryption;
 /// </summary>
 public static class RequestCertificate
 {
-    /// <summary>An issuer that takes longer is most likely missing or broken.</summary>
+    /// <summary>How long cert-manager may take to issue a certificate before that is reported as a failure.</summary>
     static readonly TimeSpan IssueTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The requested lifetime. An issuer may grant a different one.</summary>

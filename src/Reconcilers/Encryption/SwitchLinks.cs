@@ -14,7 +14,10 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
 
     public IReadOnlyList<ServerReference> Servers => [.. Members.Select(member => member.Server)];
 
-    /// <summary>Whether the switch may be postponed. False once it has begun, because it must finish soon.</summary>
+    /// <summary>
+    /// Whether this TLS switch of the links between servers may be postponed. False once the transition has begun,
+    /// because it must finish soon.
+    /// </summary>
     public bool CanWait { get; init; }
 
     public StepLabel Label => new("switch-links", Servers);
@@ -23,7 +26,7 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // This also opens the connections, so the commands below reach all servers within milliseconds.
+        // Checking the servers also connects to them, so the TLS switch below reaches all within milliseconds.
         var objections = await Task.WhenAll(Servers.Select(server => PrepareAsync(context, server, cancellationToken)));
         if (objections.FirstOrDefault(objection => objection is not null) is { } objection)
         {
@@ -56,7 +59,9 @@ public sealed record SwitchLinks(IReadOnlyList<MemberReference> Members, LinkEnc
 
     public IEnumerable<ForecastAction> Explain(ClusterView view) => [this.AsConfigure("spec.tls")];
 
-    /// <summary>Prepares a server for the switch. Returns why it is not ready, or null.</summary>
+    /// <summary>
+    /// Prepares a server for turning TLS on or off on its links to other servers. Returns why it is not ready, or null.
+    /// </summary>
     async Task<string?> PrepareAsync(
         StepContext context, ServerReference server, CancellationToken cancellationToken) =>
         await context.VerifyAsync(server, cancellationToken)

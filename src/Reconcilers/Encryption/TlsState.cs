@@ -45,21 +45,21 @@ public sealed class TlsState
         }
     }
 
-    /// <summary>The startup TLS configuration; null if the ConfigMap has none.</summary>
+    /// <summary>The TLS configuration that servers start with, from the ConfigMap; null if it has none.</summary>
     public TlsConfig? Config { get; }
 
-    /// <summary>The certificates in the credentials Secret.</summary>
+    /// <summary>The TLS certificates that the operator has stored in the Secret that pods mount.</summary>
     public TlsFiles Stored { get; }
 
     /// <summary>The certificate in the user's Secret; null while there is none that servers can use.</summary>
     public ServerCertificate? Certificate { get; }
 
-    /// <summary>Why there is no usable certificate.</summary>
+    /// <summary>Why the TLS certificate that the spec names cannot be used; null if there is no such problem.</summary>
     public Refusal? Problem { get; }
 
     /// <summary>
-    /// The settings that the spec asks for; null without a certificate. If the user's Secret is invalid or missing, the
-    /// last good certificate is used, so that a change in progress finishes and a restarted server can rejoin.
+    /// The TLS settings that the spec asks for; null without a certificate. If the user's Secret is invalid or missing,
+    /// the last good certificate is used, so that a change in progress finishes and a restarted server can rejoin.
     /// </summary>
     public TlsSettings? Newest { get; }
 
@@ -110,7 +110,7 @@ public sealed class TlsState
     /// <summary>Whether pods open no plaintext port. This is part of the pod template.</summary>
     public bool IsTlsOnly => _view.Spec.Tls is { Mode: TlsMode.Required } && NextConfig()?.Settings is not null;
 
-    /// <summary>The TLS files that pods need in the credentials Secret.</summary>
+    /// <summary>The certificates and keys that pods still need in the credentials Secret, which they mount.</summary>
     public TlsFiles Files => _files.Prune(
         HasJustChanged || IsAnyUnresponsive
             ? _files.Ids
@@ -119,7 +119,7 @@ public sealed class TlsState
         MostPresented,
         InterimRoots);
 
-    /// <summary>The certificate that most servers present, or else the one that they start with.</summary>
+    /// <summary>The ID of the TLS certificate that most servers present, or else that they start with.</summary>
     string? MostPresented => _inUse.Select(settings => settings.Certificate).Append(Config?.Settings?.Certificate)
         .GroupBy(id => id)
         .MaxBy(same => (same.Count(), same.Key == Config?.Settings?.Certificate))!.Key;
@@ -170,7 +170,10 @@ public sealed class TlsState
     bool HasExitedUnrecorded(PodObservation pod) => pod is { HasExited: true, Restarts: > 0 }
         && !_view.MemberAnnotations.Any(recorded => recorded.PodUid == pod.Uid && recorded.Restarts == pod.Restarts);
 
-    /// <summary>Returns settings with the certificate, its roots, and the roots of certificates still in use.</summary>
+    /// <summary>
+    /// Returns TLS settings that present certificate <c>id</c>, and trust its root CAs and those of the certificates
+    /// that servers still use.
+    /// </summary>
     TlsSettings SettingsFor(string id, ClientCertificates clients)
     {
         var inFile = Config?.Settings?.Ids.Where(other => HasJustChanged || other == Config.Settings.Certificate);
@@ -197,7 +200,8 @@ public sealed class TlsState
             : Goal;
 
     /// <summary>
-    /// Returns what the ConfigMap should contain. Like every directive, TLS is written only once all servers have it.
+    /// Returns the startup TLS configuration to write to the ConfigMap. Like every directive, TLS is written only once
+    /// all running servers have it.
     /// </summary>
     public TlsConfig? NextConfig()
     {

@@ -1,6 +1,9 @@
 namespace Slotwise.Reconcilers.Failover;
 
-/// <summary>An annotation for masters that share a node or zone: a hash of their IDs, and since when.</summary>
+/// <summary>
+/// Records which masters there were when some were found to share a node or zone (a hash of all their IDs), and since
+/// when. They are spread out by a handover only if that stays unchanged for a while.
+/// </summary>
 public sealed record ColocatedMasters(string MastersHash, DateTimeOffset Since)
 {
     public static readonly Annotation<ColocatedMasters> Annotation =
