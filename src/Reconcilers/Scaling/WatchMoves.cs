@@ -12,7 +12,8 @@ namespace Slotwise.Reconcilers.Scaling;
 public sealed record WatchMoves(IReadOnlyList<WatchedJob> Jobs, TimeSpan Interval) : IQuietRepair
 {
     /// <summary>
-    /// How long the step polls at most, because a failover may be waiting for this reconcile to finish.
+    /// How long one reconcile polls the running slot migration jobs at most. It is short, because a failover may be
+    /// waiting for this reconcile to finish.
     /// </summary>
     static readonly TimeSpan MaxDuration = TimeSpan.FromMilliseconds(250);
 

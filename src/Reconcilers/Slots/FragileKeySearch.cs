@@ -61,7 +61,8 @@ public sealed record FragileKeySearch(
         var calls = Calls.Read(replies[1]);
         var newRules = calls["cmdstat_ts.createrule"] ?? calls["cmdstat_TS.CREATERULE"] ?? "";
 
-        // Time series are searched last, so that their result is the more recent one.
+        // Time series are searched after streams, so that the list of series with compaction rules is the most up to
+        // date when the slots move.
         var streams = await FindAsync(Streams, Leaving, version: "");
         var series = await FindAsync(Series, Owned, newRules);
         await source.ExecuteAsync([TemporaryPermissions.Revoke], StepContext.ReplyTimeout, token);

@@ -10,7 +10,7 @@ static class IndexComparison
     static readonly TimeSpan CompareAgainAfter = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Returns an outcome that blocks the move if the target may lack a source's index; otherwise null.
+    /// Returns an outcome that blocks a slot move if the target may lack a search index that the source has; else null.
     /// </summary>
     public static async Task<StepOutcome?> RefuseAsync(MoveSlots move, StepContext context, CancellationToken token)
     {

@@ -55,10 +55,12 @@ public sealed record MoveSlots(
     /// </summary>
     public FragileKeySearch? Search { get; init; }
 
-    /// <summary>The job size learned from the source's earlier migration jobs; null for an interrupted move.</summary>
+    /// <summary>
+    /// Sizes server-side slot migration jobs from the source's earlier ones; null when finishing an interrupted move.
+    /// </summary>
     public JobSizer? JobSizer { get; init; }
 
-    /// <summary>Whether the memory guard has recently throttled the writes of either shard.</summary>
+    /// <summary>Whether writes to the source or target shard were recently throttled for lack of memory.</summary>
     public bool IsThrottled { get; init; }
 
     public InterruptedTransfers Interrupted { get; init; } = new();
@@ -224,7 +226,10 @@ public sealed record MoveSlots(
             : await ReloadUsersAsync(move.Source.Session, move.Target.Session, denied.Message, cancellationToken);
     }
 
-    /// <summary>Returns the large-key obstacle with the shortest acceptable stall; null if there is none.</summary>
+    /// <summary>
+    /// Of the large keys that held up a slot move, returns the one whose migration would block the servers for the
+    /// shortest time; null if none stays within the limit for that.
+    /// </summary>
     static SlotMoveObstacle? FindMovableLargeKey(SlotMoveResult result) => result.Obstacles
         .Where(obstacle => obstacle.Kind == SlotMoveObstacleKind.LargeKey && obstacle.Stall <= SlotMove.StallLimit)
         .MinBy(obstacle => obstacle.Stall);
@@ -260,7 +265,7 @@ public sealed record MoveSlots(
         }
         finally
         {
-            // If this fails, the annotation stays and the next reconcile restores the timeout.
+            // If restoring cluster-node-timeout fails, its old value stays in an annotation for the next reconcile.
             await timeouts.RestoreAsync(all, nodeTimeout, cancellationToken);
         }
     }

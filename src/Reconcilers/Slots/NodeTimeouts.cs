@@ -28,7 +28,9 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
             : throw new FormatException($"{session.Endpoint} did not report its {Directive}");
     }
 
-    /// <summary>Saves the old value in the annotation, then raises the timeout on all servers.</summary>
+    /// <summary>
+    /// Raises cluster-node-timeout on all servers, after saving its old value in a StatefulSet annotation.
+    /// </summary>
     /// <returns>Null on success, otherwise the reason for the failure.</returns>
     public async Task<string?> RaiseAsync(
         IReadOnlyList<ServerReference> servers,
@@ -71,7 +73,8 @@ sealed class NodeTimeouts(StepContext context, ObjectReference set)
     }
 
     /// <summary>
-    /// Sets the timeout without touching the annotation. Returns null on success, or the first error.
+    /// Sets cluster-node-timeout on the servers, without touching the annotation that saves its original value. Returns
+    /// null on success, or the first error.
     /// </summary>
     public async Task<string?> SetAsync(
         IReadOnlyList<ServerReference> servers,

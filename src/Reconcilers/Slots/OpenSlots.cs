@@ -118,7 +118,10 @@ public static class OpenSlots
         return moves.Build();
     }
 
-    /// <summary>Decides about every open slot with a single owner. Other rules first settle the other slots.</summary>
+    /// <summary>
+    /// Decides how to repair each slot that is marked MIGRATING or IMPORTING and has a single owner. Slots with no
+    /// owner or several are first settled by other rules.
+    /// </summary>
     static IEnumerable<(int Slot, Decision Decision)> Decide(ClusterView view) =>
         from mark in view.Masters.SelectMany(MarksOf)
         group mark by mark.Slot into marks
@@ -211,7 +214,7 @@ public static class OpenSlots
                 && view.Find(followed) is not { Server.IsMaster: true })
         select $"the master of shard {shard}").FirstOrDefault();
 
-    /// <summary>Returns the master to which the owner migrates the slot, if that master also imports it.</summary>
+    /// <summary>Returns the master that a slot's MIGRATING mark names, if it has the slot marked IMPORTING.</summary>
     static Member? FindAgreedTarget(Mark? migrating, List<Mark> marks) =>
         marks.Find(mark => !mark.IsMigrating && mark.Master.Id == migrating?.Peer)?.Master;
 
@@ -270,7 +273,9 @@ public static class OpenSlots
 
     sealed record Decision(Member Owner)
     {
-        /// <summary>The master to which the slot moves; null if it stays.</summary>
+        /// <summary>
+        /// The master to which a slot left open by an interrupted move goes; null if its owner keeps it.
+        /// </summary>
         public Member? Target { get; init; }
 
         /// <summary>The masters whose MIGRATING or IMPORTING state is obsolete and must be cleared.</summary>
@@ -279,11 +284,13 @@ public static class OpenSlots
         /// <summary>The MIGRATING or IMPORTING states that must be set before the slot moves.</summary>
         public List<NeededMark> Redirected { get; init; } = [];
 
-        /// <summary>The name of an unresponsive server that may hold keys of the slot.</summary>
+        /// <summary>
+        /// The name of an unresponsive server that may hold keys of the half-migrated slot under repair.
+        /// </summary>
         public string? Unresponsive { get; init; }
 
         /// <summary>
-        /// The names of the masters that hold keys of the slot, if more than one besides the owner does.
+        /// The names of the masters that hold keys of a half-migrated slot, if more than one besides its owner does.
         /// </summary>
         public string? Conflict { get; init; }
     }

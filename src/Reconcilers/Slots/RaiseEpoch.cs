@@ -17,7 +17,10 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
     /// </summary>
     static readonly TimeSpan MaxReplyAge = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The servers that may have taken any of the slots since planning. Each is rechecked first.</summary>
+    /// <summary>
+    /// The servers that may have taken over slots of the master whose epoch is to be raised. Each is rechecked first,
+    /// as it would delete its keys in those slots.
+    /// </summary>
     public IReadOnlyList<ServerReference> Rivals { get; init; } = [];
 
     public IReadOnlyList<ServerReference> Servers => [Master];
@@ -27,7 +30,7 @@ public sealed record RaiseEpoch(ServerReference Master, NodeId Id, long Epoch, S
     public string Description => $"raise the epoch of {Master}";
 
     /// <summary>
-    /// Whether the table is that of a replica that considers this master failed, and may be elected soon.
+    /// Whether this CLUSTER NODES reply is from a replica that considers the master failed, and may be elected soon.
     /// </summary>
     public static bool SeeksElection(ClusterNodesTable nodes, NodeId master) =>
         nodes.Myself?.MasterId == master && nodes.Find(master) is { HasFailed: true };

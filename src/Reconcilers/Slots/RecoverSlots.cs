@@ -11,8 +11,8 @@ public sealed record RecoverSlots(ServerReference Master, SlotSet Slots, SlotSet
     public bool IsLoss { get; init; }
 
     /// <summary>
-    /// Whether to bump the master's epoch first. Without that, the other servers believe the last owner, whose epoch is
-    /// higher, over a master without slots, and make the master a replica of that owner.
+    /// Whether to bump the epoch of the master that gets the unclaimed slots first. Otherwise the other servers believe
+    /// the slots' last owner, whose epoch is higher, and make a master without slots a replica of that owner.
     /// </summary>
     public bool RaisesEpoch { get; init; }
 

@@ -42,7 +42,7 @@ public static class RecoverUnclaimedSlots
             }
         }
 
-        // If a shard has no master left, its last one may have owned slots that no server remembers.
+        // Slots that no server lists may have lost keys if a shard has no master left: it may have owned them.
         var isLoss = SurvivingCopies.FindLostMembers(view).Any();
         var alive = SurvivingCopies.FindInShardsWithoutMaster(view);
         foreach (var (master, slots) in Distribute(view, free))
@@ -82,7 +82,8 @@ public static class RecoverUnclaimedSlots
     }
 
     /// <summary>
-    /// Decides about one part of the slots; null if neither CLUSTER NODES nor keys identify an owner.
+    /// Decides what to do with slots that no master claims, given the owners that other servers still list for them;
+    /// null if neither CLUSTER NODES nor keys identify an owner.
     /// </summary>
     static Decision? Decide(ClusterView view, SlotSet slots, List<NodeId> owners)
     {
@@ -109,7 +110,9 @@ public static class RecoverUnclaimedSlots
         };
     }
 
-    /// <summary>Returns why the slots of a lost owner may not be served empty yet; null if they may.</summary>
+    /// <summary>
+    /// Returns why the slots of a master that is gone may not yet be reassigned without their keys; null if they may.
+    /// </summary>
     static Decision? FindObstacle(ClusterView view, NodeId owner)
     {
         if (view.Members.FirstOrDefault(member => member.Server.Myself.MasterId == owner) is { } replica)
@@ -185,8 +188,8 @@ public static class RecoverUnclaimedSlots
     }
 
     /// <summary>
-    /// Decides to serve the slots empty once the master knows the highest epoch, which it needs to outrank the last
-    /// owner.
+    /// Assigns slots whose keys are lost to this master, which serves them empty. Waits until the master knows the
+    /// cluster's highest epoch, which it needs to outrank the slots' last owner.
     /// </summary>
     static Decision ServeEmpty(ClusterView view, Member master) =>
         view.Members.All(member => member.Server.Cluster.CurrentEpoch <= master.Server.Cluster.CurrentEpoch)
@@ -216,7 +219,7 @@ public static class RecoverUnclaimedSlots
                select new Wait("Uncovered", message, view.GossipInterval),
         ],
         [
-            // Lost keys come first, because the first refusal sets the reason of the status conditions.
+            // Refusals about lost keys precede those about slot conflicts: the first sets the conditions' reason.
             .. from item in decided
                let refusal = item.Decision.Refusal
                where refusal is not null
@@ -230,7 +233,7 @@ public static class RecoverUnclaimedSlots
         : $". To refill them from a backup{(view.Spec.Backup is null ? ", set spec.backup.store and" : ",")} then run "
             + RestoreCommands.AfterLoss(view.Observation.Key, slots);
 
-    /// <summary>The decision for some slots: assign them to a master, wait, or leave them to the user.</summary>
+    /// <summary>What to do with slots that no master claims: assign them, wait, or leave them to the user.</summary>
     sealed record Decision
     {
         public Member? Master { get; init; }

@@ -15,7 +15,8 @@ namespace Slotwise.Reconcilers.Slots;
 public sealed record RedirectMove(ServerReference Server, SlotSet Slots, MemberReference Peer, bool IsOwner) : IRepair
 {
     /// <summary>
-    /// The size of a SELECT plus the shortest write in the replication stream. Fewer bytes are only pings.
+    /// The size of a SELECT plus the shortest write in the replication stream. A promoted master whose offset has grown
+    /// by less has only sent pings, so no client has written to it yet.
     /// </summary>
     const int FirstWriteBytes = 43;
 

@@ -18,10 +18,10 @@ public sealed record RestoreNodeTimeout(
     /// <summary>The time allowed for moving a large key: four times the longest stall that a key may cause.</summary>
     static readonly TimeSpan MoveTimeout = SlotMove.StallLimit * 4;
 
-    /// <summary>Empty, so that no other step on a server can block this one.</summary>
+    /// <summary>Empty: restoring cluster-node-timeout reserves no server, so no other step can block it.</summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
-    /// <summary>Runs before the steps on Redis servers, one of which may raise the timeout again.</summary>
+    /// <summary>Restores cluster-node-timeout before the steps on Redis servers, which may raise it again.</summary>
     public int Stage => Stages.Objects;
 
     public StepLabel Label => new("restore-node-timeout", Set.Name);
@@ -30,7 +30,7 @@ public sealed record RestoreNodeTimeout(
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // The cache may be stale: the annotation or the StatefulSet may be gone.
+        // Reread the StatefulSet: it, or its annotation with the original timeout, may be gone despite the cache.
         var metadata = new V1ObjectMeta { Name = Set.Name, NamespaceProperty = Set.Namespace };
         var live = await LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, metadata, cancellationToken);
         return live?.Metadata.Uid == Set.Uid && RaisedTimeout.Annotation.Read(live) is var (value, raisedAt)
@@ -54,8 +54,8 @@ public sealed record RestoreNodeTimeout(
                 : StepOutcome.Failed($"could not {Description}: {refusal}");
         }
 
-        // Unresponsive servers may still be moving the key, even if the operator that started the move is gone. With
-        // the old timeout, the others would mark them as failed.
+        // Unresponsive servers may still be moving the large key, even if the operator that started the move is gone.
+        // With the original, lower cluster-node-timeout, the others would mark them as failed.
         if (context.Time.GetUtcNow() - raisedAt < MoveTimeout)
         {
             return StepOutcome.Skipped("the large key may still be moving");

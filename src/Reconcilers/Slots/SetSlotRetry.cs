@@ -13,6 +13,7 @@ public static class SetSlotRetry
 
     static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>Repeats an attempt to mark slots MIGRATING until it succeeds or a few seconds have passed.</summary>
     /// <param name="attempt">Returns false if it should be repeated.</param>
     public static async Task RunAsync(Func<Task<bool>> attempt, TimeProvider time)
     {

@@ -61,7 +61,10 @@ public static class SettleContestedSlots
             [.. conflicts.Build().Select(group => Refuse(group.Slots, group.Key))]);
     }
 
-    /// <summary>Groups the contested slots by claimants, because keys in one slot show who owned the others.</summary>
+    /// <summary>
+    /// Groups the slots that several masters claim by their set of claimants. A group is decided together, because the
+    /// keys in one of its slots show who owned its empty ones.
+    /// </summary>
     static IEnumerable<Dispute> FindDisputes(ClusterView view) =>
         from slot in view.Owners.Contested
         let claimants = view.Owners.ClaimantsOf(slot).ToList()
@@ -70,8 +73,8 @@ public static class SettleContestedSlots
         select new Dispute(slots.First().claimants, [.. slots.Select(item => (item.slot, item.holders))]);
 
     /// <summary>
-    /// Whether the master has just started with an outdated claim, as from an old volume, and has not learned of the
-    /// newer one yet. Its keys prove nothing: clients may have deleted them since.
+    /// Whether <c>winner</c>, which would keep a slot that several masters claim, has just started with an outdated
+    /// claim, as from an old volume. Its keys then prove nothing: clients may have deleted them since.
     /// </summary>
     static bool IsOutdated(Member winner, IReadOnlyList<Member> claimants) =>
         winner.Server.Info.Uptime < JustStarted && claimants.Any(claimant =>
@@ -89,13 +92,14 @@ public static class SettleContestedSlots
 
     static string Names(IReadOnlyList<Member> members) => string.Join(" and ", members);
 
-    /// <summary>Slots that the same masters claim, each with the masters that hold keys of it.</summary>
+    /// <summary>Slots that the same set of masters all claim to own, with the masters that hold keys of each.</summary>
     sealed record Dispute(IReadOnlyList<Member> Claimants, IReadOnlyList<(int Slot, KeyHolders Holders)> Slots)
     {
         readonly List<Member> _allHolders = [.. Slots.SelectMany(slot => slot.Holders.Members).Distinct()];
 
         /// <summary>
-        /// Whether two masters of one shard both hold keys, as during a failover. Redis resolves that itself.
+        /// Whether the masters that claim the same slots are all in one shard, and several hold keys, as during a
+        /// failover. Redis resolves that itself.
         /// </summary>
         public bool IsFailover =>
             _allHolders.Count > 1 && Claimants.All(claimant => claimant.Shard == Claimants[0].Shard);

@@ -12,7 +12,8 @@ namespace Slotwise.Reconcilers.Slots;
 public static class SettleEpochs
 {
     /// <summary>
-    /// The time by which Redis should have resolved equal epochs, which takes one ping between masters.
+    /// The uptime after which the operator steps in if two masters still share a config epoch. Redis normally resolves
+    /// that with one ping between them.
     /// </summary>
     static readonly TimeSpan SettledWithin = TimeSpan.FromMinutes(1);
 
@@ -80,8 +81,9 @@ public static class SettleEpochs
     ]);
 
     /// <summary>
-    /// Whether another server may have taken the master's slots since the master answered. Servers answer at different
-    /// times, so one that seems mistaken may only have answered later.
+    /// Whether <c>other</c> may have taken the master's slots since the master was queried, so that raising the
+    /// master's epoch is unsafe. Servers answer at different times: one that seems mistaken may just have newer
+    /// information.
     /// </summary>
     static bool IsRival(ClusterView view, Member other, Member master) =>
         other.Id != master.Id
@@ -128,7 +130,8 @@ public static class SettleEpochs
     ];
 
     /// <summary>
-    /// Whether some server attributes this master's slots to another, whose epoch is too high for gossip to fix that.
+    /// Whether some server lists this master's slots under another server whose config epoch is at least as high, so
+    /// that gossip will never correct it.
     /// </summary>
     static bool IsClaimRejected(List<ClusterNode> staleEntries, Member master) => staleEntries.Exists(node =>
         node.Id != master.Id
@@ -136,9 +139,10 @@ public static class SettleEpochs
         && node.Slots.Overlaps(master.Server.Slots));
 
     /// <summary>
-    /// Whether the master took over from an unresponsive one and has the same epoch, so that others still believe the
-    /// old master. TAKEOVER does not raise the highest epoch, which a replica may have had since the cluster was
-    /// formed. The takeover required proof (law 4), such as a fence or the loss of half of the masters.
+    /// Whether this master replaced an unresponsive one by CLUSTER FAILOVER TAKEOVER but has the same config epoch, so
+    /// that others still believe the old master. TAKEOVER does not raise an epoch that is already the highest, as a
+    /// replica's may be since the cluster was formed. The takeover required proof that the old master takes no writes
+    /// (law 4), such as a fence or the loss of half of the masters.
     /// </summary>
     static bool HasEpochOfPredecessor(ClusterView view, Member master) =>
         FailoverHistory.Of(view.StatefulSet(master.Shard)).Last is { } last

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Slots;
 
-/// <summary>Groups slots by a key, such as a decision, in the order in which the keys were first added.</summary>
+/// <summary>Collects slots into one set per key, such as a repair decision, in order of first addition.</summary>
 sealed class SlotGroups<TKey>
     where TKey : notnull
 {

@@ -5,8 +5,9 @@ using Slotwise.Redis.SlotMoves;
 namespace Slotwise.Reconcilers.Slots;
 
 /// <summary>
-/// Pauses a replica's writes from the loss of its master until it is promoted and has that master's MIGRATING marks.
-/// Redis replicas do not know of open slots, so a promoted one would recreate moved keys and hide their values.
+/// Guards a replica whose master is migrating slots away: if the master is lost, pauses the replica's writes until it
+/// is promoted and has the same slots marked MIGRATING. Redis replicas do not know of migrations, so clients of a
+/// promoted one would recreate keys that have already moved, and hide their values.
 /// </summary>
 sealed class SuccessorGuard
 {
@@ -53,7 +54,8 @@ sealed class SuccessorGuard
     public void Stop() => _isStopped = true;
 
     /// <summary>
-    /// Pauses the replica's writes if it has lost its master, and keys of open slots have already moved.
+    /// Pauses writes on a replica that has lost its master in the middle of a slot migration, if keys have already
+    /// moved, so that clients cannot recreate those keys after its promotion.
     /// </summary>
     public async Task CheckAsync()
     {

@@ -105,7 +105,9 @@ public sealed record ClusterObservation
     public IReadOnlyDictionary<string, V1Certificate?> Certificates { get; init; } =
         new SortedDictionary<string, V1Certificate?>();
 
-    /// <summary>The addresses given to external clients; null if the gateway has no settings.</summary>
+    /// <summary>
+    /// The addresses that the gateway gives to external clients; null if its Secret is missing or invalid.
+    /// </summary>
     public PublishedRoutes? Published { get; init; }
 
     public GatewayObservation Gateway { get; init; } = GatewayObservation.Unread;

@@ -63,7 +63,7 @@ public sealed class ClusterObserver(ClusterCaches caches, IRedisServers redis, T
         // bring back a dropped password.
         var arePasswordsEdited = SystemLogin.ReadAll(secret).Any(login => login.Rotations is not null);
 
-        // These are read in the same round trip as everything else, so that a settled cluster needs only one.
+        // These directives are read in each server's one batch of queries, so a settled cluster needs no second.
         string[] directives =
         [
             .. ConfigMaps.DirectiveNames(cluster, objects.ConfigMaps),

@@ -46,7 +46,7 @@ public sealed class ResultCaches
                 known = new CachedResults(cluster.Metadata.Uid, cluster.Spec, new ResultCache());
             }
 
-            // Keep the latest instance, so that the next reconcile can compare by reference.
+            // Store the latest spec object, so that the next reconcile can compare specs by reference.
             _byCluster[key] = known with { Spec = cluster.Spec };
             return known.Results;
         }

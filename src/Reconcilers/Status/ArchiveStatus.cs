@@ -22,7 +22,10 @@ public static class ArchiveStatus
     /// </summary>
     static readonly TimeSpan MaxBaseAge = TimeSpan.FromHours(54);
 
-    /// <summary>Returns how often to poll the archiver, whose reports raise no watch event; null without one.</summary>
+    /// <summary>
+    /// Returns how often to poll the continuous backup's archiver pod, whose status raises no watch event; null without
+    /// continuous backup.
+    /// </summary>
     public static TimeSpan? FindInterval(ClusterView view) => view.Spec.IsArchived
         ? TimeSpan.FromSeconds(Advise(view) is { Reason: Starting } ? 2 : 15)
         : null;
@@ -71,7 +74,9 @@ public static class ArchiveStatus
         };
     }
 
-    /// <summary>Returns why writes do not reach the store or may not be restorable; null if all is well.</summary>
+    /// <summary>
+    /// Returns why continuous backup is not storing writes, or they may not be restorable; else null.
+    /// </summary>
     public static Advice? Advise(ClusterView view)
     {
         var seen = view.Observation;

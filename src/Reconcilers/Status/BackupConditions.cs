@@ -73,7 +73,7 @@ public static class BackupConditions
             : new("InvalidSchedule", $"{age}, and the schedule starts no backup", "see Stalled");
     }
 
-    /// <summary>Returns why the cluster's keys may not be what <c>spec.restoreFrom</c> suggests; else null.</summary>
+    /// <summary>Returns a warning if <c>spec.restoreFrom</c> was skipped or missed better data; else null.</summary>
     public static Advice? AdviseOnRestore(ClusterView view) =>
         view.Spec.RestoreFrom is { } source && RestoreState.Of(view) is { WasLocked: false } restore
             ? new RecoveryAdvice(view, source, restore.Result).Find()
@@ -131,7 +131,7 @@ public static class BackupConditions
         : "no backup has completed yet";
 
     /// <summary>
-    /// Returns the status's backup time, or null if that backup was deleted. Times are compared to the second.
+    /// Returns <c>status.lastBackupTime</c>, or null if that backup has been deleted. Times are compared to the second.
     /// </summary>
     static DateTimeOffset? RememberedTime(ClusterView view)
     {

@@ -96,7 +96,7 @@ static class CapacityConditions
         var within = $"{Plural.Of(shards, "shard")} of {range.MinShards} to {range.MaxShards}";
         var isRetrying = HasReason(view, "NoRoomForPods") && view.MasterOf(shards - 1) is null;
 
-        // Hysteresis keeps the condition from flapping when demand is right at the limit.
+        // Whether more shards are needed. The 10 % hysteresis keeps the AtMaxShards reason from flapping.
         var lacks = demand.FractionalShards > shards * (HasReason(view, "AtMaxShards") ? 0.9 : 1);
         return isRetrying || (lacks && shards < range.MaxShards && Autoscale.AnnotationOf(view)?.RetryAfter > 0)
                 ? new(Autoscaled, false, "NoRoomForPods", "the pods of a new shard did not start: raise the quota, add "

@@ -9,6 +9,7 @@ namespace Slotwise.Reconcilers.Status;
 /// <summary>Builds the Exposed condition: whether external clients reach every pod. It does not affect Ready.</summary>
 static class ExposedCondition
 {
+    /// <summary>Builds the Exposed condition: whether external clients reach every pod through the gateway.</summary>
     /// <param name="before">The condition as it was last reported.</param>
     public static IEnumerable<Condition> Build(
         ClusterView view, IReadOnlyList<(IStep Step, StepOutcome Outcome)> outcomes, V1Condition? before)
@@ -18,7 +19,8 @@ static class ExposedCondition
             return [];
         }
 
-        // Keep the last result while the checks are repeated, after an operator restart or a pod's move to a new node.
+        // Keep the Exposed condition's last value while the external addresses are probed again, after an operator
+        // restart or a pod's move to a new node.
         Condition? former = before is { Reason: "Exposed" or "Unconfirmed" or "WrongPod" or "HostnameNotResolved" }
             && before.ObservedGeneration == view.Observation.Cluster.Metadata.Generation
                 ? new Condition(Exposed, before.Status == "True", before.Reason, before.Message ?? "")

@@ -10,7 +10,8 @@ static class FencedCondition
         FenceAnnotation.AreInUse(view) ? [FindBlockedWrites(view) ?? BuildProtection(view)] : [];
 
     /// <summary>
-    /// Returns the requeue delay while a fence blocks writes, as no event signals a replica's return.
+    /// Returns the requeue delay while a master refuses writes because it has no replica in contact (fencing), as no
+    /// event signals a replica's return.
     /// </summary>
     public static TimeSpan? FindInterval(ClusterView view) =>
         FenceAnnotation.AreInUse(view) && FindBlockedWrites(view) is not null ? TimeSpan.FromSeconds(2) : null;

@@ -15,7 +15,10 @@ public static class MeshedCondition
         return found.Count == 0 ? [] : [new(Meshed, true, "Intercepted", string.Join("; ", found))];
     }
 
-    /// <summary>Returns a problem and remedy for each mesh. There are two while a namespace changes meshes.</summary>
+    /// <summary>
+    /// Returns a problem and remedy for each service mesh that intercepts the pods' traffic. There are two while a
+    /// namespace changes meshes.
+    /// </summary>
     public static IEnumerable<(string Problem, string Remedy)> Find(ClusterView view) =>
         from pod in view.Observation.Pods
         let mesh = ServiceMesh.Of(view.Observation.Cluster, pod.Pod)

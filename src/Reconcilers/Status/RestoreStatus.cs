@@ -9,6 +9,7 @@ public static class RestoreStatus
 
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>Builds the status of a RedisRestore.</summary>
     /// <param name="run">The state of the restore; null before it has begun.</param>
     public static RedisRestoreStatus Of(
         RequestedRestore request, RestoreRun? run, RedisCluster? cluster, DateTimeOffset now)
@@ -68,7 +69,8 @@ public static class RestoreStatus
                 : "waiting for the cluster");
 
     /// <summary>
-    /// Copies the cluster's Restoring message, as only the cluster's reconcile sees the Job's progress.
+    /// Builds the status of a running RedisRestore from the RedisCluster's Restoring condition, as only the cluster's
+    /// reconcile sees the restore Job's progress.
     /// </summary>
     static Summary SummarizeRunning(RestoreRun run, RedisCluster cluster)
     {

@@ -36,7 +36,10 @@ public static class SpecWarnings
         }
     }
 
-    /// <summary>Returns the hostname warnings. Forecasts skip them, as their servers always have hostnames.</summary>
+    /// <summary>
+    /// Returns the warnings about servers that announce hostnames. <c>slotwise plan</c> does not take them from its
+    /// simulated cluster, whose servers always have hostnames.
+    /// </summary>
     public static IEnumerable<Condition> FindAboutHostnames(ClusterView view)
     {
         const string Remedy = "set spec.announce to ServiceAddresses, or to PodAddresses if no client is Lettuce";

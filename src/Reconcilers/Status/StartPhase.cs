@@ -5,8 +5,9 @@ using Slotwise.Reconcilers.State;
 namespace Slotwise.Reconcilers.Status;
 
 /// <summary>
-/// Summarizes the waits of a normal start as one phase in status messages. Every new pod refuses connections and fails
-/// its probe for some seconds, so such causes are shown only once a wait is unusual. It affects no decision.
+/// Condenses what a reconcile waits for during normal pod starts into one status phrase. Every new pod refuses
+/// connections and fails its probe for some seconds, so such details are shown only once a wait is unusual. It affects
+/// no decision.
 /// </summary>
 /// <param name="Causes">The messages of the unusual waits, which the phase does not cover.</param>
 /// <param name="Phase">A summary such as "starting 3 pods"; null if no normal start is in progress.</param>

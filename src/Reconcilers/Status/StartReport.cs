@@ -9,7 +9,9 @@ namespace Slotwise.Reconcilers.Status;
 /// </summary>
 public static class StartReport
 {
-    /// <summary>The maximum age of a reported start or kill. An older one was reported already or is stale.</summary>
+    /// <summary>
+    /// How recent a server's start or OOM kill must be to get an event. An older one was reported already or is stale.
+    /// </summary>
     static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
 
     public static IEnumerable<(EventType Type, string Reason, string Message)> Of(ClusterObservation observation)

@@ -83,7 +83,7 @@ public static class StatusBuilder
 
         var recorded = SlotOperation.Annotation.Read(view.StatefulSet(0));
 
-        // There is no slot plan while some slots are unserved, so the number left to move is unknown then.
+        // While some slots are unserved, no rebalancing is planned, so the number of slots left to move is unknown.
         var plan = SlotPlan.Of(view);
         if ((plan?.Kind ?? recorded?.Kind) is { } kind)
         {
@@ -100,7 +100,7 @@ public static class StatusBuilder
             return null;
         }
 
-        // No decision depends on when an update began, so the status is the only place that remembers it.
+        // No decision depends on when a rolling update began, so only the previous status remembers that time.
         var before = cluster.Status?.Operation;
         return new RedisClusterOperation
         {

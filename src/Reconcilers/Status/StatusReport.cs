@@ -41,7 +41,7 @@ public static class StatusReport
         }
         else if (ready is { Status: "False" } && wasReady && after.Operation is null)
         {
-            // No warning during a planned operation, which has its own event.
+            // Not reached during scaling or a rolling update: a planned operation has its own event.
             yield return (EventType.Warning, "NotReady", $"The cluster is no longer ready: {ready.Message}");
         }
 
@@ -94,7 +94,7 @@ public static class StatusReport
             yield return (EventType.Warning, "PasswordSwitchedOff", $"{open.Message}; {DisabledAuth.Remedy}");
         }
 
-        // These two reasons do not make the cluster Stalled, but they misdirect external clients.
+        // Warn if an external address leads to the wrong pod or does not resolve, although Stalled is not set.
         if (Find(after, Conditions.Exposed) is { Reason: "WrongPod" or "HostnameNotResolved" } exposed
             && Find(before, Conditions.Exposed)?.Message != exposed.Message)
         {

@@ -64,7 +64,7 @@ static class TopologyConditions
             return CapacityConditions.BuildBalanced(view);
         }
 
-        // Judge the slots that shards own now, not those they will own after the running moves.
+        // Judge balance by the slots that shards own now, not by those they will own after the running moves.
         var share = (double)SlotSet.SlotCount / view.Spec.Shards;
         for (var shard = 0; shard < view.Spec.Shards; shard++)
         {

@@ -5,7 +5,10 @@ using static Slotwise.Reconcilers.Status.Conditions;
 
 namespace Slotwise.Reconcilers.Status;
 
-/// <summary>Builds the Following, Promotable and ReadOnly conditions, for standbys and blocked writes.</summary>
+/// <summary>
+/// Builds the conditions of a standby that copies another Redis (Following, Promotable), and the one that says why a
+/// cluster refuses writes (ReadOnly).
+/// </summary>
 static class WriteConditions
 {
     public static IEnumerable<Condition> Build(ClusterView view)

@@ -25,7 +25,10 @@ public interface IClusterWatcher
     /// <summary>Gives the watcher the planned steps. None of them starts until the task has completed.</summary>
     Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context) => Task.CompletedTask;
 
-    /// <summary>A step is about to interrupt the replication of these servers.</summary>
+    /// <summary>
+    /// Called before a step interrupts the replication of these servers, so that the watcher can first lift the setting
+    /// that makes their master refuse writes without a replica.
+    /// </summary>
     /// <returns>False if the interruption would make a master refuse writes.</returns>
     Task<bool> TryPrepareInterruptionAsync(
         NamespacedName key, IReadOnlyList<ServerReference> servers, CancellationToken cancellationToken) =>
@@ -39,7 +42,10 @@ public interface IClusterWatcher
     /// <summary>Stops watching a cluster that was deleted.</summary>
     void Forget(NamespacedName key);
 
-    /// <summary>Wraps <paramref name="work"/> so that the watcher's own loop runs for as long as it does.</summary>
+    /// <summary>
+    /// Wraps <paramref name="work"/> so that the watcher's background polling of the servers runs for as long as it
+    /// does.
+    /// </summary>
     Func<CancellationToken, Task> WithBackgroundLoop(Func<CancellationToken, Task> work) => work;
 
     /// <summary>The operator is shutting down, and waits for this task before it exits.</summary>

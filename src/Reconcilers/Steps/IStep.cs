@@ -18,7 +18,8 @@ public interface IStep
     IReadOnlyList<ServerReference> Servers { get; }
 
     /// <summary>
-    /// The one of <see cref="Servers"/> that other steps may use too, if they also declare it as shared.
+    /// The one of <see cref="Servers"/> that this step does not need exclusively, such as the common target of parallel
+    /// slot moves. Other steps may use it too if they also declare it as shared.
     /// </summary>
     ServerReference? Shared => null;
 
@@ -28,7 +29,9 @@ public interface IStep
     /// <summary>Whether the step migrates slots with their keys, which can take long.</summary>
     bool MovesSlots => false;
 
-    /// <summary>Whether the step starts a handover. A plan has at most one: masters vote once per epoch.</summary>
+    /// <summary>
+    /// Whether the step starts a planned failover. A reconcile runs at most one, as masters vote once per epoch.
+    /// </summary>
     bool StartsElection => false;
 
     /// <summary>The step's name and targets, for the fields of its log entries.</summary>
@@ -39,7 +42,7 @@ public interface IStep
 
     Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken);
 
-    /// <summary>Applies the effect of a success to the in-memory cluster of <c>slotwise plan</c>.</summary>
+    /// <summary>Simulates this step's success on the in-memory cluster model that <c>slotwise plan</c> uses.</summary>
     void Project(ProjectedCluster cluster);
 
     /// <summary>Describes the step for <c>slotwise plan</c>; empty if it only writes annotations.</summary>
@@ -57,7 +60,10 @@ public interface IObjectStep : IStep
     Task<StepOutcome> ExecuteAsync(IKubernetesApi api, CancellationToken cancellationToken);
 }
 
-/// <summary>A step that forms or heals a cluster. Forecasts model a healthy one, so it projects nothing.</summary>
+/// <summary>
+/// A step that forms or heals a cluster. <c>slotwise plan</c> simulates a healthy cluster, so such a step changes
+/// nothing in that simulation.
+/// </summary>
 public interface IRepair : IStep
 {
     void IStep.Project(ProjectedCluster cluster)
@@ -76,7 +82,7 @@ public interface IQuietRepair : IRepair
 /// <summary>The order in which the steps of a reconcile run.</summary>
 static class Stages
 {
-    /// <summary>ConfigMaps and Secrets, before pods that mount them are created.</summary>
+    /// <summary>The first stage of a reconcile: ConfigMaps and Secrets, before the pods that mount them.</summary>
     public const int Mounted = 0;
 
     /// <summary>All other Kubernetes objects.</summary>
@@ -91,8 +97,8 @@ static class Stages
     public const int Reshaping = 3;
 
     /// <summary>
-    /// After everything else: general annotations, and the deletion of StatefulSets, whose annotations record the
-    /// remaining work for the next reconcile.
+    /// The last stage of a reconcile's steps, such as general annotations and the deletion of StatefulSets, whose
+    /// annotations record the remaining work for the next reconcile.
     /// </summary>
     public const int Last = 4;
 }

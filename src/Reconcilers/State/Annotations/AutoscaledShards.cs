@@ -51,7 +51,10 @@ public sealed record AutoscaledShards(int Shards, int SpecShards, DateTimeOffset
     static bool Belongs(IKubernetesObject obj, RedisCluster cluster) =>
         obj.Metadata.IsControlledBy(cluster.Metadata.Uid) || obj.Metadata.IsOrphanOf(cluster.Metadata.Name!);
 
-    /// <summary>Counts the existing shards. A recreated cluster needs a shard for each retained PVC.</summary>
+    /// <summary>
+    /// Returns the shard count from which autoscaling starts: the existing shards, but at least <c>spec.shards</c>. A
+    /// recreated cluster needs a shard for each retained PVC.
+    /// </summary>
     static int CountPresent(RedisCluster cluster, ClusterObjects objects)
     {
         var sets = objects.StatefulSets.Where(set => Belongs(set, cluster)).Select(set => set.Metadata).ToList();

@@ -17,13 +17,16 @@ public sealed record CanaryAnnotation(IReadOnlyList<CanaryTest> Tests)
     /// <summary>The canary test that is running; null if none is.</summary>
     public CanaryTest? Running => Tests.FirstOrDefault(test => test.Run is not null);
 
-    /// <summary>The directives under test. A server may have them set although no spec or file does.</summary>
+    /// <summary>
+    /// The Redis directives whose new value is being tried on one server first. That server may have them set although
+    /// no spec or configuration file does.
+    /// </summary>
     public IEnumerable<string> Directives =>
         from test in Tests
         where test.Field.StartsWith(DirectivePrefix, StringComparison.Ordinal)
         select test.Field[DirectivePrefix.Length..];
 
-    /// <summary>The text of the annotation; null if there are no canary tests.</summary>
+    /// <summary>The JSON to store in the ConfigMap annotation; null if no new value is tested on one server.</summary>
     public string? Text =>
         Tests.Count == 0 ? null : JsonSerializer.Serialize(Tests, CanaryJson.Default.IReadOnlyListCanaryTest);
 
@@ -103,8 +106,9 @@ public sealed record CanaryTestRun(
 public sealed record CanaryTestFailure(string Reason, string Message, string? RefusedBy = null, long? Generation = null)
 {
     /// <summary>
-    /// Whether the failure still applies. A harmful value is never retried. A rejection costs nothing, so the value is
-    /// retried after any spec change, or when the pod is gone, as its replacement may run a version that accepts it.
+    /// Whether a value that failed its test on one server is still withheld from the others. A harmful value is never
+    /// retried. A rejected one is retried, at no cost, after any spec change or when the rejecting pod is gone, as its
+    /// replacement may run a version that accepts it.
     /// </summary>
     public bool StillApplies(ClusterObservation observation) => RefusedBy is null
         || (Generation == observation.Cluster.Metadata.Generation && observation.Pods.Any(pod => pod.Uid == RefusedBy));

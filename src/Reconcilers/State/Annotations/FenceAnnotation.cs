@@ -23,7 +23,10 @@ public sealed record FenceAnnotation(NodeId Master, string? Proof = null)
             ? new FenceAnnotation(master, rest.FirstOrDefault())
             : null;
 
-    /// <summary>Whether the spec asks for fencing, or some fences have yet to be lifted.</summary>
+    /// <summary>
+    /// Whether masters are to refuse writes when cut off from their replicas (fencing), or some still have that setting
+    /// although the spec no longer asks for it.
+    /// </summary>
     public static bool AreInUse(ClusterView view) => view.GetOrCompute(nameof(FenceAnnotation), view =>
         view.Spec.FencesMasters
         || view.Observation.Objects.StatefulSets.Any(set => view.IsOurs(set) && Of(set) is not null));

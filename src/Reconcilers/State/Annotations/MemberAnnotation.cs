@@ -49,7 +49,7 @@ public sealed record MemberAnnotation(string Pod, string PodUid, string NodeName
     /// </summary>
     public (long VoteRequests, DateTimeOffset At)? LastElection { get; init; }
 
-    /// <summary>Reads the entries of a StatefulSet's annotation, skipping those that cannot be parsed.</summary>
+    /// <summary>Reads where each server of a shard last ran from its StatefulSet, skipping invalid entries.</summary>
     public static IReadOnlyList<MemberAnnotation> ReadAll(V1StatefulSet? set) => Annotation.Read(set) ?? [];
 
     public override string ToString()

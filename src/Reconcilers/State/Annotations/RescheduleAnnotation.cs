@@ -1,9 +1,10 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// The annotation kept while rescheduling a replica would make the cluster safer: <c>RISK ATTEMPTS SINCE</c>.
+/// The annotation that limits attempts to reschedule replicas for a safer spread over nodes and zones: <c>RISK ATTEMPTS
+/// SINCE</c>.
 /// </summary>
-/// <param name="Risk">The lowest placement risk seen so far.</param>
+/// <param name="Risk">The lowest score so far for masters and shards concentrated in one node or zone.</param>
 /// <param name="Attempts">How many moves have not lowered the risk, as the scheduler chose an unintended node.</param>
 /// <param name="Since">When that risk was first seen, or the time of the last such move.</param>
 public sealed record RescheduleAnnotation(int Risk, int Attempts, DateTimeOffset Since)

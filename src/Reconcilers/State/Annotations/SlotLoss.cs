@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>The slots whose key losses one alert covers, stored as <c>SECONDS/SLOTS</c>.</summary>
+/// <summary>The slots that lost keys in the incidents that one alert reports, as <c>SECONDS/SLOTS</c>.</summary>
 /// <param name="Since">The time of the first of these losses.</param>
 public sealed record SlotLoss(DateTimeOffset Since, SlotSet Slots)
 {

@@ -130,7 +130,7 @@ public sealed class ClusterInformers
                 var informer = new Informer<T>(api, options, time, random, logger);
                 informers.Add(informer);
 
-                // Added before the controller's handler, so that the reconcile it triggers sees the change.
+                // Added before the controller's event handler, so that onChange has run by the time a reconcile starts.
                 if (onChange is not null)
                 {
                     informer.AddHandler(onChange);

@@ -45,7 +45,7 @@ public sealed class JobInformers
         }
     }
 
-    /// <summary>Called with the owning cluster whenever one of the cached objects changes.</summary>
+    /// <summary>Called with the owning cluster whenever a RedisBackup, RedisRestore, Job or Job pod changes.</summary>
     public Action<NamespacedName>? Changed { get; set; }
 
     public required OperatorImageFinder FindImage { get; init; }

@@ -2,7 +2,10 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>Checks whether a cluster's servers have enough free memory to fork (law 22).</summary>
+/// <summary>
+/// Checks whether a cluster's servers have enough free memory to fork, as for a full sync, without an OOM kill (law
+/// 22).
+/// </summary>
 public static class ForkHeadroom
 {
     /// <summary>

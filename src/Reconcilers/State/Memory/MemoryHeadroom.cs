@@ -6,7 +6,10 @@ public static class MemoryHeadroom
     /// <summary>The percentage of a server's memory that slot moves leave free for buffers and writes.</summary>
     public const int ReservedPercent = 10;
 
-    /// <summary>Returns the least headroom of a master and its replicas, in bytes; null without a limit.</summary>
+    /// <summary>
+    /// Returns how many more bytes of keys a shard can receive: the least among the master and its replicas; null
+    /// without a memory limit.
+    /// </summary>
     public static long? OfShard(ClusterView view, Member? master) =>
         FindTightest(view, master) is { } tightest && CapacityOf(view, tightest) is not null
             ? OfServer(view, tightest)

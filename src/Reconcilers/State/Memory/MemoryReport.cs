@@ -19,7 +19,10 @@ public sealed record MemoryReport(IReadOnlyList<ThrottledShard> Shards, TimeSpan
     public bool Throttles(params IEnumerable<int> shards) => shards.Any(shard => Of(shard) is not null);
 }
 
-/// <summary>A shard that the memory guard throttles. The message describes the action and the remedy.</summary>
+/// <summary>
+/// A shard whose writes the operator throttles so that its servers stay within their memory limit. The message
+/// describes the action and the remedy.
+/// </summary>
 public sealed record ThrottledShard(int Shard, ThrottleCause Cause, string Message);
 
 /// <summary>Why the memory guard throttles a shard, from the mildest cause to the most severe.</summary>

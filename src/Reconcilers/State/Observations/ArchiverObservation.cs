@@ -9,7 +9,10 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
     /// <summary>The latest query result; null if no pod runs, or until the first query has completed.</summary>
     public ArchiverReply? Reply { get; init; }
 
-    /// <summary>Whether the PVC is ReadWriteOncePod, so no Job could mount it beside an archiver.</summary>
+    /// <summary>
+    /// Whether the backup store's PVC is ReadWriteOncePod, so that no backup Job could mount it while the archiver pod
+    /// does.
+    /// </summary>
     public bool IsReadWriteOncePod => Claim?.Spec?.AccessModes is ["ReadWriteOncePod"];
 
     /// <summary>The pod to query: the newest running one, as only it uses the spec's current store.</summary>
@@ -42,7 +45,10 @@ public sealed record ArchiverObservation(V1Deployment? Deployment, IReadOnlyList
         pod.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container);
 }
 
-/// <summary>The result of querying an archiver. The report is null if no valid one was received.</summary>
+/// <summary>
+/// The status that the archiver, which copies all writes to the backup store, returned when polled. The report is null
+/// if no valid one was received.
+/// </summary>
 public sealed record ArchiverReply(ArchiveReport? Report)
 {
     /// <summary>The age of the newest archived second of writes, by the archiver's clock.</summary>

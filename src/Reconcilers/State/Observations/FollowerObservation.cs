@@ -11,7 +11,10 @@ public sealed record FollowerObservation
 
     public V1Deployment? Deployment { get; init; }
 
-    /// <summary>The pods; null until they and the Deployment are cached, or without <c>spec.follow</c>.</summary>
+    /// <summary>
+    /// The pods of the follower, which copies another Redis into this cluster; null until they and their Deployment are
+    /// cached, or without <c>spec.follow</c>.
+    /// </summary>
     public IReadOnlyList<V1Pod>? Pods { get; init; }
 
     /// <summary>Why no follower pod is running, according to Kubernetes; null if it reports no cause.</summary>

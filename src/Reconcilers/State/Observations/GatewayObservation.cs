@@ -5,7 +5,7 @@ public sealed record GatewayObservation
 {
     readonly SortedDictionary<string, RouteCheck> _checks = [];
 
-    /// <summary>The empty observation, used for example until the Deployment's cache has synced.</summary>
+    /// <summary>Stands for a gateway whose state was not read, for example until its Deployment is cached.</summary>
     public static GatewayObservation Unread { get; } = new();
 
     public bool IsRead { get; init; }
@@ -22,7 +22,10 @@ public sealed record GatewayObservation
     /// <summary>The image that the operator itself runs; null where that is unknown.</summary>
     public string? OperatorImage { get; init; }
 
-    /// <summary>The probe results: where each published address leads, and each ready pod's settings.</summary>
+    /// <summary>
+    /// The results of probing the gateway: whether each external address leads to the right server, and whether each
+    /// ready gateway pod has loaded the current settings.
+    /// </summary>
     public IReadOnlyList<RouteCheck> Checks
     {
         get => [.. _checks.Values];
@@ -67,15 +70,21 @@ public sealed record PublishedRoutes(GatewaySettings Settings, string Stamp)
     public GatewayRoute? Find(string? pod) =>
         _byPod.GetValueOrDefault(pod ?? "") is { Host: not null } route ? route : null;
 
-    /// <summary>Builds a probe of whether a route's address leads to that route, under any settings.</summary>
+    /// <summary>
+    /// Builds a probe of whether a route's external host and port really lead to that route of the gateway, whichever
+    /// version of the settings the gateway has loaded.
+    /// </summary>
     public RouteProbe ProbeFor(GatewayRoute route) =>
         new(new RedisEndpoint(route.Host!, route.Port), Settings.ProbeReplyOf(route, stamp: "").TrimEnd());
 
-    /// <summary>Returns when a refresh to these settings was last requested for the pod; null if never.</summary>
+    /// <summary>
+    /// Returns when the operator last annotated a gateway pod to make its kubelet mount the current gateway settings;
+    /// null if it has not done so for this version.
+    /// </summary>
     public DateTimeOffset? SyncRequestedAt(V1Pod gateway) =>
         FileSyncRequest.Files.Read(gateway) is { } request && request.Stamp == Stamp ? request.At : null;
 
-    /// <summary>Builds a probe of whether a gateway pod has loaded these settings.</summary>
+    /// <summary>Builds a probe of whether a gateway pod has loaded the current version of its settings file.</summary>
     public RouteProbe ProbeFor(V1Pod gateway) => new(
         new RedisEndpoint(gateway.Status!.PodIP!, ExternalServices.BootstrapRoute.ListenPort),
         Settings.ProbeReplyOf(ExternalServices.BootstrapRoute, Stamp).TrimEnd());

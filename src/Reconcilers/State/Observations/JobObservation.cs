@@ -83,7 +83,10 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
             ?? "it has no pod yet: check the Job's events for a quota or a missing service account",
     };
 
-    /// <summary>Returns the time since a pod last made progress, less the allowance for a new node.</summary>
+    /// <summary>
+    /// Returns how long none of a Job's pods has been created, scheduled or terminated, to detect a stuck Job. If a pod
+    /// needs a new node, the time allowed for a node autoscaler is subtracted.
+    /// </summary>
     public TimeSpan? IdleFor(DateTimeOffset now) =>
         now - ChangedAt - (Pods.Any(SchedulingWait.NeedsNewNode) ? SchedulingWait.Timeout : TimeSpan.Zero);
 
@@ -92,7 +95,10 @@ public sealed record JobRun(V1Job Job, IReadOnlyList<V1Pod> Pods)
         && Pods.MaxBy(pod => pod.Metadata.CreationTimestamp) is { Status.Phase: not ("Succeeded" or "Failed") } last
         && last.Metadata.DeletionTimestamp < now;
 
-    /// <summary>Returns a progress message during a normal pod start, else the <see cref="Problem"/>.</summary>
+    /// <summary>
+    /// Describes why a Job's pod is not running yet: a plain "waiting" message during a normal start, else the
+    /// <see cref="Problem"/> that Kubernetes reports.
+    /// </summary>
     public string DescribeWait(string kind, DateTimeOffset now) =>
         NormalStartup.IsRecent(now - Job.Metadata.CreationTimestamp)
         && FinalCondition is null

@@ -15,7 +15,9 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisServers redis, 
     readonly Lock _lock = new();
     readonly SortedDictionary<NamespacedName, ReportQuery> _queries = [];
 
-    /// <summary>How long a reconcile waits for the archiver's reply.</summary>
+    /// <summary>
+    /// How long a reconcile waits for the status report of the pod that archives the cluster's writes.
+    /// </summary>
     public TimeSpan MaxWait { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Returns null without <c>spec.backup.continuous</c>, or until the caches have synced.</summary>
@@ -53,7 +55,9 @@ public sealed class ArchiverObserver(ClusterCaches caches, IRedisServers redis, 
         }
     }
 
-    /// <summary>Returns the cluster's last query; null if that query threw, so that it is repeated.</summary>
+    /// <summary>
+    /// Returns the last status request to the cluster's archiver pod; null if it threw, so that it is sent again.
+    /// </summary>
     ReportQuery? Find(NamespacedName cluster)
     {
         lock (_lock)

@@ -21,7 +21,8 @@ sealed class DetailObserver(
     static readonly TimeSpan UnknownServerTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// The timeout for reading offsets. The replica has just answered, and is queried again before any promotion.
+    /// The timeout for asking a replica how far it is behind its unresponsive master. It is short: the replica has just
+    /// answered, and is queried again before any promotion.
     /// </summary>
     static readonly TimeSpan OffsetsTimeout = TimeSpan.FromMilliseconds(300);
 
@@ -45,7 +46,8 @@ sealed class DetailObserver(
     }
 
     /// <summary>
-    /// Returns the open slots and those that several masters claim; if every pod answers, also the unclaimed ones.
+    /// Returns the slots without a clear owner: those marked MIGRATING or IMPORTING, those that several masters claim,
+    /// and, if every pod answers, those that none claims.
     /// </summary>
     static SlotSet FindAmbiguousSlots(List<Member> masters, bool isComplete)
     {

@@ -42,8 +42,8 @@ public sealed class GatewayObserver(
     public void Forget(NamespacedName cluster) => checks?.Track(cluster, []);
 
     /// <summary>
-    /// Returns the node with the published bootstrap address of a NodePort gateway. Clients are configured with that
-    /// address, so it is kept when our pods leave the node.
+    /// Returns the node whose IP external clients were given as their first contact with a NodePort gateway. Clients
+    /// are configured with that address, so it is kept when our pods leave the node.
     /// </summary>
     V1Node? FindBootstrapNode(RedisClusterAccess access, PublishedRoutes? published) =>
         access is { Type: AccessType.NodePort, Hostname: null } && published?.Find(pod: null) is { } first

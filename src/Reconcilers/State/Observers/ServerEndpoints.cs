@@ -11,7 +11,7 @@ public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisT
     /// <summary>Connects only to the plaintext port.</summary>
     public static readonly ServerEndpoints Plain = new(default, [null]);
 
-    /// <summary>Whether servers may have TLS.</summary>
+    /// <summary>Whether the cluster's servers may have TLS certificates, so that the operator tries TLS.</summary>
     public bool HaveCertificates => tlsOptions.Any(option => option is not null);
 
     /// <summary>Derives the endpoints to try from the ConfigMap and the credentials Secret, if they exist.</summary>
@@ -71,7 +71,8 @@ public sealed class ServerEndpoints(NamespacedName cluster, IReadOnlyList<RedisT
     ];
 
     /// <summary>
-    /// Returns the endpoint of a server outside our pods. CLUSTER NODES lists the port for the reader's own protocol.
+    /// Returns the endpoint of a server that CLUSTER NODES lists but that runs in none of our pods. The listed port is
+    /// the TLS port if CLUSTER NODES was read over TLS, and otherwise the plaintext port.
     /// </summary>
     public RedisEndpoint OfUnknownServer(ClusterNode node) => new(node.Ip, node.Port)
     {

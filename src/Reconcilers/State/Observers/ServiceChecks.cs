@@ -6,7 +6,9 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public sealed class ServiceChecks
 {
-    /// <summary>How often a Service that is in use is probed. Each probe opens a connection.</summary>
+    /// <summary>
+    /// How often a pod's Service is probed once its server announces that IP. Each probe opens a connection.
+    /// </summary>
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
     /// <summary>The probe timeout for a new Service. It often fails for a second; the next reconcile retries.</summary>
@@ -23,7 +25,7 @@ public sealed class ServiceChecks
 
     readonly Lock _lock = new();
 
-    /// <summary>The last probe result, by cluster and by the server's run_id.</summary>
+    /// <summary>The last result of probing each pod's Service, by cluster and by the server's run_id.</summary>
     readonly SortedDictionary<NamespacedName, SortedDictionary<string, ProbeResult>> _last = [];
 
     /// <summary>Returns the members that must not announce their Service, each with the reason.</summary>

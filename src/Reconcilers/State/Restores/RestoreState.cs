@@ -25,7 +25,9 @@ public sealed class RestoreState
         JobRun? Find(bool hasLoader) => seen.Jobs?.Find(JobObjects.RestoreName(seen.Key.Name, hasLoader));
     }
 
-    /// <summary>Whether the stored ACL file locks clients out for the restore.</summary>
+    /// <summary>
+    /// Whether the cluster's current ACL file locks clients out while <c>spec.restoreFrom</c> is loaded.
+    /// </summary>
     public bool WasLocked { get; }
 
     /// <summary>Whether clients must stay locked out, as the restore has not finished.</summary>

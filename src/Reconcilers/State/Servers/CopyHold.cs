@@ -13,7 +13,10 @@ public static class CopyHold
     public static bool IsActive(ServerObservation server) =>
         server.Config.GetValueOrDefault(DelayDirective) == InfiniteDelay;
 
-    /// <summary>Whether changing the directive would lift this server's block on full syncs.</summary>
+    /// <summary>
+    /// Whether changing the directive would let replicas sync from this server, which was started empty with an endless
+    /// sync delay so that they keep their keys.
+    /// </summary>
     public static bool DependsOn(ServerObservation server, string directive) =>
         directive is DelayDirective or "repl-diskless-sync" or "repl-diskless-sync-max-replicas" && IsActive(server);
 }

@@ -11,7 +11,9 @@ public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<stri
     const string LoadedPrefix = "/loads,";
     const string BundledPrefix = "/brings,";
 
-    /// <summary>The modules encoded as a directory path, the way start.sh writes it.</summary>
+    /// <summary>
+    /// The loaded and bundled Redis modules, encoded as the directory path in which start.sh reports them.
+    /// </summary>
     public string Report =>
         string.Concat(Loaded.Select(file => LoadedPrefix + file).Concat(Bundled.Select(f => BundledPrefix + f)));
 
@@ -26,7 +28,10 @@ public sealed record PodModules(IReadOnlyList<string> Loaded, IReadOnlyList<stri
             : [.. path.Split(prefix).Skip(1).Select(rest => rest.Split('/')[0])];
     }
 
-    /// <summary>Returns the modules that the pod does not request, loaded only to read its volume.</summary>
+    /// <summary>
+    /// Returns the Redis modules that a server has loaded although its pod spec does not ask for them, only because the
+    /// data on its volume may need them.
+    /// </summary>
     public static IEnumerable<string> LeftOverOn(Member member) =>
         Of(member).Loaded.Except(ModuleVariable.Files(ModuleVariable.Of(member.Pod.Pod.Spec), Of(member).Bundled));
 

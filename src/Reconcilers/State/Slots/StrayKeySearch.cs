@@ -9,7 +9,10 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 sealed class StrayKeySearch(TimeProvider time)
 {
-    /// <summary>The time budget for searches in one reconcile. Remaining masters wait for the next one.</summary>
+    /// <summary>
+    /// How long one reconcile may search promoted masters for keys in slots they do not own. The remaining masters wait
+    /// for the next reconcile.
+    /// </summary>
     static readonly TimeSpan TimePerReconcile = TimeSpan.FromSeconds(1);
 
     readonly Lock _lock = new();
@@ -20,7 +23,7 @@ sealed class StrayKeySearch(TimeProvider time)
     /// <summary>Searches promoted masters for keys in slots they do not own; adds them to the observation.</summary>
     public async Task<ClusterObservation> AddToAsync(ClusterObservation seen, DetailObserver details)
     {
-        // No slot moves while a slot is unclaimed or contested, so the search can wait.
+        // The search for misplaced keys can wait while a slot has no owner or several, as no slot moves then.
         var masters = Member.Of(seen.Pods).FindAll(member => member.Server.IsMaster);
         if (new SlotOwners(masters) is not { Claimed.IsFull: true, Contested.IsEmpty: true })
         {
@@ -42,7 +45,7 @@ sealed class StrayKeySearch(TimeProvider time)
                 : time.GetElapsedTime(start) < TimePerReconcile ? await SearchAsync(master, suspects, details)
                 : null;
 
-            // Keys of a migrating slot are stray only if they remain after the slot is closed.
+            // Keys in another master's slot are expected while it migrates, and count as misplaced only afterwards.
             var result = found[PromotionOf(master)] = held is null ? last : new Result(held, held.Except(moving));
             if (result.Stray.Intersect(foreign) is { IsEmpty: false } stray)
             {
@@ -78,7 +81,7 @@ sealed class StrayKeySearch(TimeProvider time)
             return (await details.FindHeldSlotsAsync(master, suspects))?.Held;
         }
 
-        // Redis 8.4 and later count the keys of an open slot, but not those that a migration job is importing.
+        // Redis 8.4+ counts keys in MIGRATING or IMPORTING slots, but not those that a migration job is importing.
         var open = MovingSlotsOf(master.Server);
         var holds = master.Server.Jobs.Any(job => job.State == SlotMoveJobState.InProgress)
             ? null

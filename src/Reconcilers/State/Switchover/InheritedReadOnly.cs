@@ -10,7 +10,10 @@ namespace Slotwise.Reconcilers.State;
 /// </summary>
 public static class InheritedReadOnly
 {
-    /// <summary>The PVC annotation that says why its keys must stay read-only, even in a later cluster.</summary>
+    /// <summary>
+    /// The PVC annotation that records why the data on it must not be written, as after a switchover, so that a cluster
+    /// recreated on the PVC stays read-only.
+    /// </summary>
     public static readonly Annotation<WriteRecord> Annotation =
         new("slotwise.dev/writes", StoredOn.Claim, Lasts.WhileNeeded, WriteRecord.Codec);
 

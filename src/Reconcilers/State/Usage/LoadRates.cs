@@ -10,7 +10,10 @@ public sealed class LoadRates
     readonly List<SlotWeights> _rates = [];
     (DateTimeOffset At, (string? RunId, long Microseconds)[] Counters)? _last;
 
-    /// <summary>Adds a reading. A slot whose counter was reset, by a move or on request, keeps its rate.</summary>
+    /// <summary>
+    /// Adds a reading of the masters' per-slot CPU counters. A slot whose counter was reset, by a move or on request,
+    /// keeps its previous rate.
+    /// </summary>
     public void Add(DateTimeOffset at, IEnumerable<(string RunId, IEnumerable<SlotStats> Slots)> masters)
     {
         var counters = new (string? RunId, long Microseconds)[SlotSet.SlotCount];

@@ -5,7 +5,10 @@ public sealed record Skew(int Shard, double Weight, double Mean)
 {
     public const int TolerancePercent = 10;
 
-    /// <summary>The smallest memory deviation that counts, as even empty servers differ by 1 or 2 MB.</summary>
+    /// <summary>
+    /// How far a shard's memory use must be from the mean to count as imbalance. Even empty servers differ by 1 or 2
+    /// MB.
+    /// </summary>
     public const long MinBytes = 4 << 20;
 
     /// <summary>The smallest load deviation that counts: 1 % of a core, in microseconds per second.</summary>
@@ -20,7 +23,10 @@ public sealed record Skew(int Shard, double Weight, double Mean)
     public string MemoryText =>
         $"shard {Shard} holds {ByteText.Of((long)Weight)} of keys, {DeviationText} of {ByteText.Of((long)Mean)}";
 
-    /// <summary>Returns the largest skew; null if no shard deviates by <paramref name="minimum"/> or more.</summary>
+    /// <summary>
+    /// Returns the shard whose memory use or load is furthest from the mean; null if none deviates by
+    /// <paramref name="minimum"/> or more.
+    /// </summary>
     public static Skew? Find(IReadOnlyList<(int Shard, double Weight)> shards, double minimum)
     {
         var mean = shards.Select(shard => shard.Weight).DefaultIfEmpty().Average();
@@ -29,7 +35,7 @@ public sealed record Skew(int Shard, double Weight, double Mean)
             .MaxBy(skew => (Math.Round(skew.Percent, 3), skew.Weight));
     }
 
-    /// <param name="factor">A factor for <see cref="MinBytes"/>, the smallest deviation that counts.</param>
+    /// <param name="factor">Scales <see cref="MinBytes"/>, the least memory imbalance that is reported.</param>
     public static Skew? OfMemory(IEnumerable<Member> masters, double factor = 1) =>
         Find(masters, one => one.Info.KeyMemory, factor * MinBytes);
 

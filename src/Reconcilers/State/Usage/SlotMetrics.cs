@@ -2,7 +2,7 @@ using Slotwise.Redis.Sizes;
 
 namespace Slotwise.Reconcilers.State;
 
-/// <summary>One number for each slot.</summary>
+/// <summary>One measurement for each of the 16384 slots, such as its keys, bytes or CPU load.</summary>
 public sealed class SlotWeights(Func<int, double> weigh)
 {
     readonly float[] _values = [.. Enumerable.Range(0, SlotSet.SlotCount).Select(slot => (float)weigh(slot))];
@@ -13,7 +13,10 @@ public sealed class SlotWeights(Func<int, double> weigh)
 
     public double Of(SlotSet slots) => slots.Sum(slot => this[slot]);
 
-    /// <summary>Returns the slots that alone exceed a shard's share by the tolerance and by the minimum.</summary>
+    /// <summary>
+    /// Returns the slots too heavy to balance: each alone exceeds an even share per shard by more than both the
+    /// imbalance tolerance and <c>minimum</c>.
+    /// </summary>
     public IReadOnlyList<int> FindOversized(int shards, double minimum)
     {
         var share = Total / shards;
@@ -27,7 +30,9 @@ public sealed record SlotMetrics(DateTimeOffset At, SlotWeights Keys, SlotWeight
     /// <summary>Each slot's CPU time, in microseconds per second; null while it is unknown.</summary>
     public SlotWeights? Load { get; init; }
 
-    /// <summary>Whether Lua scripts use much more CPU time than <see cref="Load"/> accounts for.</summary>
+    /// <summary>
+    /// Whether the per-slot CPU figures in <see cref="Load"/> miss much of the time spent in Lua scripts.
+    /// </summary>
     public bool MissesScripts { get; init; }
 
     /// <summary>The largest and the busiest slots, and those with large keys.</summary>

@@ -21,7 +21,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
     List<(DateTimeOffset At, long Microseconds)> _scripts = [];
     DateTimeOffset _pauseOwedUntil;
 
-    /// <summary>Whether to search for large keys even if the samples account for a shard's memory.</summary>
+    /// <summary>
+    /// Whether to scan for large keys even if the randomly sampled keys already explain a shard's memory use.
+    /// </summary>
     public bool AlwaysSearches { get; set; }
 
     public SlotMetrics? Metrics { get; private set; }
@@ -30,7 +32,9 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
 
     public DateTimeOffset PausedUntil { get; private set; }
 
-    /// <summary>Runs one survey. If a master does not answer, the previous metrics are kept.</summary>
+    /// <summary>
+    /// Measures each slot's size and CPU load once. If a master does not answer, the old metrics are kept.
+    /// </summary>
     /// <param name="readings">The readings needed for <see cref="LoadRates.Sustained"/>; null to skip the load.</param>
     public async Task RunAsync(
         IReadOnlyList<Member> masters, Func<Member, IRedisServer> connect, int? readings, CancellationToken token)
@@ -64,8 +68,8 @@ sealed class SlotSurvey(TimeProvider time, TimeSpan sampleTime)
     }
 
     /// <summary>
-    /// Returns the memory that sampled keys do not account for. MEMORY USAGE omits the server's hash tables, which take
-    /// up to a third with small keys.
+    /// Returns how much of a master's memory the estimate from sampled keys leaves unexplained, a sign of large keys
+    /// that sampling missed. MEMORY USAGE omits the server's hash tables, which take up to a third with small keys.
     /// </summary>
     static long FindUnexplained(Member master, SlotSampler sampler)
     {

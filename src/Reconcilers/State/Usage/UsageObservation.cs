@@ -1,7 +1,8 @@
 namespace Slotwise.Reconcilers.State;
 
 /// <summary>
-/// Usage that the operator has measured over time. A restarted operator measures again before it decides.
+/// The memory, CPU and disk usage that the operator has measured over time, for rebalancing and autoscaling. A
+/// restarted operator measures again before it decides.
 /// </summary>
 public sealed record UsageObservation
 {
@@ -10,7 +11,7 @@ public sealed record UsageObservation
 
     public string? SurveyFailure { get; init; }
 
-    /// <summary>The slots that each held more than a shard's share of the data in the last survey.</summary>
+    /// <summary>The slots that, when last measured, each held more data than a whole shard would if balanced.</summary>
     public IReadOnlyList<int> LargeSlots { get; init; } = [];
 
     /// <summary>Since when the memory has been spread unevenly while no slot moved.</summary>

@@ -102,8 +102,8 @@ public sealed class UsageTracker(TimeProvider time)
             : null;
 
     /// <summary>
-    /// Whether key memory has changed by over 10 % since the survey. Scaling is planned only once, so metrics from
-    /// before a bulk import would leave the new shards nearly empty.
+    /// Whether the memory used by keys has changed by over 10 % since the slots' sizes were measured. Scaling is
+    /// planned only once, so sizes from before a bulk import would leave the new shards nearly empty.
     /// </summary>
     bool AreMetricsOutdated(List<Member> masters) =>
         _survey?.Metrics?.Bytes.Total is { } before

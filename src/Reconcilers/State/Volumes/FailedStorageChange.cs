@@ -20,7 +20,7 @@ public sealed record FailedStorageChange(
     public static readonly Annotation<FailedStorageChange> Annotation =
         new("slotwise.dev/failed-storage", StoredOn.ConfigMap, Lasts.WhileNeeded, Codecs.Of(Parse));
 
-    /// <summary>Returns the failure of the cluster's present generation; null if there is none.</summary>
+    /// <summary>Returns the failed <c>spec.storage</c> change recorded for the current generation, or null.</summary>
     public static FailedStorageChange? Read(RedisCluster cluster, ClusterObjects objects) => (
         from map in objects.ConfigMaps
         where map.Metadata.IsControlledBy(cluster.Metadata.Uid)

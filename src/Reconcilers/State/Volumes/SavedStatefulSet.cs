@@ -19,12 +19,15 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
         new(Parse, set => JsonSerializer.Serialize(set, V1StatefulSet.JsonTypeInfo)));
 
     /// <summary>
-    /// The annotations to restore. They are written separately, so that they do not become part of what is applied.
+    /// The annotations that a recreated StatefulSet takes over from the old one. They are written separately, so that
+    /// they do not become part of its server-side apply.
     /// </summary>
     public IEnumerable<AnnotationChange> KeptAnnotations =>
         AnnotationChanges.CopyOf(Set.Metadata).Where(change => IsKept(change.Name));
 
-    /// <summary>The StatefulSet to apply, without the old uid and the separately restored annotations.</summary>
+    /// <summary>
+    /// The StatefulSet to recreate, without the old one's uid and the annotations that are patched in separately.
+    /// </summary>
     public V1StatefulSet Desired => Set with
     {
         Metadata = (Set.Metadata with { Uid = null, Annotations = null })
@@ -45,11 +48,14 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
         where set is not null && set.Metadata.IsControlledBy(observation.Cluster.Metadata.Uid)
         select new SavedStatefulSet(set, holder);
 
-    /// <summary>Returns the objects that have the annotation, whatever its value.</summary>
+    /// <summary>Returns the ConfigMaps and PVCs with an annotation that saves a StatefulSet, valid or not.</summary>
     public static IEnumerable<IKubernetesObject> HoldersIn(ClusterObservation observation) =>
         observation.Objects.ConfigMaps.Concat<IKubernetesObject>(observation.Objects.Claims).Where(Annotation.IsOn);
 
-    /// <summary>Returns the annotation that saves the desired StatefulSet with the live one's annotations.</summary>
+    /// <summary>
+    /// Returns the annotation that saves a StatefulSet before it is deleted and recreated: the desired definition, with
+    /// the live one's uid and the annotations to carry over.
+    /// </summary>
     public static AnnotationChange AnnotationFor(V1StatefulSet desired, V1StatefulSet live)
     {
         var kept = AnnotationChanges.CopyOf(live.Metadata).Where(change => IsKept(change.Name));
@@ -66,7 +72,9 @@ public sealed record SavedStatefulSet(V1StatefulSet Set, IKubernetesObject Holde
         && annotation != ObjectApplier.StampAnnotation.Name
         && annotation != ShardAnnotations.SeenTemplate.Name;
 
-    /// <summary>Parses the annotation. Invalid text is ignored, as other API clients can write it too.</summary>
+    /// <summary>
+    /// Parses a StatefulSet saved as JSON in an annotation; null if invalid, as any API client can write it.
+    /// </summary>
     static V1StatefulSet? Parse(string text)
     {
         try

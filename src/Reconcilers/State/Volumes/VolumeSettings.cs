@@ -3,7 +3,9 @@ namespace Slotwise.Reconcilers.State;
 /// <summary>The size and class of a shard's volumes: <c>SIZE[/CLASS]</c>, or <c>none</c> without volumes.</summary>
 public sealed record VolumeSettings(Quantity? Size, string? Class)
 {
-    /// <summary>The annotation with the shard's storage from before a change that replaces its volumes.</summary>
+    /// <summary>
+    /// The annotation that keeps a shard's previous volume size and class while its volumes are replaced.
+    /// </summary>
     public static readonly Annotation<VolumeSettings> Former =
         new("slotwise.dev/former-storage", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Of(Parse));
 

@@ -15,17 +15,22 @@ public sealed record DiskRequest(string Container, long Bytes)
     const string Resource = "ephemeral-storage";
     const long LogBytes = 128 << 20;
 
-    /// <summary>The multiple of the dataset with AOF: one copy from the master, three more for a rewrite.</summary>
+    /// <summary>
+    /// The disk space that a server with AOF needs, as a multiple of its dataset: one copy from the master, three more
+    /// for a rewrite.
+    /// </summary>
     const int AofFactor = 4;
     /// <summary>The largest ephemeral storage request. A node may have only 20 GiB, so more might not fit.</summary>
     const long MaxRequest = 4L << 30;
 
-    /// <summary>The request for the writes that the archiver and follower spool while their target is slow.</summary>
+    /// <summary>
+    /// The ephemeral storage in which the archiver and follower pods buffer writes while their target is slow.
+    /// </summary>
     public static DiskRequest Spool { get; } = new(JobObjects.Container, 1L << 30);
 
     /// <summary>
-    /// Returns a server's request, as a replica that has keys saves a full sync to disk before loading it. The result
-    /// is null with a persistent volume, or if the size is unknown.
+    /// Returns the ephemeral storage that a server needs, as a replica that has keys saves a full sync to disk before
+    /// loading it. The result is null with a persistent volume, or if the size is unknown.
     /// </summary>
     public static DiskRequest? OfServer(RedisClusterSpec spec) =>
         spec.Storage is null && RedisConfig.MaxMemory(spec, RedisConfig.MemoryLimit(spec.Resources)) is { } keys
@@ -58,7 +63,9 @@ public sealed record DiskRequest(string Container, long Bytes)
         return live with { Spec = live.Spec with { Containers = [.. containers] }, RawJson = null };
     }
 
-    /// <summary>Adds the request to a StatefulSet or a Deployment, unless the user has set an amount.</summary>
+    /// <summary>
+    /// Adds an ephemeral storage request to a StatefulSet or Deployment, unless the user has set one.
+    /// </summary>
     public async Task<T> AddToAsync<T>(T workload, IKubernetesApi api, CancellationToken token)
         where T : class, IKubernetesObject<T>
     {
@@ -71,8 +78,8 @@ public sealed record DiskRequest(string Container, long Bytes)
             return workload;
         }
 
-        // A limit is set only if a LimitRange would give the pod one below its request. A running pod keeps its limit,
-        // so the first limit tried has headroom for an append-only file that is enabled later.
+        // An ephemeral storage limit is set only if a LimitRange would give the pod one below its request. A running
+        // pod keeps its limit, so the first limit tried has headroom for an append-only file that is enabled later.
         (string, long)[] choices =
         [
             ("requests", Math.Min(Bytes + LogBytes, MaxRequest)),
@@ -92,8 +99,8 @@ public sealed record DiskRequest(string Container, long Bytes)
     }
 
     /// <summary>
-    /// Whether a dry run admits the pod, and the namespace has no quota on ephemeral storage. Such a quota may have
-    /// headroom for the first pod, but for no other.
+    /// Whether a pod with an added ephemeral storage request passes a dry run, and the namespace has no quota on that
+    /// resource. Such a quota may have headroom for the first pod, but for no other.
     /// </summary>
     static async Task<bool> IsAdmittedAsync(
         JsonNode template, V1ObjectMeta workload, IKubernetesApi api, CancellationToken token)

@@ -8,7 +8,9 @@ namespace Slotwise.Reconcilers.Steps;
 /// <param name="Name">The name of the pod to check.</param>
 public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
 {
-    /// <summary>The retry interval after a rejection, as no watch reports changes of admission policies.</summary>
+    /// <summary>
+    /// How soon a rejected dry run of a pod is retried, as no watch reports admission policy changes.
+    /// </summary>
     static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The most characters to quote from a rejection, as a webhook may return a long report.</summary>
@@ -20,10 +22,13 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
     /// </summary>
     public IReadOnlyList<string> PodsForQuota { get; init; } = [Name];
 
-    /// <summary>The pod template to check, if the StatefulSet does not have that template yet.</summary>
+    /// <summary>The pod template to test by a dry run; null to use the one that the StatefulSet has now.</summary>
     public V1PodTemplateSpec? Template { get; init; }
 
-    /// <summary>Whether the pod also gets a new PVC. Its quota is not checked, as the old PVC still counts.</summary>
+    /// <summary>
+    /// Whether the replacement pod also gets a new PVC, which is then dry-run too. A quota error for that PVC is
+    /// ignored, as the old PVC still counts.
+    /// </summary>
     public bool HasNewClaim { get; init; }
 
     /// <summary>Returns a refusal if the pod's replacement would be rejected; null if it may be deleted.</summary>
@@ -34,7 +39,9 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         return await FindRefusalAsync(set with { Spec = spec }, context, cancellationToken);
     }
 
-    /// <summary>Checks the pod's replacement against the given StatefulSet, as it would be after a change.</summary>
+    /// <summary>
+    /// Returns a refusal if the API server would reject a replacement pod created from this changed StatefulSet.
+    /// </summary>
     public Task<StepOutcome?> FindRefusalAsync(V1StatefulSet set, StepContext context, CancellationToken token) =>
         EvaluateAsync(
             async () => HasNewClaim
@@ -75,7 +82,7 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
             return null;
         }
 
-        // Back off after a slow check: a hung webhook blocks the reconcile, and a failover may await the next one.
+        // Back off after a slow dry run: a hung webhook blocks the reconcile, and a failover may await the next one.
         var backoff = 5 * time.GetElapsedTime(start);
         var line = message[..Math.Min(message.Length, MaxMessageLength)].ReplaceLineEndings(" ").TrimEnd(' ', '.');
         return StepOutcome.Refused($"{what}: {line}. {remedy}", "PodRefused") with
@@ -134,6 +141,7 @@ public sealed record PodAdmissionCheck(ObjectReference Set, string Name)
         }
     }
 
+    /// <summary>Creates an object in a dry run, and returns it as admitted, or else the rejection message.</summary>
     /// <returns>Two nulls if the name is taken, or if the dry run is not permitted or supported.</returns>
     async Task<(T? Admitted, string? Refusal)> DryRunAsync<T>(
         IKubernetesApi api, JsonObject obj, CancellationToken token)

@@ -76,7 +76,10 @@ public sealed partial class ExceededQuota
     public static ExceededQuota? Read(string? refusal) =>
         Message().Match(refusal ?? "") is { Success: true } match ? new ExceededQuota(refusal!, match.Groups) : null;
 
-    /// <summary>Returns the pod's request for a resource after admission; null if the error omits it.</summary>
+    /// <summary>
+    /// Returns how much of a resource the rejected pod requested, according to the "exceeded quota" error; null if the
+    /// error omits it.
+    /// </summary>
     public decimal? Requested(string resource) =>
         _requested.TryGetValue(resource, out var amount) ? amount.Amount : null;
 

@@ -47,7 +47,10 @@ static class ForecastText
     public static string ShardsField(ClusterView view) =>
         view.Spec.Autoscaling is null ? "spec.shards" : "spec.autoscaling.minShards and maxShards";
 
-    /// <summary>Returns the spec field, with its value, that decides the pod count of the object's shard.</summary>
+    /// <summary>
+    /// Returns the reason that <c>slotwise plan</c> shows for a change in a shard's pod count: the deciding spec field,
+    /// with its value.
+    /// </summary>
     public static string SizeReasonOf(ClusterView view, IKubernetesObject obj) =>
         ClusterMetadata.ShardOf(obj.Metadata) >= view.Spec.Shards
             ? ShardsReason(view)

@@ -12,7 +12,10 @@ namespace Slotwise.Reconcilers.Steps;
 public sealed record ApplyObject<T>(T Desired, string ClusterUid) : IObjectStep
     where T : KubernetesObject<T>, IKubernetesObject<T>
 {
-    /// <summary>The outcome to report if the kind's CRD is not installed; null for a built-in kind.</summary>
+    /// <summary>
+    /// The outcome to report if the object to apply is a custom resource whose CRD is not installed; null for a
+    /// built-in kind.
+    /// </summary>
     public StepOutcome? OutcomeIfCrdMissing { get; init; }
 
     /// <summary>The ephemeral storage to request for the pods of a StatefulSet or a Deployment.</summary>

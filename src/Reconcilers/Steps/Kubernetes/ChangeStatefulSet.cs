@@ -26,7 +26,7 @@ public sealed record ChangeStatefulSet(
     /// <summary>The outcome to report on success, instead of one built from the description and the event.</summary>
     public StepOutcome? Outcome { get; init; }
 
-    /// <summary>Whether the annotations describe the whole cluster, so that the log names no shard.</summary>
+    /// <summary>Whether the changed annotations concern the whole cluster, so that log entries name no shard.</summary>
     public bool IsClusterWide { get; init; }
 
     public int Stage { get; init; } = Stages.Objects;

@@ -8,7 +8,8 @@ public sealed record DeleteObject<T>(string Namespace, string Name, string Uid) 
     where T : class, IKubernetesObject<T>
 {
     /// <summary>
-    /// Whether to delete the object in the plan's last stage, as its annotations record that other objects must go.
+    /// Whether to delete the object only after the reconcile's other steps, as for a StatefulSet whose annotations
+    /// record which other objects must still be deleted.
     /// </summary>
     public bool IsLast { get; init; }
 

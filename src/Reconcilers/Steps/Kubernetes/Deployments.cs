@@ -8,7 +8,7 @@ static class Deployments
 {
     /// <summary>
     /// Returns a step that applies the Deployment, unless it was already applied from this definition. Resources or
-    /// images that admission has changed are tolerated, as no apply would undo that.
+    /// images that an admission webhook has changed are tolerated, as no apply would undo that.
     /// </summary>
     public static IStep[] EnsureApplied(
         ClusterObservation seen, V1Deployment desired, V1Deployment? live, DiskRequest? disk = null) =>

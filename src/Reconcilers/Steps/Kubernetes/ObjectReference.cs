@@ -13,7 +13,9 @@ public sealed record ObjectReference(string Namespace, string Name, string Uid)
         where T : class, IKubernetesObject<T> =>
         PatchAsync<T>(api, AnnotationChanges.Patch([change]), spec: null, cancellationToken);
 
-    /// <summary>Merges fields into the metadata and, if given, into the spec.</summary>
+    /// <summary>
+    /// Merge-patches the referenced object's metadata and, if given, its spec, provided its uid matches.
+    /// </summary>
     public Task<T> PatchAsync<T>(IKubernetesApi api, JsonObject metadata, JsonObject? spec, CancellationToken token)
         where T : class, IKubernetesObject<T>
     {

@@ -29,7 +29,9 @@ public static class WorkerSecretSync
         pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
         && FileSyncRequest.Files.Read(pod) != new FileSyncRequest(secret.Metadata.ResourceVersion ?? "");
 
-    /// <summary>Annotates the pod, so that its kubelet updates the files now instead of within a minute.</summary>
+    /// <summary>
+    /// Annotates the pod, so that its kubelet updates the mounted Secret now instead of within a minute.
+    /// </summary>
     public static IStep[] RequestRefresh(V1Pod pod, V1Secret secret, DateTimeOffset now)
     {
         var version = secret.Metadata.ResourceVersion ?? "";

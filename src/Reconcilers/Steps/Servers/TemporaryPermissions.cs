@@ -10,7 +10,10 @@ public static class TemporaryPermissions
 {
     public static RedisCommand Revoke { get; } = new("ACL", "SETUSER", Credentials.OperatorUser, "clearselectors");
 
-    /// <summary>Builds the command that grants the rules, replacing any left by an interrupted step.</summary>
+    /// <summary>
+    /// Builds the ACL SETUSER that temporarily grants these ACL rules to the operator's user, replacing any that an
+    /// interrupted step left.
+    /// </summary>
     public static RedisCommand Grant(string rules) =>
         new("ACL", "SETUSER", Credentials.OperatorUser, "clearselectors", $"({rules})");
 
