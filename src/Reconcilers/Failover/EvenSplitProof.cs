@@ -28,7 +28,9 @@ public sealed record EvenSplitProof(
     /// </summary>
     const int MinMasters = 4;
 
-    /// <summary>An allowance for server timers that fire late.</summary>
+    /// <summary>
+    /// Extra time before an unanswered ping proves that a cut-off master rejects writes, as its timers may fire late.
+    /// </summary>
     static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
     static readonly RedisCommand<RedisInfo> Clock = ServerCommands.Info("server");
@@ -84,7 +86,7 @@ public sealed record EvenSplitProof(
     }
 
     /// <summary>
-    /// Whether this server has had contact with a lost master again, as when the partition has healed.
+    /// Whether the observer's pings to an unreachable master are answered again, as when a partition has healed.
     /// </summary>
     public bool HasContactAgain(ClusterNodesTable nodes, RedisInfo observer) =>
         LostMasters.Any(id => nodes.Find(id) is { } master && PingAgeOf(master, observer) < MinPingAge);

@@ -81,7 +81,6 @@ public sealed record FailoverHistory(IReadOnlyList<FailoverEntry> Entries)
         }
     }
 
-    /// <summary>Formats the history as the annotation's value.</summary>
     public override string ToString() => Annotation.Codec.Format(Entries)!;
 }
 
@@ -115,7 +114,7 @@ public sealed record FailoverEntry(NodeId Candidate, NodeId Master, DateTimeOffs
             ? view.Observation.At - TimeSpan.FromMilliseconds(passed)
             : At;
 
-    /// <summary>Parses one entry of the annotation; returns null if it is malformed.</summary>
+    /// <summary>Parses one entry of the slotwise.dev/failover annotation; returns null if it is malformed.</summary>
     public static FailoverEntry? Parse(string? entry) =>
         entry?.Split(' ') is [var candidate, var master, var at, .. var rest]
         && NodeId.TryParse(candidate, out var candidateId)
@@ -129,7 +128,6 @@ public sealed record FailoverEntry(NodeId Candidate, NodeId Master, DateTimeOffs
             }
             : null;
 
-    /// <summary>Formats the failover as an entry of the annotation.</summary>
     public override string ToString() =>
         $"{Candidate} {Master} {At.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {CandidateClock} {EpochBefore}".TrimEnd()
         + (HasFailed ? $" {Failed}" : "");

@@ -13,10 +13,14 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
     public static readonly Annotation<DateTimeOffset?> Annotation =
         new("slotwise.dev/take-over", StoredOn.Pod, Lasts.WhileNeeded, Codecs.RoundedTime with { Parse = ParseTime });
 
-    /// <summary>How long a request is valid. It must outlast the wait for an earlier election to expire.</summary>
+    /// <summary>
+    /// How long a user's request to promote a pod is valid. It must outlast the wait for an earlier election to expire.
+    /// </summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
-    /// <summary>How far the user's clock may be ahead of the operator's.</summary>
+    /// <summary>
+    /// How far in the future a user's handover request may be dated, as the user's clock may be ahead.
+    /// </summary>
     static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
 
     static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
@@ -28,7 +32,9 @@ public sealed record HandoverRequest(PodObservation Pod, DateTimeOffset? MadeAt)
 
     public static string ValueAt(DateTimeOffset time) => Annotation.Codec.Format(time)!;
 
-    /// <summary>Returns why the request is invalid or expired, with the remedy; null if it is valid.</summary>
+    /// <summary>
+    /// Returns why the user's handover request is invalid or expired, and how to fix it; null if valid.
+    /// </summary>
     public string? FindProblem(DateTimeOffset now)
     {
         var fault = MadeAt is not { } made ? "is not a time"

@@ -22,7 +22,7 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
     readonly SortedDictionary<NamespacedName, Beat> _beats = [];
     int _masters;
 
-    /// <summary>Stops the pings, as the reconcile needs the same connections.</summary>
+    /// <summary>Stops pinging the cluster's masters, as its reconcile needs the same connections.</summary>
     public void BeforeReconcile(NamespacedName key) => Forget(key);
 
     public void AfterReconcile(ClusterView view)

@@ -40,7 +40,9 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
     /// <summary>When the master's container terminated, by its node's clock; null if not reported.</summary>
     public DateTimeOffset? ExitedAt { get; init; }
 
-    /// <summary>Whether the master is starting with all its data, or will once its old pod is gone.</summary>
+    /// <summary>
+    /// Whether the unresponsive master is restarting with all its data, or will once its old pod is gone.
+    /// </summary>
     public bool IsStarting { get; init; }
 
     /// <summary>

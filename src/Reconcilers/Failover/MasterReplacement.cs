@@ -16,10 +16,16 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
     readonly List<string> _obstacles = [];
     readonly List<Member> _stale = [];
 
-    /// <summary>A replica that has all the data, but cannot get votes because of a recent election.</summary>
+    /// <summary>
+    /// A replica that has all the lost master's data, but cannot get votes because of a recent election. It may be
+    /// promoted without votes instead.
+    /// </summary>
     Member? _unelected;
 
-    /// <summary>The replica with the most data among those that are eligible but cannot be elected yet.</summary>
+    /// <summary>
+    /// The most up-to-date replica that could replace the lost master, but cannot be elected yet. Replicas with less
+    /// data wait for it.
+    /// </summary>
     Member? _awaited;
 
     bool MayTakeOver =>
@@ -198,7 +204,9 @@ sealed class MasterReplacement(ClusterView view, LostMaster lost, V1StatefulSet 
         return TakeOverUnlessPending(replica);
     }
 
-    /// <summary>Decides what to do when every responsive replica lacks some of the data.</summary>
+    /// <summary>
+    /// Promotes a replica, waits or asks the user, when every responsive replica lacks some of the lost master's data.
+    /// </summary>
     RuleResult PromoteStale(Member best)
     {
         var lack = string.Join(", ", _obstacles);

@@ -23,7 +23,7 @@ public sealed record PromoteReplica(
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "replication", "keyspace");
     static readonly RedisCommand<RedisInfo> Keys = ServerCommands.Info("keyspace");
 
-    /// <summary>The master, if it restarted empty. The step is skipped if it has keys again.</summary>
+    /// <summary>The old master, if it restarted without keys. The promotion is skipped if it has keys again.</summary>
     public MemberReference? RestartedEmpty { get; init; }
 
     /// <summary>Where the master ran, which is needed to recheck that its process has exited.</summary>
@@ -47,16 +47,22 @@ public sealed record PromoteReplica(
     /// <summary>The endpoints at which the master would answer if it were back.</summary>
     public IReadOnlyList<RedisEndpoint> Addresses { get; init; } = [];
 
-    /// <summary>The master's bus port at planning time. Behind a Service, a restart changes only this port.</summary>
+    /// <summary>
+    /// The old master's bus port when the promotion was planned. A change shows that it has restarted, as behind a
+    /// Service its IP address stays the same.
+    /// </summary>
     public int? BusPort { get; init; }
 
-    /// <summary>The candidate's count of vote requests at planning time; null if it is not rechecked.</summary>
+    /// <summary>
+    /// How many vote requests the replica had sent when its promotion was planned. If it has sent more since, it is
+    /// running its own election, and the promotion is skipped. Null disables this check.
+    /// </summary>
     public long? VoteRequests { get; init; }
 
     /// <summary>
-    /// Whether the master is starting from its volume. If so, a replica that is behind the offset that the master last
-    /// gossiped is not promoted. Its link may have been stalled by a partition for a long time, and have closed only
-    /// when the master exited.
+    /// Whether the old master is restarting from its volume. If so, a replica that is behind the offset that the master
+    /// last gossiped is not promoted: a partition may have stalled its link long before the master exited and the link
+    /// closed.
     /// </summary>
     public bool MayReturn { get; init; }
 
@@ -69,7 +75,7 @@ public sealed record PromoteReplica(
     /// <summary>Why the candidate may lack writes that no other server has either; null if it was in sync.</summary>
     public string? DataLossRisk { get; init; }
 
-    /// <summary>Whether the candidate had no keys at planning time.</summary>
+    /// <summary>Whether the replica to promote had no keys, so that the event reports the loss of all keys.</summary>
     public bool IsEmpty { get; init; }
 
     /// <summary>Whether the kubelet reports that the old master was OOM-killed.</summary>
@@ -108,7 +114,7 @@ public sealed record PromoteReplica(
             return StepOutcome.Skipped(objection);
         }
 
-        // The master may have come back while the annotation was being written.
+        // The old master may have come back while the failover was being recorded on the StatefulSet.
         if (await FindReturnAsync(context, cancellationToken) is { } back)
         {
             return StepOutcome.Skipped(back);

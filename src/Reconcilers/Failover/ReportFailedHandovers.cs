@@ -18,7 +18,8 @@ public static class ReportFailedHandovers
 
     static RuleResult Plan(ClusterView view, V1StatefulSet set, FailoverHistory history, FailoverEntry handover)
     {
-        // A master with a newer epoch may have handed over, and been elected again since.
+        // A master with a newer epoch does not show that the handover failed: it may have handed over, and been elected
+        // again since.
         if (view.Observation.At - handover.At > FailoverHistory.Retention
             || view.Find(handover.Master) is not { Server.IsMaster: true } master
             || master.Server.Myself.ConfigEpoch > handover.EpochBefore

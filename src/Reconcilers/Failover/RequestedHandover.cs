@@ -25,7 +25,8 @@ public sealed record RequestedHandover(HandoverRequest Request, Handover Handove
             return postponed;
         }
 
-        // Lift the fences before removing the request, so that the request is kept if a fence cannot be lifted yet.
+        // Clear min-replicas-to-write before removing the user's take-over annotation, so that the request is kept if
+        // that cannot be done yet.
         if (!await context.TryLiftFencesAsync(Servers))
         {
             return StepOutcome.BlockedByFence(this);

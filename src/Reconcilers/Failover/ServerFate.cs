@@ -10,7 +10,10 @@ namespace Slotwise.Reconcilers.Failover;
 /// <param name="Description">The evidence, for messages such as "POD does not answer (DESCRIPTION)".</param>
 public sealed record ServerFate(ExitCertainty Exit, string Description)
 {
-    /// <summary>An allowance for clock skew and late kubelet reports.</summary>
+    /// <summary>
+    /// Extra time after a deleted pod's grace period before its process counts as killed. It allows for clock skew and
+    /// late kubelet reports.
+    /// </summary>
     static readonly TimeSpan Margin = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -25,7 +28,10 @@ public sealed record ServerFate(ExitCertainty Exit, string Description)
     /// <summary>Whether the container has restarted, so that a new process may serve under the same node ID.</summary>
     public bool MayRunAgain { get; init; }
 
-    /// <summary>Whether any connection that a replica still has to the server must be dead.</summary>
+    /// <summary>
+    /// Whether the server has provably exited and not restarted, so that any link to it that a replica still reports
+    /// must be dead.
+    /// </summary>
     public bool RulesOutConnection => Exit == ExitCertainty.Proven && !MayRunAgain;
 
     /// <summary>Returns the fate of an unresponsive server, based on this reconcile's observation.</summary>

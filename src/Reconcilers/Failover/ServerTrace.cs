@@ -25,8 +25,8 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     public bool HasExited { get; init; }
 
     /// <summary>
-    /// The UID of a later pod on the same volume, in which the server may be running. Behind a Service, peers recognize
-    /// a new process only by its bus port, and cannot see which pod it runs in.
+    /// The UID of a replacement pod in which the unresponsive server may have restarted from its volume. Behind a
+    /// Service, peers recognize a new process only by its bus port, and cannot see which pod it runs in.
     /// </summary>
     public string? PossiblePodUid { get; init; }
 
@@ -64,11 +64,13 @@ public sealed record ServerTrace(NodeId Id, string Pod, IReadOnlyList<string> Ad
     /// <summary>Whether the kubelet reports that the server's process has exited in this pod.</summary>
     public bool HasExitedIn(PodObservation pod)
     {
-        // The recorded restart count applies only to the recorded pod.
+        // The restart count from the server's last answer applies only to the pod that it ran in then.
         return pod.HasExitedSince(pod.Uid == PodUid ? Restarts : 0);
     }
 
-    /// <summary>Whether the pod's server answers with a different node ID.</summary>
+    /// <summary>
+    /// Whether a server with another node ID now answers in the pod, so this one no longer runs there.
+    /// </summary>
     public bool IsReplacedIn(PodObservation pod) => pod.Server is { } server && server.Id != Id;
 
     static PodObservation? FindPossiblePod(ClusterView view, NodeId id, string name)

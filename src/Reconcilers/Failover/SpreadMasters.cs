@@ -81,7 +81,7 @@ public static class SpreadMasters
     static ChangeStatefulSet Annotate(V1StatefulSet set, ColocatedMasters? colocated, string purpose) =>
         new(ObjectReference.Of(set), [ColocatedMasters.Annotation.To(colocated)], purpose) { IsClusterWide = true };
 
-    /// <summary>Returns a hash of the masters' node IDs that is short enough for the annotation.</summary>
+    /// <summary>Returns a short hash of the masters' node IDs, which is stored to detect a change of masters.</summary>
     static string Fingerprint(IEnumerable<Member> masters)
     {
         var ids = string.Join(',', masters.Select(master => master.Id));

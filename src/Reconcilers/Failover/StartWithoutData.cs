@@ -25,7 +25,7 @@ public static class StartWithoutData
                 : null;
         }
 
-        // Only the user may discard the contents of damaged files.
+        // A pod that reports damaged data files stays blocked: only the user may discard their contents.
         if (StablePhrases.DamageOf(pod) is not null)
         {
             return null;

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>The dependencies of <see cref="FenceWatch"/>.</summary>
+/// <summary>The services that <see cref="FenceWatch"/> uses to probe servers and set min-replicas-to-write.</summary>
 public sealed record FenceDependencies(
     ClusterCaches Caches,
     IKubernetesApi Kubernetes,

@@ -35,7 +35,10 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
         return StepOutcome.Of(answer, $"{replica} is still fenced", new(StepResult.Done, $"{replica} is not fenced"));
     }
 
-    /// <summary>Lifts the master's fence, unless one of its replicas may have been promoted or may still be.</summary>
+    /// <summary>
+    /// Sets the master's min-replicas-to-write to 0, so that it accepts writes without a replica, unless one of its
+    /// replicas may have been promoted or may still be.
+    /// </summary>
     /// <param name="cutFor">How long the master has been disconnected from replicas that the operator reaches.</param>
     public async Task<StepOutcome> LiftAsync(ProbeSample master, PartitionRisk others, TimeSpan? cutFor)
     {
@@ -120,7 +123,8 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
     }
 
     /// <summary>
-    /// Sends the command only if min-replicas-to-write has the expected value, as a switchover sets it too.
+    /// Sends the command only if the server's min-replicas-to-write has the expected value. A switchover to a standby
+    /// cluster sets that directive too, and must not be undone.
     /// </summary>
     Task<(IReadOnlyList<RespValue>? Replies, string Reason)> SendAsync(
         ServerReference server, int? expected, RedisCommand command, Check check) => context.ExecuteAsync(

@@ -27,7 +27,9 @@ sealed class FencedCluster(ClusterView view)
 
     public IReadOnlyList<ClusterNode> Masters { get; } = [.. view.Masters.Select(master => master.Server.Myself)];
 
-    /// <summary>The servers of shards that have never had a master with slots.</summary>
+    /// <summary>
+    /// The servers of shards that have never had a master with slots, and so cannot vote in elections.
+    /// </summary>
     public IReadOnlyList<NodeId> Unused { get; } =
     [
         .. from entries in view.Observation.Objects.StatefulSets.Select(MemberAnnotation.ReadAll)

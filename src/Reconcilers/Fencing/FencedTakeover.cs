@@ -52,8 +52,8 @@ sealed class FencedTakeover(
     }
 
     /// <summary>
-    /// Waits until the fence has closed, so that the master rejects writes. Returns false as soon as the old master or
-    /// a new one answers.
+    /// Waits until the unreachable master must be rejecting writes for lack of replica acknowledgements. Returns false
+    /// as soon as it or a new master answers.
     /// </summary>
     async Task<bool> AwaitFenceAsync()
     {
@@ -77,7 +77,7 @@ sealed class FencedTakeover(
         var recorded = await RecordAsync(master);
         if (recorded.Result != StepResult.Done)
         {
-            // Retry once: after a node loss, other writers update the StatefulSet too.
+            // Retry recording the failover once: after a node loss, other writers update the StatefulSet too.
             recorded = await RecordAsync(master);
         }
 
@@ -116,8 +116,8 @@ sealed class FencedTakeover(
     }
 
     /// <summary>
-    /// Returns an objection if the replica may have reconnected or the takeover is unsafe; otherwise null. ROLE is
-    /// checked because a master counts a replica that is still in its handshake.
+    /// Returns why a failover without votes must be called off, as when a replica may have reconnected to the old
+    /// master; otherwise null. ROLE is checked because a master counts a replica that is still in its handshake.
     /// </summary>
     string? FindContact(ClusterNodesTable nodes, IReadOnlyList<RespValue> answers)
     {
@@ -141,6 +141,9 @@ sealed class FencedTakeover(
             : others.FindObstacleToTakeover(nodes, cluster.Observation.Cluster.Spec.Recovery.QuorumLoss);
     }
 
+    /// <summary>
+    /// Sends a command to each replica in turn, and stops at the first that fails the check or the command.
+    /// </summary>
     /// <returns>Why a replica did not run the command; null if all did.</returns>
     async Task<string?> SendAsync(
         IEnumerable<ProbeSample> replicas,

@@ -7,7 +7,9 @@ public sealed record ProbeSample(ServerReference Server)
 {
     public Reachability Reachability { get; init; }
 
-    /// <summary>Whether the server was <see cref="Reachability.Busy"/> since its last answer.</summary>
+    /// <summary>
+    /// Whether any probe since the server's last answer reached its node, but got no reply or an error.
+    /// </summary>
     public bool WasBusy { get; init; }
 
     /// <summary>
@@ -23,14 +25,17 @@ public sealed record ProbeSample(ServerReference Server)
     public int? MinReplicas { get; init; }
 
     /// <summary>
-    /// Whether the server has the directives, and the operator the ACL permissions, that a fence needs.
+    /// Whether the server can be fenced (made to reject writes without a replica): it has the timing directives, and
+    /// the operator has the ACL permissions.
     /// </summary>
     public bool IsPrepared { get; init; }
 
     /// <summary>Whether the pod is terminating, or the server has cluster-replica-no-failover set.</summary>
     public bool IsIneligible { get; init; }
 
-    /// <summary>How long the replication offset has been unchanged.</summary>
+    /// <summary>
+    /// How long the server's replication offset has been unchanged, which reveals a master's missed ping.
+    /// </summary>
     public TimeSpan OffsetUnchangedFor { get; init; }
 
     /// <summary>The longest time from a replica's last ACK to the last write that this master accepts.</summary>

@@ -7,7 +7,7 @@ namespace Slotwise.Reconcilers.Fencing;
 /// </summary>
 public sealed class ResponseTimes
 {
-    /// <summary>The number of samples kept: three seconds' worth, unless the server is busy.</summary>
+    /// <summary>How many probe response times are averaged: three seconds' worth, unless the server is busy.</summary>
     const int Kept = 15;
 
     const int DefaultHz = 10;
@@ -19,7 +19,10 @@ public sealed class ResponseTimes
     /// </summary>
     public TimeSpan FenceClosesWithin { get; private set; } = Fence.StopsUnmeasuredWithin;
 
-    /// <summary>Records the duration of a probe, whose INFO reply supplies the server's hz.</summary>
+    /// <summary>
+    /// Records how long a server took to answer a probe, and re-estimates how long it would accept writes after losing
+    /// its replicas. The INFO reply supplies its timer frequency (hz).
+    /// </summary>
     public void Add(TimeSpan took, RedisInfo info)
     {
         _times.Enqueue(took);

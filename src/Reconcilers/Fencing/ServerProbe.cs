@@ -15,7 +15,7 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
 
     /// <summary>
     /// Makes a master request an acknowledgement from its replicas, and returns after 1 ms. On their own, replicas
-    /// acknowledge once a second, so the smallest delay could close the fence.
+    /// acknowledge once a second, so the smallest delay could exceed min-replicas-max-lag and block writes.
     /// </summary>
     static readonly RedisCommand RequestAck = new("WAIT", 99, 1);
 
@@ -28,8 +28,8 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
     static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(400);
 
     /// <summary>
-    /// The timeout after a failed probe. It exceeds the connect and handshake timeouts, whose errors distinguish an
-    /// unreachable node from a busy server.
+    /// The timeout for probing a server that failed its last probe. It exceeds the connect and handshake timeouts,
+    /// whose errors distinguish an unreachable node from a busy server.
     /// </summary>
     static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
@@ -170,7 +170,7 @@ sealed class ServerProbe(ServerReference server, FenceDependencies services)
         }
         catch (RedisException)
         {
-            // The next probe reports the failure.
+            // Ignore a failed WAIT: the next probe of this server reports the failure.
         }
     }
 }

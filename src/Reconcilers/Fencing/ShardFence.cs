@@ -3,7 +3,10 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Reconcilers.Fencing;
 
-/// <summary>Maintains one shard's fence: checks the shard on every tick, and runs one action at a time.</summary>
+/// <summary>
+/// Maintains one shard's fence, the min-replicas-to-write that makes a cut-off master reject writes. Probes the servers
+/// on every timer tick, and makes one change at a time.
+/// </summary>
 sealed class ShardFence(int shard, FenceDependencies services)
 {
     /// <summary>
@@ -84,7 +87,10 @@ sealed class ShardFence(int shard, FenceDependencies services)
             services.Caches.Pods.Get(key with { Name = server.Pod })?.Metadata;
     }
 
-    /// <summary>Starts the action that is due, if any, without waiting for it.</summary>
+    /// <summary>
+    /// Starts the change that the shard needs, if one is due, without waiting for it: setting, recording or clearing
+    /// min-replicas-to-write, or replacing an unreachable master.
+    /// </summary>
     public void Act(FenceSnapshot snapshot, CancellationToken stopping)
     {
         _snapshot = snapshot;
@@ -143,7 +149,8 @@ sealed class ShardFence(int shard, FenceDependencies services)
         _replaced = isDone && action.Change == FenceChange.ReplaceMaster ? action.Server : _replaced;
         services.Report(seen, action, outcome);
 
-        // Wait until the probes have seen the result. Repeated failures back off to one attempt a second.
+        // Wait until the server probes have seen this change, so that it is not repeated. After repeated failures, back
+        // off to one attempt a second.
         await Task.Delay(FenceWatch.Tick * (isDone ? 3 : Math.Min(_failures++, 10)), Time, stopping);
     }
 }

@@ -26,7 +26,9 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     /// </summary>
     static readonly TimeSpan LiftDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether the spec asks for fences, and is not paused.</summary>
+    /// <summary>
+    /// Whether masters should reject writes without a replica: the spec has nodeLoss: Fast, and is not paused.
+    /// </summary>
     public bool IsWanted { get; init; } = true;
 
     /// <summary>
@@ -40,7 +42,10 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     /// <summary>Whether an earlier, unanswered request to set min-replicas-to-write to 0 may still arrive.</summary>
     public bool MayBeLifted { get; init; }
 
-    /// <summary>A fenced master that this operator has replaced, and that has not answered since.</summary>
+    /// <summary>
+    /// An unreachable master in whose place this operator has promoted a replica, and that has not answered since. It
+    /// is known to reject writes, because of its min-replicas-to-write.
+    /// </summary>
     public ServerReference? Replaced { get; init; }
 
     /// <summary>The responsive replicas, highest replication offset first.</summary>
@@ -71,7 +76,10 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     string Proof => ContentHash.Of(string.Concat(
         Replicas.Select(replica => replica.Info.RunId + replica.Info.ReplicationId).Order(StringComparer.Ordinal)));
 
-    /// <summary>Returns the next action on the fence; null if none is needed.</summary>
+    /// <summary>
+    /// Returns what to do next: set, record or clear min-replicas-to-write, or replace an unreachable master. Null if
+    /// nothing is needed.
+    /// </summary>
     public FenceAction? Decide()
     {
         if (Servers.Any(server => server.Reachability == Reachability.NotProbed))

@@ -15,7 +15,10 @@ public static class ReportFollower
     /// <summary>How often the follower pod is asked for its progress, which no Kubernetes watch delivers.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>A smaller lag is reported without figures, so that the status does not change with traffic.</summary>
+    /// <summary>
+    /// The lag behind its source above which a standby is reported as lagging. A smaller lag is reported without
+    /// figures, so that the status does not change with traffic.
+    /// </summary>
     static readonly TimeSpan LagThreshold = TimeSpan.FromSeconds(3);
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

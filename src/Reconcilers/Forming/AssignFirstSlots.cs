@@ -22,7 +22,9 @@ public static class AssignFirstSlots
     /// <summary>How long a shard waits for its preferred master pod before another pod becomes the master.</summary>
     static readonly TimeSpan FirstMasterTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>The requeue interval for pods and volumes, in case no watch reports a change.</summary>
+    /// <summary>
+    /// The requeue interval while a new cluster waits for its pods and volumes, in case no watch reports a change.
+    /// </summary>
     static readonly TimeSpan WatchFallback = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -121,7 +123,8 @@ public static class AssignFirstSlots
     }
 
     /// <summary>
-    /// Returns the requeue delay: a short backoff for a newly started process. Watches report the rest.
+    /// Returns when to check an unresponsive pod again: after a short backoff if its container is running. Otherwise
+    /// the delay is only a fallback, as a watch reports the container's start.
     /// </summary>
     static TimeSpan RetryAfter(ClusterView view, PodObservation pod) =>
         pod.Container?.State?.Running?.StartedAt is { } started
@@ -217,7 +220,7 @@ public sealed record AssignSlots(ServerReference Master, SlotSet Slots, long? Ep
             return StepOutcome.Failed($"{Master} did not take slots {Slots}: {replies[0].AsText()}");
         }
 
-        // Without the epoch, Redis resolves collisions itself, only a little later.
+        // A failed SET-CONFIG-EPOCH is harmless: Redis resolves epoch collisions itself, only a little later.
         var remark = replies.Count > 1 && replies[1].IsError ? $" (without epoch: {replies[1].AsText()})" : "";
         return StepOutcome.Done("SlotsAssigned", $"{Master} was given slots {Slots}{remark}");
     }

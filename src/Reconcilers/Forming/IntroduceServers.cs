@@ -19,12 +19,15 @@ public static class IntroduceServers
     const int MaxMeets = 64;
 
     /// <summary>
-    /// The largest cluster in which servers send MEET in both directions. That saves a gossip tick but opens twice the
-    /// connections, which would delay a cluster of 50 servers by one second.
+    /// The most servers for which both servers of a pair send CLUSTER MEET to each other. That saves a gossip tick but
+    /// opens twice the connections, which would delay the forming of a cluster of 50 servers by one second.
     /// </summary>
     const int SmallCluster = 20;
 
-    /// <summary>How long after a server's start MEET is used to spread changes. Later, pings are fast enough.</summary>
+    /// <summary>
+    /// How long after a server's start CLUSTER MEET is repeated to spread role and slot changes quickly. Later, the
+    /// regular gossip pings are fast enough.
+    /// </summary>
     static readonly TimeSpan StartupPeriod = TimeSpan.FromMinutes(1);
 
     public static RuleResult Plan(ClusterView view)
@@ -87,7 +90,7 @@ public static class IntroduceServers
         entry is { IsInHandshake: false, HasNoAddress: false } && member.MatchesAddress(entry);
 
     /// <summary>
-    /// Whether this server, and not the receiver, sends MEET in a large cluster, where two would open a needless
+    /// Picks which of two servers sends CLUSTER MEET in a large cluster, where two MEETs would open a needless
     /// connection. The sender learns the other's slots first, so the server without slots sends.
     /// </summary>
     static bool GoesFirst(Member sender, Member receiver) =>
@@ -111,11 +114,13 @@ public static class IntroduceServers
         var truth = other.Server.Myself;
         if (believed.IsMaster != truth.IsMaster || believed.MasterId != truth.MasterId)
         {
-            // Voters must learn a replica's master first. Informing all servers at once would flood a large cluster.
+            // Masters must learn whose replica a server is before they can vote for it, so they get the MEET first.
+            // Informing all servers at once would flood a large cluster.
             return server.Server is { IsMaster: true, Slots.IsEmpty: false } || view.IsFormed;
         }
 
-        // A server ignores claims to slots that it imports, or that another server claims with a higher epoch.
+        // Skip slots for which a MEET would not help: a server ignores claims to slots that it imports, or that another
+        // server claims with a higher epoch.
         var missing = truth.Slots
             .Except(believed.Slots)
             .Except(SlotSet.Of([.. server.Server.Myself.Importing.Select(open => open.Slot)]));

@@ -21,7 +21,7 @@ public static class WaitForAgreement
     {
         if (!view.ServedSlots.IsFull)
         {
-            // In a new cluster, AssignFirstSlots reports what is missing.
+            // In a new cluster, the AssignFirstSlots rule already reports why some slots have no owner yet.
             return view.HadAllSlotsAssigned ? RuleResult.Of(Uncovered(view)) : RuleResult.Nothing;
         }
 

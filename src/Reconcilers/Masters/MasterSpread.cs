@@ -26,7 +26,10 @@ public static class MasterSpread
             : FindFirstOfTwo(shards, masters);
     }
 
-    /// <summary>Returns the handover that lowers the score the most; the first one if several tie.</summary>
+    /// <summary>
+    /// Returns the handover that most reduces the number of master pairs sharing a node or zone; the first one if
+    /// several tie.
+    /// </summary>
     static (SpreadMove Move, int Change)? FindBest(
         IReadOnlyList<ShardLocations> shards, MasterCounts masters, int except)
     {

@@ -8,6 +8,7 @@ public sealed class PlacementRisk
     readonly ILookup<string?, ShardLocations> _byNode;
     readonly ILookup<string?, ShardLocations> _byZone;
 
+    /// <summary>Measures how exposed a placement of pods is to the loss of one node or zone.</summary>
     /// <param name="shards">Where the servers run now.</param>
     /// <param name="maxMasters">How many masters may be lost at once.</param>
     public PlacementRisk(IEnumerable<ShardLocations> shards, int maxMasters)

@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Masters;
 
-/// <summary>Health checks for a Redis server.</summary>
+/// <summary>Decides whether a Redis server is serving, in sync with its master, and ready.</summary>
 public static class ServerHealth
 {
     /// <summary>Whether the server is serving and its container is ready. The exporter is ignored.</summary>

@@ -9,10 +9,16 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class ClientLimit
 {
-    /// <summary>Bytes allowed per new connection. Redis 7.0 counts 37 kB, most of it never resident.</summary>
+    /// <summary>
+    /// The bytes added to <c>maxmemory-clients</c> for each connection. Redis 7.0 counts 37 kB for a new one, most of
+    /// it never resident.
+    /// </summary>
     const long PerNewConnection = 40 << 10;
 
-    /// <summary>Bytes (or 10% of maxmemory, if more) left to clients when a fork or replica needs memory.</summary>
+    /// <summary>
+    /// The bytes (or 10% of maxmemory, if more) that <c>maxmemory-clients</c> still allows for client buffers while a
+    /// fork or replica buffers need the free memory.
+    /// </summary>
     const long Reserved = 32 << 20;
 
     /// <summary>The time after a promotion within which the former master's clients reconnect.</summary>
@@ -21,7 +27,10 @@ public sealed class ClientLimit
     /// <summary>How long after its last read a replica is still considered to serve reads.</summary>
     static readonly TimeSpan ReadWindow = TimeSpan.FromMinutes(1);
 
-    /// <summary>Client buffers that cause OOM errors for this long are not from a short-lived pipeline.</summary>
+    /// <summary>
+    /// How long large client buffers may cause OOM errors before <c>maxmemory-clients</c> is lowered. A short-lived
+    /// pipeline finishes sooner.
+    /// </summary>
     static readonly TimeSpan MaxBlockedTime = TimeSpan.FromSeconds(5);
 
     static readonly string[] Subscriptions = ["pubsub_channels", "pubsub_patterns", "pubsubshard_channels"];
@@ -40,8 +49,8 @@ public sealed class ClientLimit
         var present = DirectiveValues.ParseBytes(
             server.Settings.GetValueOrDefault(MemoryDefaults.ClientsDirective, ""));
 
-        // Free pages that the allocator still holds may or may not be reusable for the next buffer. The limit is
-        // therefore computed both ways, and any value between the two results is kept.
+        // Free pages that the allocator still holds may or may not be reusable for the next client buffer. So compute
+        // maxmemory-clients both ways, and keep the current value if it is between the two results.
         var share = FindShare(server, levels);
         var most = Calculate(server, levels, use.SteadyState, share) + arriving;
         var least = Calculate(server, levels, EstimateUsedAtMost(server), share) + arriving;
@@ -51,8 +60,9 @@ public sealed class ClientLimit
     }
 
     /// <summary>
-    /// Returns a conservative estimate of the memory in use, for raising the limit. Large client buffers count as used:
-    /// right after one has evicted keys, the server has not yet sampled the fragmentation and overstates its headroom.
+    /// Returns a high estimate of the server's memory use, so that <c>maxmemory-clients</c> is not raised too far.
+    /// Large client buffers count as used: right after one has evicted keys, the server has not yet sampled the
+    /// fragmentation and overstates its headroom.
     /// </summary>
     static long EstimateUsedAtMost(MemoryTracker server)
     {
@@ -93,9 +103,9 @@ public sealed class ClientLimit
     }
 
     /// <summary>
-    /// Returns how many connections are expected at once after this server's promotion. Zero for a replica that serves
-    /// reads or subscribers: a stalled reader could use the extra allowance, and the container may not have that
-    /// memory.
+    /// Returns how many clients will reconnect to this replica when it is promoted, so that <c>maxmemory-clients</c>
+    /// allows for them. Zero for a replica that serves reads or subscribers: a client that stops reading could use the
+    /// extra allowance, and the container may not have that memory.
     /// </summary>
     long CountArriving(MemoryTracker server, MemoryTracker master)
     {

@@ -8,7 +8,10 @@ public sealed class CompactionTimer
 {
     const int Backoff = 4;
 
-    /// <summary>Extra backoff steps for a server with <c>activedefrag</c> on, which will probably recover.</summary>
+    /// <summary>
+    /// How many more times the delay before replacing a fragmented server is multiplied if the server has
+    /// <c>activedefrag</c> on, as it will probably recover by itself.
+    /// </summary>
     const int DefragmentingSteps = 2;
 
     static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(30);

@@ -10,7 +10,10 @@ public sealed class Defragmentation
 {
     public const string Directive = "activedefrag";
 
-    /// <summary>When to repeat a CONFIG SET that may have been lost. An unsupported build just rejects it.</summary>
+    /// <summary>
+    /// The delay before CONFIG SET activedefrag is repeated, in case it was lost. A build without defragmentation just
+    /// rejects it.
+    /// </summary>
     static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     (string Process, MemoryLevels Levels, TimeSpan At)? _lastRequest;

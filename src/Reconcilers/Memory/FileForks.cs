@@ -7,10 +7,16 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class FileForks
 {
-    /// <summary>How long forks may be postponed. Meanwhile the RDB ages, and a new replica has no file.</summary>
+    /// <summary>
+    /// How long a server's AOF rewrites or RDB saves may keep being aborted to save memory. Meanwhile its RDB file
+    /// ages, and a new replica has no file.
+    /// </summary>
     static readonly TimeSpan MaxPostponement = TimeSpan.FromMinutes(5);
 
-    /// <summary>If the server does not retry an aborted fork within this time, the file is no longer needed.</summary>
+    /// <summary>
+    /// How soon a server retries an aborted AOF rewrite or RDB save. If it has not by then, it no longer needs the
+    /// file.
+    /// </summary>
     static readonly TimeSpan RetriesWithin = TimeSpan.FromMinutes(2);
 
     /// <summary>The fraction of a volume above which the volume is reported as nearly full.</summary>
@@ -57,7 +63,9 @@ public sealed class FileForks
         _written = written;
     }
 
-    /// <summary>Whether the server's running fork may be aborted and retried later.</summary>
+    /// <summary>
+    /// Whether the server's running AOF rewrite or RDB save may be aborted to save memory, and retried later.
+    /// </summary>
     public bool CanPostpone(TimeSpan now, RedisInfo info)
     {
         // The next rewrite needs disk space for the keys, plus the concurrent writes, which are smaller.
@@ -67,7 +75,9 @@ public sealed class FileForks
             && !(info.IsRewritingAof && (lacksSpace || (info.IsMaster && !_hasAof)));
     }
 
-    /// <summary>Returns whether the running fork may be aborted, and if so records the abort.</summary>
+    /// <summary>
+    /// Returns whether the running AOF rewrite or RDB save may be aborted, and if so records the abort.
+    /// </summary>
     public bool TryPostpone(TimeSpan now, RedisInfo info)
     {
         if (!CanPostpone(now, info))

@@ -19,7 +19,10 @@ public sealed class FullSyncAttempts
     bool _isRunning;
     int _caughtUp;
 
-    /// <summary>The failed syncs to replicas only, as a failed backup must not delay the next replica.</summary>
+    /// <summary>
+    /// The consecutive failed full syncs to replicas, which set the retry delay. Syncs for backups are not counted, as
+    /// a failed backup must not delay the next replica.
+    /// </summary>
     int _replicaFailures;
 
     TimeSpan _failedAt;

@@ -75,7 +75,8 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
                select new RedisCommand("CLIENT", "KILL", "ID", fields[0]["id=".Length..]),
         ];
 
-        // Behind a proxy no address matches, so disconnect all replicas. Those in sync resume from the backlog.
+        // Behind a proxy, the syncing replicas cannot be found by address, so disconnect all replicas. Those in sync
+        // resume from the backlog.
         await SendAsync(kills is [] ? [new("CLIENT", "KILL", "TYPE", "replica")] : kills);
     }
 
@@ -90,7 +91,7 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         }
         catch (RedisException)
         {
-            // The fork keeps running, so the guard will pause writes for it instead.
+            // The kill request failed and the fork keeps running, so the memory guard will pause writes instead.
         }
     }
 
@@ -117,7 +118,10 @@ sealed class GuardCommands(IRedisServers redis, ServerReference server, RedisCre
         }
     }
 
-    /// <summary>Disconnects the clients at these peer addresses, unless exempt, and returns their number.</summary>
+    /// <summary>
+    /// Disconnects the clients at these addresses, which have stopped reading their replies, and returns their number.
+    /// Replication and no-evict connections are exempt.
+    /// </summary>
     public async Task<long> DropStalledReadersAsync(List<IPEndPoint> peers)
     {
         try

@@ -17,7 +17,9 @@ sealed record GuardedShard(
     bool AwaitsReplica,
     MemoryPolicy Policy)
 {
-    /// <summary>A master with fewer bytes than this completes a full sync before any buffer can fill.</summary>
+    /// <summary>
+    /// The used memory below which a full sync needs no monitoring, as it completes before any replica buffer can fill.
+    /// </summary>
     const long MinMemory = 8 << 20;
 
     /// <summary>Returns null unless the shard has a memory limit, a pending full sync or Valkey's pause bug.</summary>

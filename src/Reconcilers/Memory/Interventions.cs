@@ -5,7 +5,10 @@ namespace Slotwise.Reconcilers.Memory;
 /// <summary>Counts one shard's client-visible safeguards, such as disconnections, until events report them.</summary>
 sealed class Interventions
 {
-    /// <summary>The minimum interval between events. Each costs a reconcile, so counts are batched.</summary>
+    /// <summary>
+    /// The minimum interval between Kubernetes events about a shard's memory safeguards, such as disconnected clients.
+    /// Each event costs a reconcile, so counts are batched.
+    /// </summary>
     static readonly TimeSpan BatchInterval = TimeSpan.FromSeconds(10);
 
     readonly Lock _lock = new();

@@ -12,17 +12,24 @@ public sealed class LongPauses
     /// </summary>
     static readonly TimeSpan Tolerance = WriteThrottle.Cycle * 1.5;
 
-    /// <summary>The longest pause. Needed because a stalled fork's estimated time grows without bound.</summary>
+    /// <summary>
+    /// The longest that writes are paused at a time to let a fork finish. Without it, a stalled fork's estimated time,
+    /// and so the pause, would grow without bound.
+    /// </summary>
     static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
     (string Process, TimeSpan At, double Work) _last;
     double _round;
     TimeSpan _roundAt;
 
-    /// <summary>The server for whose fork the current pause is extended; null if writes may resume.</summary>
+    /// <summary>
+    /// The server whose fork needs the master's write pause to be extended; null if writes may resume.
+    /// </summary>
     public MemoryTracker? HeldFor { get; private set; }
 
-    /// <summary>Decides from the master's latest poll whether to extend the current pause.</summary>
+    /// <summary>
+    /// Decides from the master's latest INFO whether to keep writes paused, so that a fork does not run out of memory.
+    /// </summary>
     /// <param name="forks">The budgets; empty until regular throttling has reached its maximum.</param>
     public void Advance(MemoryTracker master, IEnumerable<WriteBudget> forks)
     {

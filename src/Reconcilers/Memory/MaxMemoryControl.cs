@@ -5,7 +5,9 @@ namespace Slotwise.Reconcilers.Memory;
 /// <summary>Decides when a master's maxmemory is lowered, and when it is raised again.</summary>
 public sealed class MaxMemoryControl
 {
-    /// <summary>The number of steps in which maxmemory changes, as the server logs a warning per decrease.</summary>
+    /// <summary>
+    /// maxmemory is lowered in steps of 1/64 of its configured value, as the server logs a warning per decrease.
+    /// </summary>
     const int Steps = 64;
 
     /// <summary>
@@ -20,18 +22,27 @@ public sealed class MaxMemoryControl
     /// </summary>
     static readonly TimeSpan SlowestFall = TimeSpan.FromSeconds(16);
 
-    /// <summary>The extra bytes by which maxmemory may fall per written byte, as writes allocate new pages.</summary>
+    /// <summary>
+    /// How much faster maxmemory may be lowered under write load, in bytes per byte written, as writes allocate new
+    /// pages.
+    /// </summary>
     const int FallPerWrittenByte = 32;
 
     TimeSpan _neededAt;
 
-    /// <summary>When maxmemory was last lowered, or last found not to need lowering.</summary>
+    /// <summary>
+    /// When maxmemory was last lowered, or last found not to need lowering. The time since then limits the size of the
+    /// next decrease.
+    /// </summary>
     TimeSpan? _fallFrom;
 
     /// <summary>Whether the guard keeps the master's maxmemory below the configured value.</summary>
     public bool IsLowered { get; private set; }
 
-    /// <summary>Returns the master's current maxmemory. For 0 (unlimited), returns the levels' maxmemory.</summary>
+    /// <summary>
+    /// Returns the master's current maxmemory. If that is 0 (unlimited), returns the maxmemory on which the memory
+    /// thresholds are based.
+    /// </summary>
     public static long CurrentOf(RedisInfo master, MemoryLevels levels) =>
         master.MaxMemory > 0 ? master.MaxMemory : levels.MaxMemory;
 
@@ -49,7 +60,7 @@ public sealed class MaxMemoryControl
         var wanted = InSteps(Math.Max(allowed, least));
         _neededAt = wanted <= present ? now : _neededAt;
 
-        // A lower value that the guard did not set is a spec change being rolled out, and must not be undone.
+        // A lower maxmemory that the memory guard did not set is a spec change being rolled out, so do not undo it.
         IsLowered = wanted < levels.MaxMemory || ((IsLowered || isUnderPressure) && present < levels.MaxMemory);
         if (!IsLowered || wanted >= present)
         {

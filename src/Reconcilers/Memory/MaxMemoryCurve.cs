@@ -32,7 +32,10 @@ public sealed class MaxMemoryCurve
         return Math.Clamp(Lower(maxMemory, use.SteadyState, usage, top), allowed, levels.MaxMemory);
     }
 
-    /// <summary>Lowers maxmemory quadratically from start to top, so that a small excess evicts few keys.</summary>
+    /// <summary>
+    /// Returns maxmemory reduced quadratically, to 0, as the memory usage rises from <c>start</c> to <c>top</c>. So a
+    /// small excess evicts few keys.
+    /// </summary>
     static long Lower(long maxMemory, long usage, long start, long top)
     {
         var excess = Math.Clamp((double)(usage - start) / (top - start), 0, 1);

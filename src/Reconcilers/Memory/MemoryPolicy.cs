@@ -10,7 +10,10 @@ public sealed record MemoryPolicy(long MaxMemory, IReadOnlyCollection<string> Us
 {
     const string Directive = "maxmemory";
 
-    /// <summary>The fraction of keys that must be evictable. With less, a server would soon refuse writes.</summary>
+    /// <summary>
+    /// The fraction of keys that must be evictable for maxmemory to be lowered early under memory pressure. With less,
+    /// lowering it would soon make the server refuse writes.
+    /// </summary>
     const double MinEvictable = 0.25;
 
     public static MemoryPolicy Of(ClusterView view) => view.GetOrCompute(nameof(MemoryPolicy), view =>

@@ -10,7 +10,10 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class MemoryTracker(string pod)
 {
-    /// <summary>Bytes that one write may copy: a page each for its value, its key and the hash table.</summary>
+    /// <summary>
+    /// The most bytes of copy-on-write that one write causes during a fork: a page each for its value, its key and the
+    /// hash table.
+    /// </summary>
     const int WorkPerChange = 3 * 4096;
 
     /// <summary>
@@ -32,7 +35,7 @@ public sealed class MemoryTracker(string pod)
 
     static readonly SortedDictionary<string, string> NoSettings = new(StringComparer.Ordinal);
 
-    /// <summary>The age at which a server's last reply is considered stale.</summary>
+    /// <summary>The age beyond which a server's last INFO reply is too old to base memory decisions on.</summary>
     static readonly TimeSpan MaxReplyAge = TimeSpan.FromSeconds(3);
 
     readonly List<Sample> _samples = [];
@@ -68,7 +71,6 @@ public sealed class MemoryTracker(string pod)
     public bool MustFinishFork =>
         !IsSendingKeys && !IsUnmeasuredReplica && !Persistence.CanPostpone(AnsweredAt!.Value, Info);
 
-    /// <summary>The server's latest INFO reply.</summary>
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
 
     /// <summary>The CONFIG GET values from the latest poll.</summary>
@@ -101,7 +103,10 @@ public sealed class MemoryTracker(string pod)
     public double GrowthRate =>
         Math.Min(RateOf(one => one.Wasted), Math.Min(RateOf(one => one.SteadyState), RateOf(one => one.Resident)));
 
-    /// <summary>The most bytes that a fork could copy per byte written, based on recent writes.</summary>
+    /// <summary>
+    /// The worst-case copy-on-write bytes per byte of write traffic, based on recent writes. It converts a replica's
+    /// lag into the memory that its fork will need.
+    /// </summary>
     public double WorkPerByte { get; private set; } = 1;
 
     /// <summary>The resident memory when the running fork started; null without a fork.</summary>
@@ -109,7 +114,9 @@ public sealed class MemoryTracker(string pod)
 
     public TimeSpan ForkAge => AnsweredAt - _fork?.Began ?? TimeSpan.Zero;
 
-    /// <summary>The ratio of actual to worst-case copy-on-write bytes in this fork; null until measured.</summary>
+    /// <summary>
+    /// The ratio of actual to worst-case copy-on-write bytes of the running fork; null until measured.
+    /// </summary>
     /// <remarks>The first writes copy the most, so only the writes since an earlier report count.</remarks>
     public double? MeasuredCost =>
         _fork is { Earlier: var (copied, before) } fork && fork.ReportedWork - before is >= MinWork and var work
@@ -138,7 +145,7 @@ public sealed class MemoryTracker(string pod)
 
     public bool IsCurrentAt(TimeSpan now) => now - AnsweredAt < MaxReplyAge;
 
-    /// <summary>Records the result of a poll that arrived at the given time.</summary>
+    /// <summary>Records the server's INFO and CONFIG GET replies, and updates its write rates and fork state.</summary>
     /// <param name="masterOffset">For a replica: its master's replication offset when the poll was sent.</param>
     public void Add(
         TimeSpan at, RedisInfo info, long masterOffset = 0, IReadOnlyDictionary<string, string>? settings = null)
@@ -164,7 +171,7 @@ public sealed class MemoryTracker(string pod)
             : _fork is { } running && isSameFork ? WithReport(running, at)
             : WithReport(Begin(at, isSameFork ? null : before), at);
 
-        // Keep the samples back to the fork's last report, which may be several seconds old.
+        // Keep the write counter samples back to the fork's last copy-on-write report, which may be seconds old.
         var needed = Earlier(at - RateSpan, _fork?.ReportedAt ?? at - (2 * Second));
         _samples.RemoveRange(0, Math.Max(0, _samples.FindLastIndex(sample => sample.At <= needed)));
     }
@@ -184,11 +191,14 @@ public sealed class MemoryTracker(string pod)
         double Rise(string field) => Math.Max(0, info.Number(field) - Info.Number(field));
     }
 
-    /// <summary>Determines whether a fork was aborted or completed, and what its writes cost.</summary>
+    /// <summary>
+    /// Determines whether a fork that has exited was aborted or completed, and its ratio of actual to worst-case
+    /// copy-on-write bytes.
+    /// </summary>
     /// <param name="exited">The fork that has exited since the previous poll; null if none has.</param>
     void EvaluateForkExit(Fork? exited, RedisInfo info)
     {
-        // An aborted fork leaves the previous fork's value in this field.
+        // An aborted fork does not update this INFO field, so an unchanged value reveals the abort.
         var field = Info.IsRewritingAof ? "aof_last_cow_size" : "rdb_last_cow_size";
         WasForkAborted = exited is not null && info.Number(field) == Info.Number(field);
         var isTypical = exited is { IsSeenEarly: true } && ForkWork >= MinTypicalWork
@@ -224,7 +234,7 @@ public sealed class MemoryTracker(string pod)
         var earliest = at - (Second * (Info.Number("current_cow_size_age") + 1));
         if (fork.FirstReport > 0 && Info.CopyOnWriteMemory != fork.FirstReport)
         {
-            // A fork reports at most once a second.
+            // A fork reports its copy-on-write size at most once a second, so its second report is no earlier.
             earliest = Later(earliest, fork.Began + Second);
         }
         else if (Info.CopyOnWriteMemory == 0 || (earliest < fork.SeenAt + Second && fork.IsSeenEarly))
@@ -248,7 +258,10 @@ public sealed class MemoryTracker(string pod)
         ? (value(last) - ValueAt(last.At - RateSpan, value)) / RateSpan.TotalSeconds
         : 0;
 
-    /// <summary>Interpolates linearly between two samples. Before the first, extrapolates from the first two.</summary>
+    /// <summary>
+    /// Estimates a counter's value at a given time by linear interpolation between the two polls around it. Before the
+    /// first poll, extrapolates from the first two.
+    /// </summary>
     double ValueAt(TimeSpan at, Func<Sample, double> value)
     {
         if (_samples.Count < 2)

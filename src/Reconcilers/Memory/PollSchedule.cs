@@ -7,7 +7,8 @@ namespace Slotwise.Reconcilers.Memory;
 public sealed class PollSchedule(Func<TimeSpan> fleetInterval)
 {
     /// <summary>
-    /// The bytes per second that clients may start to write at any moment. start.sh assumes the same.
+    /// The worst-case write rate, in bytes per second, that the idle poll interval must allow for. The memory watchdog
+    /// in start.sh assumes the same.
     /// </summary>
     const double FullSpeed = 500e6;
 

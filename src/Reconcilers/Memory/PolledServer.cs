@@ -31,7 +31,7 @@ sealed class PolledServer(string pod, Interventions interventions)
         interventions.Add(Intervention.ClientBuffers, pod, Tracker.EvictedClients);
         if (_stalled.Update(Tracker) is [_, ..] peers)
         {
-            // Not awaited: a busy server must not delay the next poll.
+            // Disconnect clients that stopped reading in the background: a busy server must not delay the next poll.
             _ = DropStalledReadersAsync(peers);
         }
     }
@@ -54,7 +54,10 @@ sealed class PolledServer(string pod, Interventions interventions)
         return Tracker;
     }
 
-    /// <summary>Sends the commands in the background. Drops them if the previous ones are still in flight.</summary>
+    /// <summary>
+    /// Sends commands that protect the server's memory, in the background. Drops them if the previous ones are still in
+    /// flight.
+    /// </summary>
     public void Send(List<Remedy> remedies)
     {
         if (remedies is not [] && _sending.IsCompleted)

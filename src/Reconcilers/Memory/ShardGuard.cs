@@ -26,7 +26,8 @@ sealed class ShardGuard(
     static readonly TimeSpan ForkExitTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long a pod may take to kill a fork. After that, the guard assumes that it cannot, as with set-proc-title no.
+    /// How long a pod's start.sh may take to kill a fork on request. After that, the memory guard assumes that it
+    /// cannot, as with set-proc-title no.
     /// </summary>
     static readonly TimeSpan ForkKillTimeout = WriteThrottle.Cycle * 1.5;
 
@@ -49,7 +50,9 @@ sealed class ShardGuard(
     /// <summary>Why writes were throttled or a fork aborted within the last minute; null if neither happened.</summary>
     public ThrottledShard? Throttling { get; private set; }
 
-    /// <summary>What has recently consumed the shard's headroom; null if nothing has.</summary>
+    /// <summary>
+    /// The shard's recent memory pressure and its cause, such as fragmentation; null if there was none.
+    /// </summary>
     public PressuredShard? Pressured { get; private set; }
 
     public Interventions Interventions { get; } = new();
@@ -256,7 +259,7 @@ sealed class ShardGuard(
         }
         else if (_throttle.OpenFraction < 1)
         {
-            // Keep the first reported cause for as long as it applies, so that the status is written only once.
+            // Keep the first reported cause of throttling while it applies, so that the status is written only once.
             var isOver = Throttling is null
                 || (Throttling.Cause is ThrottleCause.CopyAborted or ThrottleCause.Stopped
                     && _throttle.FullSyncs.Failures == 0 && Now - _exhaustedAt > ReportedFor);

@@ -15,10 +15,16 @@ public sealed record Remedy(MemoryTracker Server, RedisCommand Command, Interven
 /// </summary>
 public sealed class ShardPressure
 {
-    /// <summary>How long pressure stays reported, so that the condition does not flap near the threshold.</summary>
+    /// <summary>
+    /// How long memory pressure stays in the status after it is over, so that the condition does not flap near the
+    /// threshold.
+    /// </summary>
     static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time until the server's next memory sample shows the effect of a remedy.</summary>
+    /// <summary>
+    /// The minimum interval between commands that free memory, such as MEMORY PURGE: only the server's next memory
+    /// sample shows their effect.
+    /// </summary>
     static readonly TimeSpan TakesEffectWithin = TimeSpan.FromMilliseconds(100);
 
     static readonly RedisCommand Purge = new("MEMORY", "PURGE");
@@ -30,13 +36,18 @@ public sealed class ShardPressure
     readonly SortedDictionary<string, ServerState> _servers = new(StringComparer.Ordinal);
     TimeSpan _reportedAt;
 
-    /// <summary>What has recently consumed the shard's headroom; null if nothing has.</summary>
+    /// <summary>
+    /// The cause of the shard's recent memory pressure, such as fragmentation; null if there was none.
+    /// </summary>
     public PressureCause? Pressure { get; private set; }
 
     /// <summary>The pods to replace because their servers are fragmented.</summary>
     public IReadOnlyList<string> ToCompact { get; private set; } = [];
 
-    /// <summary>Returns the commands to send, based on the latest polls of the shard's servers.</summary>
+    /// <summary>
+    /// Returns the commands that keep the shard's servers within their memory limits, such as a lower maxmemory, based
+    /// on their latest INFO replies.
+    /// </summary>
     public List<Remedy> Advance(MemoryTracker master, IEnumerable<MemoryTracker> others, MemoryPolicy policy)
     {
         var now = master.AnsweredAt!.Value;
@@ -68,7 +79,10 @@ public sealed class ShardPressure
         return remedies;
     }
 
-    /// <summary>Returns the remedies that concern only this server. Each poll result is acted on only once.</summary>
+    /// <summary>
+    /// Returns the commands that protect one server's memory: setting <c>maxmemory-clients</c>, enabling
+    /// defragmentation, and freeing memory. Each INFO reply is acted on only once.
+    /// </summary>
     List<Remedy> Protect(MemoryTracker server, MemoryTracker master, MemoryPolicy policy)
     {
         var (state, use, levels) = (StateOf(server), server.Use, server.Levels!.Value);
@@ -152,7 +166,8 @@ public sealed class ShardPressure
     }
 
     /// <summary>
-    /// Updates the reported pressure if the new one is worse, or the old one has been over for a while.
+    /// Updates the memory pressure shown in the status if the new one is worse, or the old one has been over for a
+    /// while.
     /// </summary>
     void Report(PressureCause? pressure, TimeSpan now)
     {

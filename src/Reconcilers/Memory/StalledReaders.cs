@@ -11,25 +11,34 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class StalledReaders
 {
-    /// <summary>The CLIENT LIST flags of exempt connections: replica, master and no-evict.</summary>
+    /// <summary>
+    /// The CLIENT LIST flags of connections that are not disconnected even if they stop reading: replica, master and
+    /// no-evict.
+    /// </summary>
     const string ExemptFlags = "SMe";
 
     /// <summary>The bytes of socket buffers at the previous poll; null before the first.</summary>
     long? _sockets;
 
-    /// <summary>Processes the server's latest poll, and returns the peers that must be disconnected.</summary>
+    /// <summary>
+    /// Returns the addresses of clients that have stopped reading and must be disconnected, if their socket buffers are
+    /// growing and endanger the server's memory.
+    /// </summary>
     public List<IPEndPoint> Update(MemoryTracker server)
     {
         var (use, growth) = (server.Use, server.Use.Sockets - _sockets);
         _sockets = use.Sockets;
 
-        // The pod's list of stalled peers is only current when its report of socket memory has just changed.
+        // The pod's list of clients that stopped reading is only current when its socket memory report has just
+        // changed.
         return growth > 0 && server.Levels is { } levels && IsEndangered(use, levels)
             ? SocketReport.StalledPeersOf(server.Settings)
             : [];
     }
 
-    /// <summary>The clients that are connected from these peers, unless they are exempt.</summary>
+    /// <summary>
+    /// Returns the clients that are connected from these addresses, except for replication and no-evict connections.
+    /// </summary>
     public static IEnumerable<ListedClient> FindIn(IEnumerable<ListedClient> clients, IEnumerable<IPEndPoint> peers)
     {
         var stalled = peers.ToLookup(peer => peer);

@@ -21,7 +21,10 @@ public sealed class StrandedClients
     static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     static readonly TimeSpan RoutinePoll = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long before the first poll a previous operator may have paused the server.</summary>
+    /// <summary>
+    /// How far before its first poll the operator looks for clients stuck by a write pause, as a previous operator
+    /// process may have paused the server.
+    /// </summary>
     static readonly TimeSpan Takeover = TimeSpan.FromMinutes(1);
 
     TimeSpan? _polledAt;
@@ -50,7 +53,10 @@ public sealed class StrandedClients
         return isDue;
     }
 
-    /// <summary>Records a poll, and returns whether CLIENT LIST must be checked for stranded clients.</summary>
+    /// <summary>
+    /// Records whether the server's clients were paused since the last poll. Returns whether CLIENT LIST must be
+    /// checked for clients whose pipeline a pause has left stuck (a Valkey bug).
+    /// </summary>
     /// <param name="pauses">The result of <see cref="CountPauses"/>.</param>
     /// <param name="rest">The remaining time of the current pause.</param>
     public bool Update(TimeSpan now, long pauses, TimeSpan rest)

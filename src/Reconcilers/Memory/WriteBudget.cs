@@ -26,10 +26,16 @@ public enum BudgetKind
 public sealed record WriteBudget(
     BudgetKind Kind, MemoryTracker Server, long Size, long Spent, double Rate, TimeSpan TimeLeft)
 {
-    /// <summary>The fraction of the budget that writes may consume. The rest covers estimation errors.</summary>
+    /// <summary>
+    /// The fraction of a memory budget, such as a fork's headroom, that throttled writes are paced to consume. The rest
+    /// covers estimation errors.
+    /// </summary>
     const double TargetFraction = 0.8;
 
-    /// <summary>The fraction of the budget that writes may consume unthrottled. Most forks need no more.</summary>
+    /// <summary>
+    /// The fraction of a memory budget, such as a fork's headroom, that writes may consume before they are throttled.
+    /// Most forks need no more.
+    /// </summary>
     const double UnthrottledFraction = 0.6;
 
     /// <summary>
@@ -38,10 +44,14 @@ public sealed record WriteBudget(
     /// </summary>
     const long Reserve = 96 << 20;
 
-    /// <summary>The reaction time: how long writes continue before the next decision can throttle them.</summary>
+    /// <summary>
+    /// How long writes continue at their current rate before the memory guard can next throttle them.
+    /// </summary>
     static readonly TimeSpan ReactionTime = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Whether the budget is used up, so that the next writes may get the server OOM-killed.</summary>
+    /// <summary>
+    /// Whether writes have used up the memory available to a fork, so that the next ones may get the server OOM-killed.
+    /// </summary>
     public bool IsExhausted { get; init; }
 
     /// <summary>
@@ -49,7 +59,10 @@ public sealed record WriteBudget(
     /// </summary>
     public double? WorkLeft { get; init; }
 
-    /// <summary>Returns the factor by which writes may speed up. Below 1, they must be throttled.</summary>
+    /// <summary>
+    /// Returns the factor by which the write rate may rise without using up this memory budget too early. Below 1,
+    /// writes must be throttled.
+    /// </summary>
     /// <param name="failures">The number of consecutive failed full syncs. Each one shrinks the usable budget.</param>
     public double AllowedSpeedup(int failures)
     {

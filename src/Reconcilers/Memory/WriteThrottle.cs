@@ -9,11 +9,15 @@ namespace Slotwise.Reconcilers.Memory;
 /// </summary>
 public sealed class WriteThrottle
 {
-    /// <summary>One pause plus the writes after it. Even with the server's 0.1 s timer, no write waits 0.5 s.</summary>
+    /// <summary>
+    /// The period of write throttling: one CLIENT PAUSE plus the writes after it. Even with the server's 0.1 s timer,
+    /// no write waits 0.5 s.
+    /// </summary>
     public static readonly TimeSpan Cycle = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// The smallest unpaused fraction: 1 ms per cycle, in which the server runs the waiting commands.
+    /// The smallest fraction of time in which a throttled master accepts writes: 1 ms in every 300 ms, in which it runs
+    /// the waiting commands.
     /// </summary>
     const double MinOpenFraction = 1.0 / 300;
 
@@ -24,7 +28,10 @@ public sealed class WriteThrottle
     /// </summary>
     const double TypicalCost = 0.5;
 
-    /// <summary>The largest factor by which throttling relaxes per cycle, as briefly idle clients may return.</summary>
+    /// <summary>
+    /// The largest factor by which a throttled master's time for writes may grow from one pause to the next, as briefly
+    /// idle clients may return.
+    /// </summary>
     const double MaxSpeedup = 2;
 
     /// <summary>The assumed bytes per second that a fork writes, until it reports its progress.</summary>
@@ -36,7 +43,10 @@ public sealed class WriteThrottle
     /// <summary>A replica that applies fewer bytes per second is faulty, and writes are not throttled for it.</summary>
     const double MinCatchUpRate = 1 << 20;
 
-    /// <summary>The minimum number of polls in the time that writes would take to use up a budget.</summary>
+    /// <summary>
+    /// The minimum number of INFO polls in the time that writes would take to use up the master's free memory or its
+    /// replica output buffer.
+    /// </summary>
     const int PollsPerBudget = 8;
 
     static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(20);
@@ -51,7 +61,8 @@ public sealed class WriteThrottle
     static readonly TimeSpan GrowthHorizon = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// How long start.sh takes to kill a fork: a few of its polls, which are 10 ms apart near the limit.
+    /// How long the memory watchdog in start.sh takes to kill a fork: a few of its checks, which are 10 ms apart near
+    /// the container's memory limit.
     /// </summary>
     static readonly TimeSpan WatchdogKillTime = TimeSpan.FromMilliseconds(50);
 
@@ -61,7 +72,10 @@ public sealed class WriteThrottle
 
     (double Value, TimeSpan At)? _cost;
 
-    /// <summary>The copy-on-write ratio of the last completed fork; null if a later fork was aborted.</summary>
+    /// <summary>
+    /// The last completed fork's ratio of actual to worst-case copy-on-write bytes, which predicts the next fork's;
+    /// null if a later fork was aborted.
+    /// </summary>
     (double Value, TimeSpan At)? _completedCost;
 
     /// <summary>The fraction of time in which the master accepts writes; 1 while it is not throttled.</summary>
@@ -74,10 +88,13 @@ public sealed class WriteThrottle
     /// <summary>The memory budgets that writes are consuming now, the tightest first.</summary>
     public IReadOnlyList<WriteBudget> Budgets { get; private set; } = [];
 
-    /// <summary>The longest delay until the next poll; null if writes pose no risk.</summary>
+    /// <summary>The longest safe delay until the shard's memory is polled again; null if writes pose no risk.</summary>
     public TimeSpan? NextPoll { get; private set; }
 
-    /// <summary>Updates the budgets and the throttling from the latest polls.</summary>
+    /// <summary>
+    /// Recomputes from the servers' latest INFO how much memory writes may still consume, and how much to throttle
+    /// them.
+    /// </summary>
     /// <param name="bufferLimit">The replica output buffer limit in bytes; null for no limit.</param>
     /// <param name="awaitsReplica">Whether a replica is missing, so that a fork may start at any moment.</param>
     public void Advance(
@@ -113,7 +130,9 @@ public sealed class WriteThrottle
         NextPoll = FindNextPoll(master, bufferLimit, cost, isAlert);
     }
 
-    /// <summary>Returns the ratio of actual to worst-case copy-on-write bytes to assume.</summary>
+    /// <summary>
+    /// Returns the ratio of actual to worst-case copy-on-write bytes to assume for the shard's forks.
+    /// </summary>
     /// <remarks>An earlier fork's ratio gets a safety margin, as the workload may have changed since.</remarks>
     double LearnCost(List<MemoryTracker> servers, TimeSpan now)
     {
@@ -145,7 +164,10 @@ public sealed class WriteThrottle
             : 1;
     }
 
-    /// <summary>Whether start.sh would kill a fork in time, even if every write copied the maximum.</summary>
+    /// <summary>
+    /// Whether the memory watchdog in start.sh would kill a fork before the container is OOM-killed, even if every
+    /// write caused the worst-case copy-on-write.
+    /// </summary>
     static bool CanWatchdogKill(MemoryTracker server, MemoryTracker master) =>
         server is { Persistence.PodKillsForks: true, Limit: { } limit }
         && master.WorkRate * WatchdogKillTime.TotalSeconds <= limit - new ContainerMemory(0, limit).Ceiling;
@@ -178,7 +200,8 @@ public sealed class WriteThrottle
             return null;
         }
 
-        // A fork copies each page once at most. The server itself may grow for another second.
+        // No throttling is needed if a copy of every page fits, as a fork copies each page at most once. Allow for
+        // another second of the server's own growth.
         var available = new ContainerMemory(resident, limit).Headroom;
         var growth = Math.Max(0, server.Info.ResidentMemory - resident);
         if (resident + growth + master.ByteRate <= available)

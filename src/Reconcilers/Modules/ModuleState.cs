@@ -31,7 +31,9 @@ public sealed class ModuleState
     /// <summary>How far each module is in being added or removed, as recorded in the credentials Secret.</summary>
     public ModuleStages Stages { get; }
 
-    /// <summary>The module files that the Secret lists or a server has loaded.</summary>
+    /// <summary>
+    /// The file names of all modules that a server has loaded, or whose rollout the credentials Secret records.
+    /// </summary>
     public IReadOnlyList<string> Files { get; }
 
     /// <summary>The modules that were removed from the spec, but that servers must still load.</summary>
@@ -44,8 +46,9 @@ public sealed class ModuleState
     public SearchProgress? Search { get; }
 
     /// <summary>
-    /// Whether clients can no longer create module keys, so that the search is conclusive. The earlier search, with the
-    /// commands still allowed, only avoids breaking applications that still use the modules.
+    /// Whether clients are denied the commands of all modules being removed, so that a scan for their keys is
+    /// conclusive. The earlier scan, with the commands still allowed, only avoids breaking applications that still use
+    /// the modules.
     /// </summary>
     public bool IsFinalSearch => ToSearch.All(file => Stages[file] != ModuleStage.Open);
 
@@ -66,7 +69,7 @@ public sealed class ModuleState
     public string Lines => StillLoaded.Count == 0 ? _wanted : FindLinesWithStillLoaded() ?? _wanted;
 
     /// <summary>
-    /// The pods that still load a leaving module. They are replaced even if their template is current.
+    /// The pods whose servers still have a removed module loaded. They are replaced even if their template is current.
     /// </summary>
     public IReadOnlyList<PodObservation> PodsWithLeftovers => field ??=
     [
@@ -82,7 +85,8 @@ public sealed class ModuleState
         view.GetOrCompute(nameof(ModuleState), view => new ModuleState(view));
 
     /// <summary>
-    /// Whether the spec requests the module. If no running server has it, the image is assumed to include it.
+    /// Whether the spec requests this module file, by name or as one of the image's bundled modules. If no running
+    /// server has loaded it, it is assumed to be bundled.
     /// </summary>
     public bool IsWanted(string file) => MembersWith(file) is [_, ..] members
         ? members.Exists(member => Loads(_wanted, PodModules.Of(member).Bundled, file))
@@ -142,7 +146,8 @@ public sealed class ModuleState
         .FirstOrDefault(lines => StillLoaded.All(file => Loads(lines, StillLoaded, file)));
 
     /// <summary>
-    /// Hashes what invalidates a search. A SCAN cursor is valid in one process only, and misses keys whose slot moves.
+    /// Hashes the state whose change restarts the scan for keys of removed modules. A SCAN cursor is valid in one
+    /// process only, and misses keys whose slot moves.
     /// </summary>
     string HashSearchInputs()
     {

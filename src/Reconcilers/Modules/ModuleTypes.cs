@@ -11,7 +11,7 @@ public static class ModuleTypes
     /// <summary>The length that servers require of a module type's name. No built-in type has this length.</summary>
     const int NameLength = 9;
 
-    /// <summary>The modules of the official images.</summary>
+    /// <summary>The modules bundled with the official images, and the key types that each defines.</summary>
     static readonly (string Module, string[] Types)[] Known =
     [
         ("ReJSON", ["ReJSON-RL"]),
@@ -22,7 +22,9 @@ public static class ModuleTypes
         ("vectorset", ["vectorset"]),
     ];
 
-    /// <summary>Returns the key types of those modules that are official ones.</summary>
+    /// <summary>
+    /// Returns the key types that these modules define. Only the modules of the official images are known.
+    /// </summary>
     public static IEnumerable<string> Of(IEnumerable<string> modules) =>
         Known.Where(known => modules.Contains(known.Module)).SelectMany(known => known.Types);
 
@@ -34,7 +36,9 @@ public static class ModuleTypes
         var prefix => prefix,
     };
 
-    /// <summary>Whether a server can load a key of this type with modules that have the given types.</summary>
+    /// <summary>
+    /// Whether a server can load a key of this type: it is built in, or one of the given module types.
+    /// </summary>
     public static bool IsReadable(string type, IEnumerable<string> types) =>
         type.Length != NameLength || types.Contains(type);
 }

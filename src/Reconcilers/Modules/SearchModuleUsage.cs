@@ -21,19 +21,28 @@ public sealed record SearchModuleUsage(
 {
     const int ScanCount = 1000;
 
-    /// <summary>The search time per reconcile. It is short because a failover may be waiting.</summary>
+    /// <summary>
+    /// How long each reconcile scans for keys of removed modules. It is short because a failover may be waiting.
+    /// </summary>
     static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(500);
 
     static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "modules");
 
-    /// <summary>The users in the spec, and those that servers start with.</summary>
+    /// <summary>
+    /// The ACL users in the spec and in the ACL file, whose rules must not name a removed module's commands.
+    /// </summary>
     public required IReadOnlyList<AclUser> Users { get; init; }
 
-    /// <summary>The names of the directives in the spec.</summary>
+    /// <summary>
+    /// The directive names in <c>spec.config</c>, none of which may belong to a module being removed.
+    /// </summary>
     public required IReadOnlyList<string> Directives { get; init; }
 
-    /// <summary>The key types that the spec declares for the remaining modules.</summary>
+    /// <summary>
+    /// The key types that <c>spec.modules</c> declares for the modules that stay. Keys of these types do not block the
+    /// removal of another module.
+    /// </summary>
     public required IReadOnlyList<string> RemainingTypes { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -64,7 +73,10 @@ public sealed record SearchModuleUsage(
     public void Project(ProjectedCluster cluster, string result) => cluster.Objects.Annotate<V1Secret>(
         Secret.Name, SearchProgress.Annotation.To(From with { Result = result }));
 
-    /// <summary>Continues the search for one time slice on one master, without writing anything.</summary>
+    /// <summary>
+    /// Continues the search for uses of the modules being removed, briefly and on one master. The caller saves the
+    /// position.
+    /// </summary>
     public async Task<(SearchProgress Position, StepOutcome Outcome)> SearchAsync(
         StepContext context, SearchProgress position, CancellationToken cancellationToken)
     {
@@ -134,7 +146,10 @@ public sealed record SearchModuleUsage(
         return null;
     }
 
-    /// <summary>Scans for a module key. The cursor stays before a match, so the next search finds it at once.</summary>
+    /// <summary>
+    /// Scans a master for a key that the remaining modules could not load. The cursor stays before a match, so the next
+    /// scan finds it at once.
+    /// </summary>
     async Task<(string Cursor, string? Use)> FindKeyAsync(
         Master master, string[] leaving, string cursor, TimeProvider time)
     {

@@ -19,7 +19,10 @@ public sealed record SearchProgress(
 
     public bool IsDone => Result == Done;
 
-    /// <summary>Reads the saved progress. If its input hash differs, a new search starts.</summary>
+    /// <summary>
+    /// Reads the saved position of the scan for keys of removed modules. If it was saved with another input hash, the
+    /// scan starts over.
+    /// </summary>
     public static SearchProgress Read(V1Secret? secret, string inputHash) =>
         Annotation.Read(secret) is { } position && position.InputHash == inputHash
             ? position

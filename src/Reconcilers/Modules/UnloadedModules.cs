@@ -10,7 +10,10 @@ public static class UnloadedModules
     public const string Remedy =
         "set spec.modules.fromImage to true to load them, or name single ones in spec.modules.load";
 
-    /// <summary>Describes the unloaded modules; null if the spec requests all that the pods' images include.</summary>
+    /// <summary>
+    /// Describes, for the user, the modules that the pods' images bundle but servers do not load; null if the spec
+    /// requests them all.
+    /// </summary>
     public static string? Describe(ClusterObservation seen, IReadOnlyList<PodObservation> pods)
     {
         var spec = seen.Cluster.Spec;

@@ -6,7 +6,10 @@ public static class ClusterMetadata
     /// <summary>The prefix of all of the operator's annotations.</summary>
     public const string AnnotationPrefix = "slotwise.dev/";
 
-    /// <summary>Labels the pods that serve, while the client Service cannot rely on pod readiness.</summary>
+    /// <summary>
+    /// The label of pods whose server is serving. The client Service selects by it at times when it cannot rely on pod
+    /// readiness.
+    /// </summary>
     public const string ServingLabel = "slotwise.dev/serving";
 
     /// <summary>The labels that select every pod of the cluster.</summary>

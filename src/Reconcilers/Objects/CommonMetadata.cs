@@ -10,6 +10,7 @@ public static class CommonMetadata
     public static readonly Annotation<(string Labels, string Annotations)?> AppliedKeys =
         new("slotwise.dev/common", StoredOn.Claim, Lasts.WhileNeeded, Codecs.TwoWords);
 
+    /// <summary>Adds <c>spec.commonLabels</c> and <c>spec.commonAnnotations</c> to an object's metadata.</summary>
     /// <param name="spec">Null if the cluster has been deleted.</param>
     public static V1ObjectMeta WithCommon(this V1ObjectMeta metadata, RedisClusterSpec? spec) => metadata with
     {

@@ -1,6 +1,6 @@
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The annotations of Jobs.</summary>
+/// <summary>The annotations that the operator puts on its backup and restore Jobs.</summary>
 public static class JobAnnotations
 {
     /// <summary>A hash of the Job's inputs, so that a corrected spec starts a new Job.</summary>

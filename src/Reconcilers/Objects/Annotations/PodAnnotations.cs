@@ -11,7 +11,10 @@ public static class PodAnnotations
     public static readonly Annotation<bool> OmitsRunAsUser =
         new("slotwise.dev/user", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Flag("assigned"));
 
-    /// <summary>With modules: the value of <c>spec.image</c>, as a webhook may rewrite the container's image.</summary>
+    /// <summary>
+    /// The value of <c>spec.image</c>, recorded on pod templates that load modules, as an admission webhook may rewrite
+    /// the container's image.
+    /// </summary>
     public static readonly Annotation<string> Image =
         new("slotwise.dev/image", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Text);
 

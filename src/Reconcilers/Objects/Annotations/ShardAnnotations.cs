@@ -33,7 +33,7 @@ public static class ShardAnnotations
     public static readonly Annotation<int?> RetiredClaims =
         new("slotwise.dev/retired-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.Count);
 
-    /// <summary>The uids of the claims that a change of <c>spec.storage</c> replaces.</summary>
+    /// <summary>The UIDs of the shard's PVCs that must be replaced because <c>spec.storage</c> has changed.</summary>
     public static readonly Annotation<IReadOnlyList<string>> OutdatedClaims =
         new("slotwise.dev/outdated-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 

@@ -10,15 +10,19 @@ public static class BusProtection
     public const string Directive = "cluster-bus-port-protected-mode";
     public const string Off = "no";
 
-    /// <summary>Whether a container is down, and its termination message says that the bus requires TLS.</summary>
+    /// <summary>
+    /// Whether a container is down because Redis refused to start with a cluster bus without TLS, according to its
+    /// termination message.
+    /// </summary>
     public static bool HasRefusedToStart(V1ContainerStatus? container) =>
         container?.State?.Running is null
         && (container?.State?.Terminated ?? container?.LastState?.Terminated)?.Message is { } message
         && message.Contains($"{Directive} is enabled", StringComparison.Ordinal);
 
     /// <summary>
-    /// Removes a user's "no" for this directive: servers that need it get it anyway, and the others would reject it. A
-    /// line that is already in redis.conf stays, as pods of an earlier release cannot start without it.
+    /// Removes a user's <c>cluster-bus-port-protected-mode no</c>: servers that need it get it anyway, and older ones
+    /// would reject it. A line that is already in redis.conf stays, as pods of an earlier release cannot start without
+    /// it.
     /// </summary>
     public static SortedDictionary<string, string> WithoutRedundantOff(
         SortedDictionary<string, string> directives, V1ConfigMap? map)

@@ -90,7 +90,7 @@ public static class ConfigSyntax
         {
             if (line[at] is var quote and ((byte)'"' or (byte)'\''))
             {
-                // A closing quote ends the word.
+                // Skip the opening quote. The closing one must also be the end of the word.
                 at++;
                 return ReadQuoted(line, quote, word, ref at) && (at == line.Length || IsSpace(line[at]))
                     ? Encoding.UTF8.GetString([.. word])
@@ -153,7 +153,10 @@ static class OutputBufferLimits
 {
     public const string Directive = "client-output-buffer-limit";
 
-    /// <summary>The servers' defaults, the same in all versions. Servers write <c>slave</c> for a replica.</summary>
+    /// <summary>
+    /// Redis' default <c>client-output-buffer-limit</c> for each client class, the same in all versions. Servers write
+    /// <c>slave</c> for a replica.
+    /// </summary>
     static readonly (string Class, string Limits)[] Defaults =
         [("normal", "0 0 0"), ("replica", "256mb 64mb 60"), ("pubsub", "32mb 8mb 60")];
 
@@ -166,7 +169,7 @@ static class OutputBufferLimits
             return value;
         }
 
-        // If a class occurs several times, the last one wins.
+        // If client-output-buffer-limit names a client class several times, the last one wins.
         var limits = from known in Defaults
                      let given = groups.FindLast(words => ClassOf(words) == known.Class)
                      select $"{known.Class} {(given is null ? known.Limits : string.Join(' ', given[1..]))}";
@@ -178,7 +181,10 @@ static class OutputBufferLimits
         text.Contains("replica", StringComparison.OrdinalIgnoreCase)
         || text.Contains("slave", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns the value with other limits for replicas. An invalid value is returned unchanged.</summary>
+    /// <summary>
+    /// Returns a <c>client-output-buffer-limit</c> value with the limits of its replica class replaced. An invalid
+    /// value is returned unchanged.
+    /// </summary>
     public static string WithReplicas(string value, string limits) =>
         HasReplicaClass(value) ? WithDefaults($"{value} replica {limits}") : value;
 

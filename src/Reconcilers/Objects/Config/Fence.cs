@@ -12,7 +12,10 @@ public static class Fence
     /// </summary>
     public const int MinReplicas = 1;
 
-    /// <summary>The value of the <see cref="PeriodDirectives"/> with fencing, in seconds.</summary>
+    /// <summary>
+    /// The seconds to which min-replicas-max-lag and repl-ping-replica-period are set with <c>nodeLoss: Fast</c>, so
+    /// that a cut-off master soon rejects writes.
+    /// </summary>
     public const string Period = "1";
     public const string DefaultPeriod = "10";
 
@@ -20,7 +23,9 @@ public static class Fence
     public static readonly IReadOnlyList<string> PeriodDirectives =
         ["min-replicas-max-lag", "repl-ping-replica-period"];
 
-    /// <summary>The allowance for the usual delays of a master's timer.</summary>
+    /// <summary>
+    /// Extra time for a cut-off master to start rejecting writes, as its timer usually fires a little late.
+    /// </summary>
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(0.1);
 
     /// <summary>
@@ -39,7 +44,10 @@ public static class Fence
     public static bool HasForeignReplicas(RedisInfo master, int replicas) =>
         master.StreamReaders > 0 || master.Replicas.DistinctBy(link => (link.Ip, link.Port)).Count() > replicas;
 
-    /// <summary>Whether a server has the directives on which the fence's timing depends.</summary>
+    /// <summary>
+    /// Whether a server has min-replicas-max-lag and repl-ping-replica-period at 1 s, so that as a cut-off master it
+    /// would reject writes in the expected time.
+    /// </summary>
     public static bool IsPrepared(IReadOnlyDictionary<string, string> directives) =>
         PeriodDirectives.All(name => directives.GetValueOrDefault(name) == Period);
 }

@@ -27,7 +27,10 @@ public static class MemoryDefaults
     /// <summary>The lowest <c>maxmemory-clients</c> that the operator sets, in bytes.</summary>
     public const long MinClientLimit = 16 << 20;
 
-    /// <summary>A safety margin, as the allocator does not reuse all pages of a disconnected client.</summary>
+    /// <summary>
+    /// The free memory that <c>maxmemory-clients</c> leaves unused as a safety margin, as the allocator does not reuse
+    /// all pages of a disconnected client.
+    /// </summary>
     const long ClientMargin = 32 << 20;
 
     /// <summary>The replica output buffer limit without a memory limit: Redis' default hard limit.</summary>
@@ -97,7 +100,8 @@ public static class MemoryDefaults
     }
 
     /// <summary>
-    /// Returns <c>maxmemory-clients</c> until the guard adjusts it. It must be safe on a full server.
+    /// Returns the <c>maxmemory-clients</c> for redis.conf, which applies until the operator's memory guard adjusts it.
+    /// It must be safe on a server that has reached maxmemory.
     /// </summary>
     static long InitialClientLimit(MemoryLevels levels)
     {

@@ -37,7 +37,10 @@ public enum ModuleStage
     /// <summary>Clients may use the module: all servers have it, and none starts without it.</summary>
     Open,
 
-    /// <summary>Keys of the module may still exist, so no server starts without it.</summary>
+    /// <summary>
+    /// The module is being removed, and clients are denied its commands. Its keys may still exist, so no server starts
+    /// without it.
+    /// </summary>
     Closing,
 
     /// <summary>The module is being unloaded: it has no keys, and servers may start without it.</summary>

@@ -94,7 +94,8 @@ public sealed record AclUser(string Name, string Login, string Rules)
     }
 
     /// <summary>
-    /// Returns the user with deny rules appended, also inside each selector, and with marker selectors.
+    /// Returns the user with ACL deny rules appended, also inside each selector, which would otherwise still allow the
+    /// commands. The markers are extra selectors that record why the commands are denied.
     /// </summary>
     public AclUser Deny(string denied, IEnumerable<string> markers)
     {

@@ -14,7 +14,9 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     public static readonly ClientUsers Unrestricted =
         new([new(AclUser.Default, AclUser.NoPassword, AclUser.AllRules)], []);
 
-    /// <summary>Which modules these users may call.</summary>
+    /// <summary>
+    /// How far each module is in being added or removed, which decides whether clients may call its commands.
+    /// </summary>
     public ModuleStages Modules { get; init; } = ModuleStages.None;
 
     /// <summary>Whether a restore is running. The disabled default user is the only record of that.</summary>
@@ -26,7 +28,10 @@ public sealed record ClientUsers(IReadOnlyList<AclUser> Users, IReadOnlyList<Old
     /// <summary>Whether and why the cluster is read-only; null if it has always been writable.</summary>
     public WriteRecord? Writes { get; init; }
 
-    /// <summary>A text that changes with the users, the old logins, the module stages or the write state.</summary>
+    /// <summary>
+    /// A text for detecting changes to the client ACL users, their replaced passwords, the progress of module changes,
+    /// or the cluster's read-only state.
+    /// </summary>
     public string Fingerprint =>
         string.Concat(Users.Select(user => user.Line)) + CredentialKeys.OldLogins.Codec.Write(OldLogins)
         + Modules.Text + Writes?.ToJson();

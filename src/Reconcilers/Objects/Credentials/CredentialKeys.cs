@@ -52,7 +52,10 @@ public static class CredentialKeys
 
     public static readonly CredentialKey<WriteRecord> Writes = new("writes", Lasts.WithObject, WriteRecord.Codec);
 
-    /// <summary>The client users with their write permissions, while the ACL file has them read-only.</summary>
+    /// <summary>
+    /// The Secret key that keeps the client users' full ACL rules while the cluster is read-only, and the ACL file
+    /// denies them writes.
+    /// </summary>
     public static readonly CredentialKey<IReadOnlyList<AclUser>> WritableUsers =
         new("open-users", Lasts.WhileNeeded, AclFile.Codec);
 

@@ -265,7 +265,6 @@ public interface IPasswordSource
     string Next();
 }
 
-/// <summary>Generates passwords with the system's cryptographic random number generator.</summary>
 public sealed class RandomPasswordSource : IPasswordSource
 {
     const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

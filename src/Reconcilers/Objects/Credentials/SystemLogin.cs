@@ -21,7 +21,10 @@ public sealed record SystemLogin(string User, string Desired, string Current)
     /// <summary>The number of password rotations; null if the password was never edited.</summary>
     public int? Rotations { get; init; }
 
-    /// <summary>Whether the desired password in the Secret is unusable, and is therefore reverted.</summary>
+    /// <summary>
+    /// Whether someone has edited this user's password in the Secret to an unusable value, which the operator therefore
+    /// reverts.
+    /// </summary>
     public bool IsRejected { get; init; }
 
     /// <summary>
@@ -35,7 +38,7 @@ public sealed record SystemLogin(string User, string Desired, string Current)
 
     public string PasswordKey => CredentialKeys.PasswordOf(User).Name;
 
-    /// <summary>All logins that the Secret has.</summary>
+    /// <summary>Reads the passwords of all of the operator's own ACL users that the credentials Secret has.</summary>
     public static IReadOnlyList<SystemLogin> ReadAll(V1Secret? secret) =>
         [.. Users.Select(user => Read(secret, user)).OfType<SystemLogin>()];
 
@@ -77,7 +80,9 @@ public sealed record SystemLogin(string User, string Desired, string Current)
     /// <summary>Returns the user name, without the passwords.</summary>
     public override string ToString() => User;
 
-    /// <summary>Whether a key of the Secret holds a password of one of these users.</summary>
+    /// <summary>
+    /// Whether a key of the credentials Secret holds a password of one of the operator's own ACL users.
+    /// </summary>
     public static bool IsPasswordKey(string key) =>
         Users.Any(user => key == CredentialKeys.PasswordOf(user).Name || key == CredentialKeys.LoginOf(user).Name);
 
