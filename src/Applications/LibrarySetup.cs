@@ -48,7 +48,7 @@ static class LibrarySetup
         return await pipeline.ExecuteAsync(_ => TryConnectAsync(), cancellationToken)
             ?? throw new RedisTimeoutException(membership.Members[0].Endpoint, "not connected");
 
-        // Returns null if the timeout was too short. Throws if connecting has failed for every member.
+        // Returns null if no server connected within this attempt's timeout. Throws if every server failed to connect.
         async ValueTask<Connection?> TryConnectAsync()
         {
             var tunnel = new MemberTunnel(membership, dialer);

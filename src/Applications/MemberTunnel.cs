@@ -11,7 +11,7 @@ sealed class MemberTunnel(Membership membership, Dialer dialer) : Library.Config
     readonly ConcurrentDictionary<ListedMember, RedisException> _failures = [];
     volatile bool _isClosed;
 
-    /// <summary>The first member's connection error, once all members have failed; otherwise null.</summary>
+    /// <summary>The first server's connection error once all cluster servers have failed to connect, or null.</summary>
     public RedisException? Failure =>
         _failures.Count == membership.Members.Count ? _failures[membership.Members[0]] : null;
 

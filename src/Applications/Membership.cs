@@ -15,7 +15,7 @@ sealed class Membership
     {
         _table = table;
 
-        // A server that is gone may still be listed at an address that another one has now.
+        // CLUSTER NODES may list a dead server at an address that another has now, so keep one server per address.
         var listed =
             from node in table.Nodes
             where !node.IsInHandshake && !node.HasNoAddress

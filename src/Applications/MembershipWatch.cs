@@ -73,7 +73,7 @@ sealed class MembershipWatch(
             var seen = await UseAsync(multiplexer => multiplexer.RefreshAsync(Membership.Epoch, _stopping.Token));
             Membership = seen ?? await TrySearchAsync() ?? Membership;
 
-            // Not awaited, so that a handover is still noticed in the meantime.
+            // Reconnect in the background, so that this loop still notices a change of master in the meantime.
             if (_replacing.IsCompleted && !Membership.HasSameRolesAs(_current!.Membership))
             {
                 _replacing = TryReplaceAsync(Membership);
@@ -103,7 +103,7 @@ sealed class MembershipWatch(
             var found = await options.FindSeedsAsync(_stopping.Token);
             var seen = await dialer.DiscoverAsync(found.Count > 0 ? found : seeds, _stopping.Token);
 
-            // The first seeds' addresses may belong to another cluster by now.
+            // The original seeds' addresses may belong to another cluster by now, so require a known server.
             var isOurs = found.Count > 0 || seen.SharesServerWith(Membership);
             return seen.HasSlots && isOurs ? seen : null;
         }
@@ -121,7 +121,7 @@ sealed class MembershipWatch(
         }
         catch (Exception error) when (error is RedisException or OperationCanceledException)
         {
-            // The old connections keep serving, and the next poll retries.
+            // Reconnecting to the new topology failed. The old connections keep serving, and the next poll retries.
         }
     }
 

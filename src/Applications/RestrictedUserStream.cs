@@ -110,7 +110,7 @@ sealed class RestrictedUserStream(Stream server, RedisEndpoint endpoint, Cluster
             return $"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n";
         }
 
-        // Fake a successful TIME probe, because even an error proves that the server is alive.
+        // The library probes a new connection with TIME. Fake success if it is denied: the server is alive.
         return IsDenied(reply, "time") ? "*2\r\n:0\r\n:0\r\n" : null;
     }
 

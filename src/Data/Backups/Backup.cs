@@ -12,7 +12,7 @@ public sealed class Backup(ServerList servers, IStore store, string ns, BackupOw
 {
     static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>The ID of the last attempt that began to write its manifest.</summary>
+    /// <summary>The backup ID of the last attempt that began to write its manifest, and so may be complete.</summary>
     string? _committingId;
 
     public EncryptionKey? Key { get; init; }

@@ -20,7 +20,7 @@ sealed class ConsistentCut(ConnectedCluster cluster, CancellationToken token) : 
     static readonly RedisCommand Pause = new("CLIENT", "PAUSE", PauseMilliseconds, "WRITE");
     static readonly RedisCommand Unpause = new("CLIENT", "UNPAUSE");
 
-    /// <summary>Retries the cut while its snapshots are inconsistent.</summary>
+    /// <summary>Retries forking all shards while their snapshots are not from the same point in time.</summary>
     static readonly ResiliencePipeline<bool> InconsistencyRetry = new ResiliencePipelineBuilder<bool>()
         .AddRetry(new RetryStrategyOptions<bool>
         {
@@ -153,7 +153,8 @@ sealed class ConsistentCut(ConnectedCluster cluster, CancellationToken token) : 
             return $"{late} did not reach a stable offset within the pause of {PauseMilliseconds} ms";
         }
 
-        // A master that never had a replica tracks no offset. It gets a new replication ID here, so a retry succeeds.
+        // A master that never had a replica tracks no offset, and gets a new replication ID at this fork. So the
+        // position check below fails for it once, and a retry succeeds.
         await ForkAsync();
         return Snapshots.Where((snapshot, index) => snapshot.Position != positions[index]).FirstOrDefault() is { } other
             ? $"{other.Server} did not fork within the pause of {PauseMilliseconds} ms"

@@ -19,7 +19,7 @@ static class ForkWatch
         var watches = sources.Select(source => WatchAsync(source, copying, token));
         await foreach (var watch in Task.WhenEach(watches))
         {
-            // Ignore an unresponsive server: its own snapshot fails anyway, unless it is already complete.
+            // Ignore a failure to monitor a server: if it is unresponsive, its unfinished snapshot fails anyway.
             if (watch.IsCompletedSuccessfully && await watch is { } danger)
             {
                 return danger;

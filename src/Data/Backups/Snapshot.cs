@@ -7,7 +7,7 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
 {
     const int EofMarkLength = 40;
 
-    /// <summary>The time limit for the first byte. An AOF rewrite or a disk-based sync can delay it.</summary>
+    /// <summary>How long to wait for a snapshot to start. An AOF rewrite or a disk-based sync can delay it.</summary>
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(30);
 
     public Server Server => connection.Server;
@@ -100,7 +100,10 @@ sealed class Snapshot(BulkConnection connection) : IDisposable
 
     public void Dispose() => connection.Dispose();
 
-    /// <summary>Whether the round trip is under 1 ms. Between regions, bandwidth costs more than CPU time.</summary>
+    /// <summary>
+    /// Whether a PING takes under 1 ms. Only then may the snapshot be requested uncompressed, because between regions
+    /// bandwidth costs more than CPU time.
+    /// </summary>
     static async Task<bool> HasLowLatencyAsync(Server server, CancellationToken token)
     {
         var hasLowLatency = false;

@@ -21,7 +21,7 @@ static class StandbyCheck
             throw Incomplete();
         }
 
-        // Check again afterwards, because a restore of the source may arrive while the servers fork.
+        // Reread the follower's report after the fork: a restore of the source may reach the standby meanwhile.
         await cut.MakeAsync();
         return await master.QueryAsync(FollowReport.Read, token) is { } later
             && later.SawRestoreAt != report.SawRestoreAt

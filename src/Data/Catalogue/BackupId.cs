@@ -32,7 +32,10 @@ public sealed record BackupOwner(string Name, string Lineage, long CreatedAt)
     public static BackupOwner Of(string name, string identity, DateTimeOffset createdAt) =>
         new(name, RestoreSourceId.LineageOf(identity), createdAt.ToUnixTimeSeconds());
 
-    /// <summary>A restored cluster inherits earlier backups only, as its original may still run elsewhere.</summary>
+    /// <summary>
+    /// Whether a backup belongs to this cluster. A restored cluster inherits only the backups from before its creation,
+    /// as its original may still run elsewhere.
+    /// </summary>
     public bool Owns(BackupId id) => id.Owner == this || (id.Owner.Lineage == Lineage && IsSuccessorOf(id));
 
     /// <summary>Whether the backup has this cluster's name, and predates its creation.</summary>

@@ -30,7 +30,8 @@ public sealed record Manifest
     public string? BeforeRestore { get; init; }
 
     /// <summary>
-    /// The time that the restore goes back to; set once it replaces all keys with this cluster's own.
+    /// In a backup taken before a restore: the time that the restore goes back to. It is set only once the restore
+    /// replaces all keys with an earlier state of this same cluster.
     /// </summary>
     public DateTimeOffset? RestoresTo { get; init; }
 
@@ -50,7 +51,7 @@ public sealed record Manifest
 
     public required IReadOnlyList<ShardFile> Shards { get; init; }
 
-    /// <summary>The backups protected from retention; null in CLI backups and those of commit f3a98a99.</summary>
+    /// <summary>The backups exempt from retention; null in CLI backups and those written by commit f3a98a99.</summary>
     public ProtectedBackups? Spared { get; init; }
 
     public long Keys => Shards.Sum(shard => shard.Keys);
@@ -69,10 +70,10 @@ public sealed record ShardFile(
 
 public enum Verification
 {
-    /// <summary>The checksums match, but the RDB format is unknown, so no record was parsed.</summary>
+    /// <summary>The backup file's checksums match, but its RDB format is unknown, so no record was parsed.</summary>
     Checksums,
 
-    /// <summary>The checksums match, and every record parses.</summary>
+    /// <summary>The backup file's checksums match, and every RDB record in it parses.</summary>
     Records,
 }
 

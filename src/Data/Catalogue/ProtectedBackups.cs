@@ -10,7 +10,7 @@ public sealed record ProtectionOrders
 
     public IReadOnlyList<string> Unpinned { get; init; } = [];
 
-    /// <summary>Backups that are no longer held or pinned, unless a RedisBackup still pins them.</summary>
+    /// <summary>IDs of backups that the user has released to retention, unless a RedisBackup still pins them.</summary>
     public IReadOnlyList<string> Released { get; init; } = [];
 
     /// <summary>When the cluster last lost keys.</summary>
@@ -87,10 +87,15 @@ public sealed record ProtectedBackups(
     /// <summary>Whether more than half of the keys are gone.</summary>
     public static bool IsSharpDrop(long before, long after) => before > 2 * after;
 
-    /// <summary>Returns the last backup near the recent peak in keys, in case a slow drop has begun since.</summary>
+    /// <summary>
+    /// Returns the newest backup whose key count is near the recent peak. Retention keeps it, in case a slow loss of
+    /// keys has begun since.
+    /// </summary>
     public Manifest FindPeak(List<Manifest> own) => FindPeak(own, own.Count, own[^1].TakenAt, FellAt);
 
-    /// <summary>Among the first <c>count</c> backups, finds the newest with at least 90% of the recent peak.</summary>
+    /// <summary>
+    /// Of the first <c>count</c> backups, finds the newest with 90% of the recent peak in keys or more.
+    /// </summary>
     static Manifest FindPeak(List<Manifest> own, int count, DateTimeOffset now, DateTimeOffset? fellAt)
     {
         var recent = Enumerable.Range(1, count).Select(back => own[count - back])
@@ -113,7 +118,7 @@ public sealed record ProtectedBackups(
             : largest;
     }
 
-    /// <summary>Returns the backups before a drop that ends at the index; empty if there is no drop.</summary>
+    /// <summary>Returns the backups to keep if the one at the index has lost over half the keys; else empty.</summary>
     static List<Manifest> FindBeforeDrop(List<Manifest> own, int index, DateTimeOffset? fellAt)
     {
         var (previous, now) = (own[index - 1], own[index]);

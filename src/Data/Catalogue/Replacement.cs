@@ -3,19 +3,25 @@ using System.Text.Json.Serialization;
 
 namespace Slotwise.Data.Catalogue;
 
-/// <summary>Records in a pinned backup that its exact restore has begun to replace keys, and which.</summary>
+/// <summary>
+/// A record in the backup taken before an exact (in-place) restore. It says that the restore has begun to replace the
+/// cluster's keys, and which keys.
+/// </summary>
 public sealed record Replacement
 {
-    /// <summary>The ID of the restored backup or point in time; null for plain files.</summary>
+    /// <summary>The ID of the backup or point in time being restored; null when restoring plain files.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The time of the source's last write; null unless it has this cluster's name and namespace.</summary>
+    /// <summary>
+    /// The time of the last write in the data being restored; null unless that data comes from a cluster with this
+    /// one's name and namespace.
+    /// </summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     /// <summary>A hash of the key patterns and slots that the restore selects; null if it names neither.</summary>
     public string? Choice { get; init; }
 
-    /// <summary>Whether the restore has patterns in <c>except</c>.</summary>
+    /// <summary>Whether the restore leaves some keys untouched, because its <c>except</c> list has patterns.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasExcept { get; init; }
 

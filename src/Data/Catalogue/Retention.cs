@@ -37,7 +37,7 @@ public sealed record Retention(int? Last, int? Days)
             catalogue.ListFolders($"{expired.Id}/").ForEach(catalogue.Delete);
         }
 
-        // A pinned backup cannot start the unbroken range, because backups after it may have been deleted.
+        // Find the backup from which on none has been deleted. Skip pinned ones: they outlive newer backups.
         var oldest = own.Except(old).ExceptBy(exempt.Pinned, one => one.Id).MinBy(one => one.TakenAt) ?? own[^1];
         var older = catalogue.ListFolders($"{owner.Name}-")
             .Where(BackupCatalogue.HasManifest)

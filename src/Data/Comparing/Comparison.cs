@@ -44,7 +44,7 @@ public sealed class Comparison : IDisposable
     readonly ComparisonSide _target;
     readonly HashSet<string> _suspects = [];
 
-    /// <summary>The difference for each reported key; null for a key that could not be verified.</summary>
+    /// <summary>How each reported key differs between source and target; null if it could not be verified.</summary>
     readonly Dictionary<string, string?> _reported = [];
 
     public Comparison(Func<SourceAddress> source, ServerList servers, CancellationToken token)
@@ -71,7 +71,8 @@ public sealed class Comparison : IDisposable
     public TransferProgress Progress { get; } = new();
 
     /// <summary>
-    /// Whether to fail if the selection matches no key. Keys that the follower found may have expired.
+    /// Whether to fail if the key patterns match no source key. This is optional, because the keys that the follower
+    /// once found may have expired.
     /// </summary>
     public bool RequiresMatch { get; init; }
 
@@ -137,7 +138,7 @@ public sealed class Comparison : IDisposable
     static string Quote(string key) =>
         string.Concat(key.Take(200).Select(one => one is < ' ' or > '~' or '\\' ? $"\\x{(int)one:x2}" : $"{one}"));
 
-    /// <summary>Compares the suspect keys up to three more times, and reports those that never match.</summary>
+    /// <summary>Compares the keys that differed up to three more times, and reports those that never match.</summary>
     /// <returns>How many keys have been reported so far.</returns>
     int RecheckSuspects()
     {

@@ -65,7 +65,7 @@ sealed class ComparisonSide(
         var names = keys.Select(Encoding.Latin1.GetBytes).ToList();
         foreach (var (_, reader, slots) in _masters)
         {
-            // Always read at least one key, so that no connection is closed as idle.
+            // Read a dummy key from a master that has none of these keys, so its connection is not closed as idle.
             var own = names.Where(key => slots.Contains(SlotHash.Of(key))).DefaultIfEmpty("-"u8.ToArray());
             if (withPosition)
             {

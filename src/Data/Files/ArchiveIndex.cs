@@ -29,7 +29,7 @@ sealed class ArchiveIndex(string archive)
         }
     }
 
-    /// <summary>Returns the zero-based index of a file among all entries.</summary>
+    /// <summary>Returns a file's zero-based position among the archive's entries, by which it is read.</summary>
     public int NumberOf(string name) => _files[name].Number;
 
     /// <summary>Validates and adds an entry. If two have the same name, the later wins, as in extraction.</summary>

@@ -117,7 +117,10 @@ sealed class FolderSearch(string location, List<ListedFile> listed, FileOpener o
         }
     }
 
-    /// <summary>Whether a file may be loaded by itself. Like a server, this ignores unlisted AOF parts.</summary>
+    /// <summary>
+    /// Whether a file is an RDB dump, a single-file AOF or an AOF manifest, and so can be loaded by itself. Like a
+    /// server, this ignores AOF parts that their manifest does not list.
+    /// </summary>
     bool IsCandidate(ListedFile file)
     {
         if (FileNames.ManifestOf(file.BaseName) is not { } manifest)
@@ -186,7 +189,8 @@ sealed class FolderSearch(string location, List<ListedFile> listed, FileOpener o
     }
 
     /// <summary>
-    /// Adds data from nodes.conf, but only for default file names: others may be from another server.
+    /// Adds the role and slots from nodes.conf to what is known of a data file. This applies only to default file
+    /// names, because a file with another name may be from another server.
     /// </summary>
     Provenance AddTopology(Provenance known, ListedFile file) =>
         !FileNames.IsDefaultName(file.BaseName) ? known : known with

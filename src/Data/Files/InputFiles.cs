@@ -14,7 +14,7 @@ public sealed class InputFiles(EncryptionKey? key, TransferProgress progress, Ca
     readonly List<IStore> _opened = [];
     readonly List<string> _warnings = [];
 
-    /// <summary>The dumps that were named although an append-only file is next to them.</summary>
+    /// <summary>The RDB dumps that the user named as input, each with an adjacent AOF that may supersede it.</summary>
     readonly List<(RdbFile Dump, RdbFile Aof)> _dumpsNextToAof = [];
 
     /// <summary>Adds a file, a folder, an archive, a backup, or <c>latest</c>.</summary>

@@ -99,7 +99,8 @@ sealed class TarStore : ReadOnlyStore
     }
 
     /// <summary>
-    /// Reuses or opens a cursor. An extra is kept, as an AOF base may come after its incremental parts.
+    /// Returns a tar reader positioned before the given entry, reusing an idle one if possible. One idle reader that is
+    /// further ahead stays open, as an AOF base may come after its incremental parts.
     /// </summary>
     TarCursor TakeCursor(int before)
     {

@@ -50,7 +50,7 @@ sealed class FollowLoop(
 
     void Step(Switchover switchover, FeedSet feeds, Reporter reporter)
     {
-        // Runs first, so that a source that was left read-only is made writable even if the rest fails.
+        // Finish an interrupted switchover first, so a read-only source becomes writable even if the rest fails.
         switchover.Advance(_status.Orders, mayBegin: false);
         if (_status.Report is { Phase: FollowPhase.Promoted } done)
         {
@@ -83,7 +83,7 @@ sealed class FollowLoop(
         context.ReviewMoves();
         feeds.Sync(shards);
 
-        // An unresponsive master is reported by its feed, so errors are ignored here.
+        // Ignore errors: the thread that replicates this source master already reports if it is unresponsive.
         TransferException.Catch(() => Survey(shards[0]));
         context.CopyFunctions();
         if (_status.Orders.Promotes)

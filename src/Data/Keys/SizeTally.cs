@@ -57,7 +57,7 @@ public sealed class SizeTally
         AddToTotal(shard.Total.Scale(weight));
     }
 
-    /// <summary>Records a key if it is among the largest, without changing any sum.</summary>
+    /// <summary>Adds a key to the list of largest keys if it qualifies, without changing the size totals.</summary>
     public void Offer(LargeKey key)
     {
         if (IsAmongLargest(key.Bytes) && !_largest.Exists(known => known.Name.AsSpan().SequenceEqual(key.Name)))
@@ -126,5 +126,5 @@ public readonly record struct KeySum(double Keys, double Bytes, double WithoutTt
         weight is { } by ? new(Keys * by, Bytes * by, WithoutTtl * by, Variance * by * by) : this with { Variance = 0 };
 }
 
-/// <param name="Name">The key name, truncated to one byte more than <see cref="SizeTally.MaxNameLength"/>.</param>
+/// <param name="Name">Cut to <see cref="SizeTally.MaxNameLength"/> + 1 bytes, so that a cut is detectable.</param>
 public sealed record LargeKey(byte[] Name, long Bytes, bool Expires, string? Type);

@@ -9,7 +9,7 @@ sealed class HashTemplates(RdbInput input)
     const byte PackedNames = 0;
     const byte PlainNames = 1;
 
-    /// <summary>The estimated memory overhead of each name or template, in bytes.</summary>
+    /// <summary>The estimated memory overhead of each buffered hash template or field name, in bytes.</summary>
     const int Overhead = 64;
 
     readonly Dictionary<ulong, List<ReadOnlyMemory<byte>>> _byNumber = [];
@@ -25,6 +25,7 @@ sealed class HashTemplates(RdbInput input)
         _bufferedBytes += Overhead + names.Sum(name => name.Length + Overhead);
     }
 
+    /// <summary>Reads the field names and values of a hash that is stored with a template of field names.</summary>
     /// <returns>The fields. If a value is null, the caller must read it as the input's next string.</returns>
     public IEnumerable<(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte>? Value)> ReadFields(RdbType type)
     {
@@ -38,7 +39,7 @@ sealed class HashTemplates(RdbInput input)
         SkipValues(pack is null ? names.Count : 0);
     }
 
-    /// <summary>Writes the value as an ordinary hash.</summary>
+    /// <summary>Reads a hash whose field names come from a template, and writes it as an ordinary RDB hash.</summary>
     public void Expand(RdbType type, Stream to)
     {
         input.Echo = null;
@@ -59,7 +60,7 @@ sealed class HashTemplates(RdbInput input)
         }
     }
 
-    /// <summary>Writes the value with its field names in place of the template number.</summary>
+    /// <summary>Copies a hash that refers to an RDB template by number, inlining its field names as in DUMP.</summary>
     public void Inline(RdbType type, Stream to)
     {
         input.Echo = null;
@@ -84,7 +85,10 @@ sealed class HashTemplates(RdbInput input)
 
     static TransferException Damaged() => TransferException.Damaged("has a hash that does not fit its template");
 
-    /// <summary>Reads the names and any listpack of values, which starts with the template number.</summary>
+    /// <summary>
+    /// Reads a template hash's field names, and its values if they are in a listpack, whose first entry is the template
+    /// number.
+    /// </summary>
     (List<ReadOnlyMemory<byte>> Names, byte[]? Pack) ReadStart(RdbType type)
     {
         if (type is RdbType.TemplateArray or RdbType.TemplateArrayByNumber)

@@ -25,7 +25,10 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId,
 
     public void KeepOnly(SlotSet kept) => Slots = Slots.Intersect(kept);
 
-    /// <summary>Adds slots, and queues every key that either side has in them for re-reading.</summary>
+    /// <summary>
+    /// Starts applying the source's stream to more slots, and queues every key that the source or the target has in
+    /// them for re-reading from the source.
+    /// </summary>
     /// <param name="keys">The source's keys at the offset, by slot.</param>
     public void AddSlots(long offset, int database, IReadOnlyDictionary<int, byte[][]> keys)
     {
@@ -37,7 +40,10 @@ sealed class Applier(FollowTarget target, SlotMarks marks, string replicationId,
         Slots = Slots.Union(SlotSet.Of([.. keys.Keys]));
     }
 
-    /// <summary>Applies the batch's changes. The caller applies its <see cref="Batch.Sweep"/> separately.</summary>
+    /// <summary>
+    /// Applies a batch of the source's changes to the target. The caller handles its <see cref="Batch.Sweep"/>, a
+    /// command such as FLUSHALL, separately.
+    /// </summary>
     public void Apply(Batch batch)
     {
         var next = marks.At(replicationId, batch.End, batch.Database);

@@ -17,10 +17,13 @@ static class ApplyScript
 
     public static IEnumerable<LuaScript> Variants => [Adding, Freeing];
 
-    /// <summary>The script's reply if the slot does not have the expected mark. Nothing was changed.</summary>
+    /// <summary>The reply of apply.lua if a slot is not at the expected stream position. Nothing changed.</summary>
     public static RespValue MarkMismatch => RespValue.Integer(-1);
 
-    /// <summary>Returns a positive hash of the key's name. Its negation stands for the key's hash fields.</summary>
+    /// <summary>
+    /// Returns a positive hash of a key's name. apply.lua stores it to record that the key has a TTL, and stores its
+    /// negation to record that some of the key's hash fields have one.
+    /// </summary>
     public static long Fingerprint(ReadOnlySpan<byte> key) => Math.Max(1, (long)(XxHash3.HashToUInt64(key) >> 1));
 
     public static (int Slot, RedisCommand Command) ListRereads(int slot, int limit) =>

@@ -8,14 +8,16 @@ namespace Slotwise.Data.Following.Applying;
 /// </summary>
 sealed class ListMoves
 {
-    /// <summary>The memory limit for all popped elements of one batch.</summary>
+    /// <summary>
+    /// The memory limit for the elements that one batch of cross-slot list moves holds between pop and push.
+    /// </summary>
     const int MaxBufferedBytes = 16 << 20;
 
     readonly SlotMarks _marks;
     readonly SlotMark _end;
     readonly List<Queue<Change>> _slots;
 
-    /// <summary>The offsets of the pops that are not applied yet.</summary>
+    /// <summary>The stream offsets of the list pops not yet applied. The matching pushes wait for them.</summary>
     readonly HashSet<long> _awaited;
     readonly Dictionary<long, RedisArgument> _elements = [];
     readonly int _maxElementBytes;

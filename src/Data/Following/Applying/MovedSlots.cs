@@ -8,7 +8,10 @@ namespace Slotwise.Data.Following.Applying;
 /// </summary>
 sealed class MovedSlots(IPlatform platform)
 {
-    /// <summary>How long a moved slot is at risk: longer than a replica can lag without losing its link.</summary>
+    /// <summary>
+    /// How long after a slot's migration a failover can still lose its keys. It is longer than a replica can lag
+    /// without losing its link.
+    /// </summary>
     static readonly TimeSpan RiskWindow = TimeSpan.FromSeconds(60);
 
     readonly Lock _gate = new();

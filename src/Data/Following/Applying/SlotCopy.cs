@@ -10,7 +10,10 @@ namespace Slotwise.Data.Following.Applying;
 /// </summary>
 sealed class SlotCopy : IDisposable
 {
-    /// <summary>The limit on 8-byte key fingerprints in memory. More keys need several scans of the target.</summary>
+    /// <summary>
+    /// How many 8-byte hashes of copied keys are held in memory to find the target's leftover keys. More keys need
+    /// several scans of the target.
+    /// </summary>
     const int MaxFingerprints = 4 << 20;
 
     static readonly Lock CleanupLock = new();
@@ -35,7 +38,8 @@ sealed class SlotCopy : IDisposable
         _payload = new ValueBuffer(target);
     }
 
-    /// <param name="fill">Adds the keys, and returns the mark to store for them, or null for none.</param>
+    /// <summary>Replaces the contents of the target's slots with the source keys that <c>fill</c> adds.</summary>
+    /// <param name="fill">Adds the keys, and returns their replication position (mark), or null for none.</param>
     /// <param name="stale">The slots whose marks and bookkeeping keys must be reset first.</param>
     public static void Run(
         SlotRouter router, SlotMarks marks, SlotSet slots, SlotSet stale, string replicationId,

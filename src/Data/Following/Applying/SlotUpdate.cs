@@ -2,7 +2,7 @@ using Slotwise.Data.Following.Translating;
 
 namespace Slotwise.Data.Following.Applying;
 
-/// <summary>The changes to one slot, and its next mark, which are applied in one atomic step.</summary>
+/// <summary>The changes to one slot's keys and its next mark (replication position), applied atomically.</summary>
 readonly record struct SlotUpdate(
     int Slot, SlotMark Next, IEnumerable<Change> Changes, SlotReset Reset = SlotReset.None);
 
@@ -15,7 +15,8 @@ enum SlotReset
     ClearBookkeeping,
 
     /// <summary>
-    /// Like <see cref="ClearBookkeeping"/>, then queues all the target's keys in the slot for re-reading.
+    /// Like <see cref="ClearBookkeeping"/>, then queues all the slot's keys in the target to be re-read from the
+    /// source.
     /// </summary>
     RereadAllKeys,
 }

@@ -102,7 +102,7 @@ sealed class Feed(FollowContext context, FeedState state, SemaphoreSlim copies, 
         }
     }
 
-    /// <returns>The slots whose stream can be resumed, or null if a full copy is needed.</returns>
+    /// <returns>The slots that can resume the source's replication stream; null if a full copy is needed.</returns>
     SlotSet? Resume(SourceMaster master, SlotMarks marks, SlotSet slots)
     {
         master.Poll();

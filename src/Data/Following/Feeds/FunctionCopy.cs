@@ -4,7 +4,10 @@ using Slotwise.Data.Sources;
 
 namespace Slotwise.Data.Following.Feeds;
 
-/// <summary>Copies a master's functions before its feed confirms writes, after which the source may go away.</summary>
+/// <summary>
+/// Copies a source master's function libraries to the standby. This runs before that master's writes are reported as
+/// synced, because the source may go away after that.
+/// </summary>
 static class FunctionCopy
 {
     public static void Run(FollowContext context, FeedState feed, SourceMaster master)

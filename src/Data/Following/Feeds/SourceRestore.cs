@@ -10,7 +10,10 @@ namespace Slotwise.Data.Following.Feeds;
 /// </summary>
 sealed class SourceRestore(FollowContext context, FeedState feed)
 {
-    /// <summary>How many restore IDs to remember. A master that loads an old file shows an earlier one.</summary>
+    /// <summary>
+    /// How many IDs of the source's in-place restores to remember. A source master that loads an old file shows an
+    /// earlier ID, which must not count as a new restore.
+    /// </summary>
     const int MaxKnownRestores = 8;
 
     const string WaitsForFeeds = "the source was restored, and not all of its masters can be followed yet";

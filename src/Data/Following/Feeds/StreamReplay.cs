@@ -75,6 +75,7 @@ sealed class StreamReplay : IDisposable
 
     public void Dispose() => _rereader.Dispose();
 
+    /// <summary>Reads the next commands of the source's replication stream, and applies them to the target.</summary>
     /// <returns>Whether the replay should continue.</returns>
     bool Step()
     {
@@ -239,7 +240,10 @@ sealed class StreamReplay : IDisposable
         }
     }
 
-    /// <summary>Polls a background search for a usable replica, as an unreachable one blocks for seconds.</summary>
+    /// <summary>
+    /// Whether a background search has found a source replica to stream from. It never waits for the search, as an
+    /// unreachable replica blocks for seconds.
+    /// </summary>
     bool HasFoundReplica()
     {
         _seeking ??= SeekReplicaAsync();

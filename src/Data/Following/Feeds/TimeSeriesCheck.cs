@@ -17,7 +17,10 @@ sealed class TimeSeriesCheck(FollowerStatus status, Server source, CancellationT
         }
     }
 
-    /// <summary>Checks the added keys and reports a hazard. Call this before the keys count as copied.</summary>
+    /// <summary>
+    /// Warns in the follower's report if the module keys copied since the last call may be time series that lost their
+    /// compaction rules. Call this before the keys count as copied.
+    /// </summary>
     public void Check()
     {
         if (CompactionRules.MayExistFor(_moduleKeys, source, token))

@@ -52,7 +52,7 @@ sealed class FeedState(SourceShard shard, IPlatform platform, CancellationToken 
 
     public long LagBytes => _offsets.Known == 0 ? 0 : Math.Max(_offsets.Known, Link?.Received ?? 0) - _offsets.Applied;
 
-    /// <summary>The master's function libraries, or null until its keys have passed the safety checks.</summary>
+    /// <summary>The source master's function libraries; null until it has passed the checks for lost keys.</summary>
     public Libraries? Functions { get; private set; }
 
     /// <summary>Updates the master's address and replicas, which can change while its ID stays the same.</summary>
@@ -77,7 +77,7 @@ sealed class FeedState(SourceShard shard, IPlatform platform, CancellationToken 
         }
     }
 
-    /// <summary>Sets the replication link, and closes the previous one.</summary>
+    /// <summary>Sets the replication connection to the source, and closes the previous one.</summary>
     public void ReplaceLink(ReplicationLink? link)
     {
         var former = Link;

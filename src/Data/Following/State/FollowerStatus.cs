@@ -40,7 +40,7 @@ sealed class FollowerStatus(string sourceName, FollowReport inherited, IPlatform
     /// <summary>When the last write arrived. Deletions do not count, as expiry causes them without a client.</summary>
     public DateTimeOffset WrittenAt { get; private set; }
 
-    /// <summary>When a key last changed in any way, or slots were last recopied.</summary>
+    /// <summary>When the follower last changed a key in any way, even by a deletion, or copied slots again.</summary>
     public DateTimeOffset ChangedAt { get; private set; }
 
     /// <summary>The time up to which this process has confirmed all writes in all slots, or null if none.</summary>
@@ -75,7 +75,10 @@ sealed class FollowerStatus(string sourceName, FollowReport inherited, IPlatform
         }
     }
 
-    /// <summary>Starts following the current key selection, and discards the state of any earlier one.</summary>
+    /// <summary>
+    /// Resets the follower's report and sync times to start copying the current key selection. The state of any earlier
+    /// selection is discarded.
+    /// </summary>
     public void Begin(long? leftBehind)
     {
         lock (_gate)
@@ -168,7 +171,10 @@ sealed class FollowerStatus(string sourceName, FollowReport inherited, IPlatform
         }
     }
 
-    /// <summary>Records a recopy. Recopies in quick succession, as in a move of many slots, count as one.</summary>
+    /// <summary>
+    /// Reports that slots were copied from the source again. Copies in quick succession, as in a move of many slots,
+    /// count as one.
+    /// </summary>
     public void RecordRecopy(string what, string why)
     {
         lock (_gate)
@@ -187,7 +193,10 @@ sealed class FollowerStatus(string sourceName, FollowReport inherited, IPlatform
     public void Warn(string warning) =>
         Change(report => report with { Warnings = [.. (report.Warnings ?? []).Union([warning]).Take(8)] });
 
-    /// <summary>Records a hazard. It is never cleared, as a client may send the command only once a night.</summary>
+    /// <summary>
+    /// Adds a hazard, such as a write that a cluster would refuse, to the follower's report. It is never cleared, as a
+    /// client may send the command only once a night.
+    /// </summary>
     public void RecordHazard(Hazard hazard) => Change(report =>
     {
         var all = (report.Hazards ?? []).UnionBy([hazard], one => one.Kind)

@@ -33,12 +33,13 @@ sealed class ReportKey(SlotRouter target, CancellationToken token)
         return found;
     }
 
+    /// <summary>Stores the follower's report in the standby cluster.</summary>
     /// <param name="replaced">The JSON that the stored report must match, or null to write unconditionally.</param>
     /// <param name="lineup">See <see cref="SlotRouter.Run"/>.</param>
     /// <returns>False if a newer follower has taken over.</returns>
     public bool TryWrite(FollowReport report, string? replaced = null, string? lineup = null)
     {
-        // The report expires after 60 s if the follower has not changed any key, so that nothing is left behind.
+        // Until the first copy begins, the report key expires after 60 s, so an unused follower leaves nothing behind.
         RedisArgument[] arguments = [Number, report.ToJson(), report.Source is null ? 60 : 0];
         var call = Script.OnKey(FollowKeys.Report, replaced is null ? arguments : [.. arguments, replaced]);
         return target.Run([call], token, lineup)[0] == RespValue.Integer(1);

@@ -132,7 +132,7 @@ static class Safeguards
                 return false;
             }
 
-            // A mark with the replication ID of another running master only means that the slot has moved.
+            // A slot last synced under another running source master's replication ID has only moved between masters.
             var isOfFormerMaster = mark.ReplicationId == master.Info["master_replid2"];
             return isOfFormerMaster ? MayBeNewer(mark) : !others.Contains(mark.ReplicationId);
         }
@@ -140,7 +140,9 @@ static class Safeguards
         bool MayBeNewer(SlotMark mark) => !mark.IsValid || mark.Offset > master.LastOffsetOf(mark.ReplicationId);
     }
 
-    /// <summary>Whether the server started after the last sync, from an older RDB file or with no data.</summary>
+    /// <summary>
+    /// Whether a source master started after the follower last caught up, from an older RDB file or with no data.
+    /// </summary>
     static bool MayHaveLostWrites(RedisInfo info, DateTimeOffset? syncedAt, DateTimeOffset now) =>
         !(info.IsAofEnabled && info["rdb_last_load_keys_loaded"] is not (null or "0"))
         && now - info.Uptime + TimeSpan.FromSeconds(1) > syncedAt;

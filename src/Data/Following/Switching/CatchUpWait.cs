@@ -6,14 +6,20 @@ namespace Slotwise.Data.Following.Switching;
 /// <summary>Waits for the source's writes to reach the target cluster's masters and replicas.</summary>
 sealed class CatchUpWait(FollowContext context)
 {
-    /// <summary>The timeout of each wait. It limits how long a failed switchover blocks the source's writes.</summary>
+    /// <summary>
+    /// How long a switchover waits for the standby to catch up. It limits how long a failed switchover blocks the
+    /// source's writes.
+    /// </summary>
     static readonly TimeSpan BaseTimeout = TimeSpan.FromSeconds(3);
 
     readonly FollowerStatus _status = context.Status;
 
     public bool KeepsUp => _status.Feeds.Any(feed => !feed.IsRetired) && context.Now - _status.SyncedAt < Timeout;
 
-    /// <summary>The wait's timeout. Without a stream, it covers the current SCAN round and one full round.</summary>
+    /// <summary>
+    /// How long to wait for the standby to catch up. If the source is copied by repeated SCANs instead of a replication
+    /// stream, this covers the current round and one full round.
+    /// </summary>
     TimeSpan Timeout =>
         BaseTimeout + (4 * TimeSpan.FromTicks(_status.Feeds.Sum(feed => feed.ScanDuration?.Ticks ?? 0)));
 

@@ -16,10 +16,16 @@ sealed class KeyDigest
     const int FilterBits = 1 << 27;
     const int BitsPerKey = 4;
 
-    /// <summary>The Bloom filter of all key-value pairs, plus the name alone of each hash with field TTLs.</summary>
+    /// <summary>
+    /// A Bloom filter of the source's key-value pairs at the first scan, which reveals new values in later scans. It
+    /// also has the name alone of each hash with field TTLs.
+    /// </summary>
     readonly BitArray _filter = new(FilterBits);
 
-    /// <summary>Each master's count of expired hash fields at the first scan.</summary>
+    /// <summary>
+    /// Each source master's count of expired hash fields at the first scan. If it changes, a hash may differ without
+    /// any client write.
+    /// </summary>
     readonly Dictionary<string, string?> _expiredFields = [];
     readonly IPlatform _platform;
     readonly UInt128 _sum;
@@ -62,6 +68,9 @@ sealed class KeyDigest
         }
     }
 
+    /// <summary>
+    /// Scans the selected source keys, and returns the sum of their fingerprints (hashes of name, value and TTL).
+    /// </summary>
     /// <param name="take">Receives each key, its fingerprint, and whether its hash fields may have expired.</param>
     UInt128 Read(
         IEnumerable<SourceShard> shards, Action check, Action<DumpedKey, UInt128, bool> take, CancellationToken token)

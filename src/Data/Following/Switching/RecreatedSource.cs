@@ -64,7 +64,9 @@ sealed class RecreatedSource(SourceFinder finder, IPlatform platform, Cancellati
         }
     }
 
-    /// <summary>Whether the UID is the promoted cluster's, as the source's address may point to it by now.</summary>
+    /// <summary>
+    /// Whether a RedisCluster UID is the promoted standby's. The source's address may lead to it now.
+    /// </summary>
     static bool IsOwn(string uid, SlotRouter target)
     {
         target.Refresh();

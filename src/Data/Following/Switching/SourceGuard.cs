@@ -31,6 +31,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
     /// <summary>The last warning that the old source was, or may be, writable after the promotion.</summary>
     public string? WritableWarning { get; private set; }
 
+    /// <summary>Starts keeping the source read-only after a switchover, unless that is already under way.</summary>
     /// <param name="sourceUid">The UID of the RedisCluster that this process made read-only, if known.</param>
     public void KeepClosed(SourceFinder finder, int? markerToken, string? sourceUid)
     {
@@ -86,7 +87,10 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
         }
     }
 
-    /// <summary>Scans a shared source for changes to the selected keys, using at most 10% of the time.</summary>
+    /// <summary>
+    /// Scans a source that other applications still use for writes to the keys that were copied from it. These scans
+    /// take at most 10% of the time.
+    /// </summary>
     bool HasSelectedKeyWrites(IReadOnlyList<SourceShard> shards, SourceWrites? counted)
     {
         var began = platform.Now;
@@ -103,6 +107,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
         _listed = shards.SelectMany(shard => shard.Servers).DistinctBy(one => one.Name).ToDictionary(one => one.Name);
     }
 
+    /// <summary>Makes the connected source servers permanently read-only after a switchover.</summary>
     /// <returns>Whether the source needs no further action from this follower.</returns>
     bool Close(SourceGate gate, int markerToken)
     {
@@ -156,7 +161,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
         });
     }
 
-    /// <summary>Makes a server read-only and pings it. Throws when its process exits.</summary>
+    /// <summary>Makes a source server read-only, then pings it. Throws when its process exits.</summary>
     /// <returns>False once the source no longer lists the server.</returns>
     bool Watch(string name, int markerToken)
     {

@@ -8,7 +8,7 @@ enum Stage
     Idle,
     Checking,
 
-    /// <summary>Runs the slow steps once in advance, while the source still accepts writes.</summary>
+    /// <summary>Runs the switchover's slow steps, such as catching up, while the source still accepts writes.</summary>
     Rehearsing,
 
     /// <summary>Saves in the standby which source servers will be made read-only, so that this can be undone.</summary>

@@ -26,7 +26,7 @@ sealed class Switchover(SwitchoverMachine machine, SwitchoverSteps steps)
         }
     }
 
-    /// <summary>Runs stages until the state machine has to wait, or has finished one attempt.</summary>
+    /// <summary>Runs switchover stages until the state machine has to wait, or has finished one attempt.</summary>
     /// <param name="mayBegin">False to only finish what an earlier attempt or process has left behind.</param>
     public void Advance(FollowOrders orders, bool mayBegin)
     {

@@ -8,7 +8,7 @@ sealed record SwitchoverState
     /// <summary>The operator's instructions under which the last switchover attempts were made.</summary>
     public FollowOrders Orders { get; init; } = new();
 
-    /// <summary>Whether this attempt makes the source read-only.</summary>
+    /// <summary>Whether this switchover attempt makes the source read-only.</summary>
     public bool Closes { get; init; }
 
     /// <summary>The writes that this attempt has observed on a source that stays writable.</summary>
@@ -23,10 +23,10 @@ sealed record SwitchoverState
 
     public DateTimeOffset NextOpening { get; init; }
 
-    /// <summary>The error of the last failed attempt.</summary>
+    /// <summary>The error of the last failed switchover attempt.</summary>
     public TransferException? Problem { get; init; }
 
-    /// <summary>The error that prevented making the source writable again.</summary>
+    /// <summary>The error that prevented making the source writable again after an aborted switchover.</summary>
     public TransferException? OpeningProblem { get; init; }
 }
 

@@ -26,7 +26,7 @@ sealed class SwitchoverSteps(
     SortedDictionary<string, string> _permissions = [];
     WriterWatch? _writers;
 
-    /// <summary>The run IDs of the source servers that were still read-only when this attempt began.</summary>
+    /// <summary>The run IDs of the source servers that an earlier switchover attempt had left read-only.</summary>
     IReadOnlyList<string> _leftClosed = [];
 
     /// <summary>
@@ -96,7 +96,7 @@ sealed class SwitchoverSteps(
     /// <returns>Whether to make the source read-only. False only if the user has allowed it to stay writable.</returns>
     bool Check(bool mustClose)
     {
-        // With any key selection, leave the source writable: another application may just have no keys right now.
+        // If only some keys are copied, leave the source writable: another application may use it but have no keys now.
         if (!mustClose && _status.Choice.IsSet)
         {
             return false;
@@ -250,8 +250,8 @@ sealed class SwitchoverSteps(
     }
 
     /// <summary>
-    /// Kills earlier connections, whose delayed requests could unblock the source. Call this after changing
-    /// <c>min-replicas-to-write</c>, because later connections read the new value.
+    /// Kills the follower's earlier connections to the source, whose delayed requests could make it writable again.
+    /// Call this after changing <c>min-replicas-to-write</c>, because later connections read the new value.
     /// </summary>
     void KillLateRequests(SourceGate gate, IEnumerable<string> processes, bool isUncertain)
     {
@@ -317,7 +317,10 @@ sealed class SwitchoverSteps(
         }
     }
 
-    /// <summary>Waits for all writes again: the source may have restarted writable, or the target lost some.</summary>
+    /// <summary>
+    /// Waits a second time in a switchover until the target has all of the source's writes, because the source may have
+    /// restarted writable, or the target may have lost some.
+    /// </summary>
     SourceWrites? Redrain(SwitchoverState state)
     {
         if (!_catchUp.KeepsUp)

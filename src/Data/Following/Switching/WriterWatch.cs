@@ -30,7 +30,10 @@ sealed class WriterWatch
         Digest = IsShared && !HasStream ? new(shards, check, context.Platform, context.Token) : null;
     }
 
-    /// <summary>The baseline scan of the selected keys. Null unless the source is shared and has no stream.</summary>
+    /// <summary>
+    /// A digest of the copied keys, against which later scans detect writes. Null unless other applications share the
+    /// source and it offers no replication stream.
+    /// </summary>
     public KeyDigest? Digest { get; }
 
     bool IsShared => _status.Report.IsShared;
@@ -56,7 +59,10 @@ sealed class WriterWatch
         return _mayHaveCounted ? SourceWrites.Unknown : SourceWrites.None;
     }
 
-    /// <summary>Returns the final verdict on writers. Call this after the last write has reached the target.</summary>
+    /// <summary>
+    /// Returns whether clients still wrote to the source during the switchover. Call this after the last write has
+    /// reached the target.
+    /// </summary>
     public SourceWrites Conclude()
     {
         var writes = QuickCheck();

@@ -15,7 +15,10 @@ abstract record Change(long Offset, byte[][] Keys)
     /// <summary>The pop of a cross-slot list move. The <see cref="Pushed"/> at its offset gets the element.</summary>
     public sealed record Popped(long Offset, byte[] Key, string Command) : Change(Offset, [Key])
     {
-        /// <summary>The size limit in bytes. For a longer element, the destination list is re-read instead.</summary>
+        /// <summary>
+        /// The largest popped element, in bytes, that is passed on to the push of a cross-slot list move. For a longer
+        /// one, the destination list is re-read from the source.
+        /// </summary>
         public int MaxElementBytes { get; init; }
     }
 
@@ -45,7 +48,7 @@ enum Effects
 {
     None = 0,
 
-    /// <summary>The result does not depend on the key's previous value.</summary>
+    /// <summary>The command overwrites or deletes the key, so its previous value does not affect the result.</summary>
     Replaces = 1,
     SetsTtl = 2,
     SetsFieldTtls = 4,

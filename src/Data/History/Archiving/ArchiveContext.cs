@@ -26,7 +26,10 @@ sealed record ArchiveLimits
 
     public long SpoolBytes { get; init; } = 1L << 30;
 
-    /// <summary>The minimum stream length for a new base. Less replays in seconds, and is not worth a fork.</summary>
+    /// <summary>
+    /// How many bytes of replication stream a shard must write before their size justifies a new base (RDB snapshot).
+    /// Less replays in seconds, and is not worth a fork.
+    /// </summary>
     public long StreamBytes { get; init; } = 256L << 20;
 
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(3);

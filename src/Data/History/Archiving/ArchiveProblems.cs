@@ -30,7 +30,10 @@ sealed class ArchiveProblems
 
     public Action<string> Log { get; init; } = _ => { };
 
-    /// <summary>The most important problem. Unreplayable commands do not count, as they block no second.</summary>
+    /// <summary>
+    /// The archiver's most important problem, or null. Commands that may replay differently do not count, as they make
+    /// no second unrestorable.
+    /// </summary>
     public ArchiveProblem? Worst =>
         _problems.Take((int)ArchivePart.Commands).FirstOrDefault(problem => problem is not null);
 
@@ -48,6 +51,7 @@ sealed class ArchiveProblems
         }
     }
 
+    /// <summary>Runs the work, and records its error as that archiver component's problem, or clears it.</summary>
     /// <returns>False if the work has failed or was cancelled.</returns>
     public bool Try(ArchivePart part, Action work)
     {

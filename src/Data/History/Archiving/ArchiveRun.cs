@@ -30,10 +30,13 @@ sealed class ArchiveRun : IDisposable
     readonly BaseLoop _bases;
     readonly List<StreamTap> _taps = [];
 
-    /// <summary>The second that was sampled last.</summary>
+    /// <summary>The Unix second in which the archiver last sampled the servers' offsets.</summary>
     long _second;
 
-    /// <summary>When the streams last had a command whose result depends on the time of its replay.</summary>
+    /// <summary>
+    /// The last Unix second in which a replication stream had a command whose result depends on when it is replayed,
+    /// such as TS.INCRBY without a timestamp.
+    /// </summary>
     long _untimedAt;
 
     public ArchiveRun(ArchiveContext context, IndexWriter writer, ForkBackoff forks)
@@ -56,6 +59,7 @@ sealed class ArchiveRun : IDisposable
     public DateTimeOffset? OldestBaseAt =>
         _writer.Index.Newest?.Shards.Min(shard => shard.Base.At) is { } at ? HistoryTime.Of(at) : null;
 
+    /// <summary>Archives until it is stopped or cannot continue. A gap is a period that cannot be restored.</summary>
     /// <param name="gapCause">The cause of the gap before this run.</param>
     /// <returns>The cause of the gap after this run.</returns>
     public string Run(string gapCause, CancellationToken stop, CancellationToken abort)
@@ -100,7 +104,7 @@ sealed class ArchiveRun : IDisposable
         {
             AwaitNextSecond(token);
 
-            // The last second is sampled after the stop request, so it includes all earlier writes.
+            // Read the stop flag before sampling, so that the last archived second has all writes before the stop.
             var isStopped = stop.IsCancellationRequested;
             var hasGoneBack = _context.Second <= _second;
             if (!hasGoneBack)

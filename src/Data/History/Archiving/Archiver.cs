@@ -76,7 +76,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
         }
     });
 
-    /// <summary>Writes the first index, before any stream is read. Returns null if stopped before that.</summary>
+    /// <summary>Writes the history's index to the store before archiving starts; null if stopped first.</summary>
     IndexWriter? Begin(ArchiveContext context, CancellationToken token)
     {
         IndexWriter? writer = null;
@@ -85,7 +85,7 @@ public sealed class Archiver(ServerList servers, IStore store, string ns, Backup
             && _problems.Try(ArchivePart.Store, () => writer = IndexWriter.Open(context, token)));
         if (hasBegun)
         {
-            // Set the clock again: a previous archiver that still runs may have stored a later sample meanwhile.
+            // Sync with the servers' clock again: an old archiver that still runs may have stored a later second.
             _problems.Try(ArchivePart.Samples, context.Sampler.Prepare);
         }
 

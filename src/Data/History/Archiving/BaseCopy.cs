@@ -15,7 +15,8 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
 
     int _number;
 
-    /// <param name="since">The timestamp of the last closed segment.</param>
+    /// <summary>Stores a new base (RDB snapshot) of the sampled master's shard.</summary>
+    /// <param name="since">The timestamp of the last closed segment (file of archived writes).</param>
     public void Take(ServerSample sample, long since, Action onFork, CancellationToken token)
     {
         chains.Change(one => one.Stream == sample.Stream ? one with { NewlyStale = SlotSet.Empty } : one);
@@ -38,7 +39,8 @@ sealed class BaseCopy(ArchiveContext context, ChainLedger chains, string run)
             ReplicaDivergence? divergence = null;
             var shard = new Shard(master, sample.Node, replicas);
 
-            // A replica's dump can carry keys that Redis 7.0 dropped on the master into a later version.
+            // Redis 7.0 deletes some keys on the master only, and a replica's dump can keep them even after an upgrade.
+            // So snapshot only a replica that is known to match its master.
             if (sample.MayDropKeysSilently
                 || others.Any(one => chain?.Doubt?.Unlike.Contains($"{one.Node.Id}") == true))
             {

@@ -49,7 +49,10 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
         context.Problems.Set(ArchivePart.Bases, isTransient ? problem! with { IsTransient = true } : problem);
     }
 
-    /// <summary>Throttles forks. The pause also lets the samples reflect what the last fork changed.</summary>
+    /// <summary>
+    /// Whether a shard may fork again for a base (RDB snapshot). The delay between attempts also lets the archiver's
+    /// polls of the servers reflect what the last fork changed.
+    /// </summary>
     bool MayBegin(DueBase due) => forks.Allows(due.Master.Node.Id, Now)
         && Now - _attempts.GetValueOrDefault(due.Master.Node.Id).At > context.Limits.RetryDelay;
 
@@ -73,8 +76,8 @@ sealed class BaseLoop(ArchiveContext context, ChainLedger chains, SegmentSpool s
     }
 
     /// <summary>
-    /// Whether the user requested a newer base. A future time applies only once reached, as an earlier base would be
-    /// too old.
+    /// Whether the user requested a base (RDB snapshot) newer than the shard's last one. A request for a future time
+    /// applies only once that is reached, as an earlier base would be too old.
     /// </summary>
     bool IsRequested(StreamChain? chain) => BasesAfter?.ToUnixTimeSeconds() is { } after
         && after <= context.Second && chain?.Bases is [.., var last] && last.At < after;

@@ -8,10 +8,10 @@ enum BaseNeed
 {
     None,
 
-    /// <summary>A new base would make replays shorter or more reliable.</summary>
+    /// <summary>A new base (RDB snapshot) would make the shard's point-in-time restores faster or safer.</summary>
     Routine,
 
-    /// <summary>No further second is restorable until there is a new base.</summary>
+    /// <summary>No further second is restorable until the shard has a new base (RDB snapshot).</summary>
     Urgent,
 }
 

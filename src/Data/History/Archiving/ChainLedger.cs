@@ -54,7 +54,8 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
                 }
             }
 
-            // A forced slot move can look like an ordinary migration on one of the two masters.
+            // A forced slot move can look like an ordinary migration on one of its two masters. So if one master looks
+            // suspicious, distrust the archived streams of all that ran slot commands.
             if (activities.Exists(IsSuspicious))
             {
                 foreach (var (stream, at, _) in activities.Where(one => one.Activity != SlotActivity.None))
@@ -98,7 +99,7 @@ sealed class ChainLedger(IEnumerable<StreamChain> stored)
         }
     }
 
-    /// <summary>Records that the bytes between two offsets arrived. Returns false if they leave a gap.</summary>
+    /// <summary>Extends the archived part of a replication stream; false if the bytes would leave a gap.</summary>
     public bool TryExtend(string stream, long from, long to)
     {
         lock (_lock)

@@ -91,7 +91,10 @@ sealed class HistoryAudit(
         return damage;
     }
 
-    /// <summary>Finds the last of the leading broken seconds by exponential and then binary search.</summary>
+    /// <summary>
+    /// Finds the last of the oldest seconds that cannot be restored because files are missing, by exponential and then
+    /// binary search. Returns null if the first second is intact.
+    /// </summary>
     long? FindLastBroken(IEnumerable<long> seconds)
     {
         var broken = -1;

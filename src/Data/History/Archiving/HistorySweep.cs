@@ -24,7 +24,7 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
     /// </summary>
     const int DeletionsPerCheck = 14;
 
-    /// <summary>The initial delay, in which a previous archiver that still runs uploads its last seconds.</summary>
+    /// <summary>The delay before the first cleanup, so that a previous archiver can finish uploading.</summary>
     static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(10);
 
     static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(20);
@@ -48,7 +48,7 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
                 context.Problems.Set(ArchivePart.Retention, ArchiveProblem.Of(failure));
                 if (failure is { IsTransient: true })
                 {
-                    // The failure was logged. Clear it, or a store outage would be reported until the next sweep.
+                    // The cleanup error was logged. Clear it, or an outage would be reported until the next cleanup.
                     context.Problems.Set(ArchivePart.Retention, null);
                 }
             }
@@ -65,7 +65,7 @@ sealed class HistorySweep(ArchiveContext context, IndexWriter writer, ChainLedge
         var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner && file.Run != run, token);
         writer.MergeRuns(others, token);
 
-        // Retention continues regardless of what the audit finds.
+        // Old files are still deleted below, even if this audit finds that needed files are missing.
         using var throttled = new ThrottledStore(context);
         context.Problems.Set(ArchivePart.Files, Audit(throttled));
         if (others.Find(other => other.Index is null) is { Damage: { } damage })

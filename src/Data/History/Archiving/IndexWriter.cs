@@ -24,7 +24,7 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
     byte[] _buffer = [];
     long _number;
 
-    /// <summary>The index as a reader of the store would see it.</summary>
+    /// <summary>The history's index as a reader would see it: the stored one plus the segments stored since.</summary>
     public HistoryIndex Index { get; private set; } = first;
 
     /// <summary>
@@ -32,7 +32,7 @@ sealed class IndexWriter(ArchiveContext context, HistoryIndex first)
     /// </summary>
     public string? WhyNewBases { get; private init; }
 
-    /// <summary>Starts a run that continues from the end of the stored history.</summary>
+    /// <summary>Starts a new archiver run, and writes its first index, which continues the stored history.</summary>
     public static IndexWriter Open(ArchiveContext context, CancellationToken token)
     {
         var others = StoredRun.ReadAll(context.Store, file => file.Owner == context.Owner, token);

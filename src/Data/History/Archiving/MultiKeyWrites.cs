@@ -31,7 +31,10 @@ sealed class MultiKeyWrites
         }
     }
 
-    /// <summary>Whether the slots are known to have had no such write between two offsets already received.</summary>
+    /// <summary>
+    /// Whether the slots are known to have had no atomic multi-key write between two offsets of the replication stream,
+    /// both already received.
+    /// </summary>
     public bool HasNone(SlotSet slots, long after, long until)
     {
         lock (_lock)

@@ -8,7 +8,10 @@ namespace Slotwise.Data.History.Archiving;
 /// <summary>Finds the replicas that are safe to copy a base from, if the master may not replicate deletions.</summary>
 sealed class SafeReplicas(Shard shard, CancellationToken token)
 {
-    /// <summary>The maximum number of comparisons. Writes continue, so a busy slot can differ several times.</summary>
+    /// <summary>
+    /// How often a replica's key counts per slot are compared with its master's before they count as different. Writes
+    /// continue, so a busy slot can differ several times.
+    /// </summary>
     const int Comparisons = 30;
 
     /// <returns>The replicas that are safe to snapshot, and a record of which servers' keys may differ.</returns>
@@ -27,7 +30,7 @@ sealed class SafeReplicas(Shard shard, CancellationToken token)
             failure = TransferException.Catch(() => Evaluate(replica)) ?? failure;
         }
 
-        // A replica that is only lagging is no reason to fork the master.
+        // If a replica could not be checked, it may only be lagging. Fail and retry later rather than fork the master.
         if (failure is not null && safe is [] && !hasReturned)
         {
             throw failure;

@@ -151,8 +151,9 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
     static bool IsStale(ShardCut cut, StreamChain? chain) => chain?.Stale.Overlaps(cut.AllSlots()) == true;
 
     /// <summary>
-    /// Whether a restore could contain part of a transaction. A key that both sides of a migrating slot have is taken
-    /// from the source, so it lacks any transaction that the target ran after the source was sampled.
+    /// Whether restoring this second could contain part of a transaction. If both masters of a migrating slot have a
+    /// key, it is taken from the exporting one, so it lacks any transaction that the importing one ran after the
+    /// exporting one was sampled.
     /// </summary>
     bool MaySplitTransaction(ShardCut cut, ServerSample target) => !cut.Arriving.IsEmpty
         && (target.OffsetBeforeRound is not { } before
@@ -207,6 +208,7 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         _waiting.RemoveRange(0, count);
     }
 
+    /// <summary>A sampled second that is not restorable yet, because it waits for data to be archived.</summary>
     /// <param name="cuts">The masters' positions, or null while the samples are incomplete or inconsistent.</param>
     sealed class WaitingRound(SampleRound round, List<ShardCut>? cuts)
     {

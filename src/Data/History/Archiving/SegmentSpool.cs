@@ -35,7 +35,7 @@ sealed class SegmentSpool(ArchiveContext context, string run, SegmentId last) : 
 
     public int Waiting => _closed.Count;
 
-    /// <summary>Returns why no more data may be added, or null while there is space.</summary>
+    /// <summary>Returns why the archiver's disk buffer can take no more stream data, or null while it can.</summary>
     public string? FindObstacle() =>
         _diskError is not null ? $"the archiver could not write to its disk ({_diskError})"
         : Bytes > context.Limits.SpoolBytes || Waiting >= MaxSegments

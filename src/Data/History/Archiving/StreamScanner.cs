@@ -7,7 +7,7 @@ enum StreamEvent
     Flush,
     Restore,
 
-    /// <summary>A command whose result depends on the time of its replay.</summary>
+    /// <summary>A command whose result depends on when it is replayed, such as TS.INCRBY without a timestamp.</summary>
     Untimed,
 }
 
@@ -15,7 +15,7 @@ enum StreamEvent
 /// <param name="start">The offset at which the input begins.</param>
 sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey, Action<StreamEvent> onEvent)
 {
-    /// <summary>Only this many bytes of an argument are examined.</summary>
+    /// <summary>Only this many bytes of a replicated command's argument are read to find its hash slot.</summary>
     const int MaxKeyLength = 4096;
 
     readonly byte[] _word = new byte[MaxKeyLength];
@@ -31,7 +31,7 @@ sealed class StreamScanner(RespInput input, long start, MultiKeyWrites multiKey,
         var name = _name.AsSpan(0, length);
         _isInTransaction = name is "MULTI" || (_isInTransaction && name is not "EXEC");
 
-        // Unless the command is known to have one key, any argument may be a key.
+        // Treat every argument as a key unless the command has just one. That one matters only inside MULTI.
         var possibleKeys = !HasOneKey(name) ? arguments : _isInTransaction ? 1 : 0;
         var lacksTime = name is "TS.INCRBY" or "TS.DECRBY";
         var isTimeNext = false;

@@ -13,7 +13,10 @@ sealed class StreamTap : IDisposable
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The stall timeout. A replica that has lost its master may still reply, but send no stream.</summary>
+    /// <summary>
+    /// How long a replication stream may deliver nothing while its master has more. A replica that has lost its master
+    /// may still reply, but send no stream.
+    /// </summary>
     static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(2);
     static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(5);
 
@@ -96,6 +99,7 @@ sealed class StreamTap : IDisposable
         }
     }
 
+    /// <summary>Connects to a server as a replica would, and archives its replication stream.</summary>
     /// <param name="end">The offset to resume at, or null to leave a gap and start at the server's offset.</param>
     void Follow(ServerAddress address, long? end)
     {
@@ -158,7 +162,10 @@ sealed class StreamTap : IDisposable
         }
     }
 
-    /// <summary>Keeps the link alive, and returns when the archiver should disconnect from this server.</summary>
+    /// <summary>
+    /// Keeps the archiver's replication link alive. Returns when this server can no longer serve the stream, or is a
+    /// master whose replica can serve it instead.
+    /// </summary>
     void Watch(Snapshot link, Server watched, Task recording)
     {
         var began = Platform.Now;

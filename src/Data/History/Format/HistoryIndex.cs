@@ -46,7 +46,9 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
 
     public IReadOnlyList<StreamChain> Chains { get; init; } = [];
 
-    /// <summary>The newest archived state of each slot, as of the segment <see cref="Last"/>.</summary>
+    /// <summary>
+    /// Each slot's newest restorable second, as of the segment <see cref="Last"/>. They differ while a shard is down.
+    /// </summary>
     public IReadOnlyList<MixedPart> Parts { get => field ?? []; init; }
 
     /// <summary>
@@ -62,7 +64,10 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
     public bool IsRestorable(long second) =>
         Spans.Any(span => span.Contains(second)) || Packed.Any(hour => hour.Contains(second));
 
-    /// <summary>Expands the oldest hourly bitmap, and those nearest to a given second, into spans.</summary>
+    /// <summary>
+    /// Converts some hourly bitmaps of restorable seconds back into ranges: the oldest, and those nearest to the given
+    /// second.
+    /// </summary>
     public HistoryIndex Expand(long second)
     {
         var hours = Packed.Take(1)
@@ -145,7 +150,7 @@ sealed record HistoryIndex(string Namespace, string Run, long At, SegmentId Last
         var joined = new List<SeenFlush>();
         foreach (var flush in Flushes.Concat(more).OrderBy(flush => flush.At))
         {
-            // The next archiver may read the same flush again.
+            // Count a flush only once, although a restarted archiver may read it from the replication stream again.
             if (joined is not [.., var last] || (flush.At - last.At > OneFlushWithin && !(flush.Before <= last.Before)))
             {
                 joined.Add(flush);

@@ -116,7 +116,7 @@ static class HistoryRetention
 
     static bool IsKeyLoss(ArchivedSecond before, ArchivedSecond after)
     {
-        // Keys that migrate to another shard are not lost.
+        // Find the shards whose key count fell sharply, except those whose keys are migrating to another shard.
         var emptied =
             from old in before.Shards
             join now in after.Shards on old.Cut.Slots equals now.Cut.Slots

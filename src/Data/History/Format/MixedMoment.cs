@@ -10,7 +10,10 @@ namespace Slotwise.Data.History.Format;
 /// <param name="Parts">The parts. Exactly one of them owns each slot.</param>
 sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
 {
-    /// <summary>The minimum gain in seconds. Below it, a consistent point in time is preferred.</summary>
+    /// <summary>
+    /// How many seconds newer a restore point that mixes the shards' latest seconds must be. Below this gain, the last
+    /// second that is consistent across all shards is preferred.
+    /// </summary>
     const int MinGain = 3;
 
     public long Newest => Parts.Max(part => part.Second);
@@ -58,7 +61,7 @@ sealed record MixedMoment(SegmentId Segment, IReadOnlyList<MixedPart> Parts)
     bool IsOlder(MixedPart part) => Newest - part.Second >= MinGain;
 }
 
-/// <summary>The state of some slots of one shard at one second.</summary>
+/// <summary>One shard's part of a restore point that mixes seconds: its second, and how to rebuild its slots.</summary>
 sealed record MixedPart(long Second, ShardRecipe Shard)
 {
     public MixedPart Without(SlotSet slots)

@@ -14,7 +14,7 @@ static class SegmentFile
     const int BlockHeaderLength = StreamIdLength + 16;
     const int ChecksumLength = 8;
 
-    /// <summary>Metadata up to this size is read with one request.</summary>
+    /// <summary>A segment file's metadata up to this size is read from the store with one request.</summary>
     const int TypicalMetadataSize = 64 << 10;
 
     static ReadOnlySpan<byte> Magic => "SLOTHIST"u8;
@@ -106,7 +106,7 @@ static class SegmentFile
             buffer.AsMemory(BlockHeaderLength, size));
     }
 
-    /// <returns>The length of the metadata.</returns>
+    /// <returns>The length of the metadata that follows the segment file's header.</returns>
     static int ReadHeader(Stream stored, StoredFile file)
     {
         var head = Take(stored, HeaderLength, file).AsSpan();

@@ -47,7 +47,10 @@ sealed record ShardCut(string Stream, long Offset, SlotSet Slots, SlotSet Arrivi
     public bool MayDropKeysSilently() => Server.StartsWith("redis 7.0.", StringComparison.Ordinal);
 }
 
-/// <summary>The inputs to rebuild a shard: its base, former masters' streams, and the cut's own stream.</summary>
+/// <summary>
+/// What a restore needs to rebuild a shard at one second: its base (RDB snapshot), the replication streams of its
+/// former masters since then, and its master's stream up to that second's offset (the cut).
+/// </summary>
 sealed record ShardRecipe(ShardCut Cut, ShardBase Base, IReadOnlyList<StreamLeg> Legs)
 {
     /// <summary>
@@ -56,7 +59,7 @@ sealed record ShardRecipe(ShardCut Cut, ShardBase Base, IReadOnlyList<StreamLeg>
     /// </summary>
     public IReadOnlyList<DatedSettings>? Settings { get; init; }
 
-    /// <summary>Returns the uncompressed length of the commands from the base to the cut.</summary>
+    /// <summary>Returns how many uncompressed bytes of commands must be replayed on top of the RDB snapshot.</summary>
     public long MeasureStream() => Cut.Offset - Base.Offset;
 }
 

@@ -8,8 +8,8 @@ namespace Slotwise.Data.History.Format;
 sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned, IReadOnlyList<PeerSlots> Open)
 {
     /// <summary>
-    /// The longest tolerated gap between samples, in seconds. A server that started during a longer gap may have
-    /// replicated a loss of keys.
+    /// The longest gap between two polls of a master, in seconds, across which its count of slot commands is trusted. A
+    /// server that started during a longer gap may have replicated a loss of keys.
     /// </summary>
     const int MaxSampleGap = 5;
 
@@ -29,6 +29,7 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
         return this with { Replicas = [.. known.Take(present.Count + MaxAbsent)] };
     }
 
+    /// <summary>Classifies what a master's commands have done to its slots since an earlier sample.</summary>
     /// <param name="masterIds">The node IDs of the current masters.</param>
     public SlotActivity CompareWith(SlotAccount before, IEnumerable<string> masterIds)
     {
@@ -41,7 +42,7 @@ sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned
             return isUnchanged ? SlotActivity.Reset : SlotActivity.Unexplained;
         }
 
-        // A promoted replica has a new epoch, and no open slots.
+        // If a replica was promoted since the last sample, expect a new epoch and no migrating slots.
         var start = Count.Process == before.Count.Process ? before : before with { Epoch = Epoch, Open = [] };
         var commands = Count.Slots - counted.Slots;
         var surplus = commands - CountMoveCommands(start);
@@ -86,7 +87,7 @@ enum SlotActivity
     None,
     Moves,
 
-    /// <summary>The command statistics were reset, and nothing else has changed.</summary>
+    /// <summary>The master's INFO commandstats were reset, but its slots and epoch have not changed.</summary>
     Reset,
     Unexplained,
 }

@@ -9,22 +9,24 @@ sealed record StreamChain(string Stream, long Start, long End)
 {
     public const int MaxSettings = 32;
 
-    /// <summary>The streams of former masters, oldest first. Offsets continue from one to the next.</summary>
+    /// <summary>The replication streams of the shard's former masters, oldest first, with continuous offsets.</summary>
     public IReadOnlyList<StreamLeg> Legs { get; init; } = [];
 
-    /// <summary>The last two bases. The older one is kept because a failover may invalidate the newer one.</summary>
+    /// <summary>The shard's last two RDB snapshots. The older is kept as a failover may invalidate the newer.</summary>
     public IReadOnlyList<ShardBase> Bases { get; init; } = [];
 
     /// <summary>The master's slots at the last sample.</summary>
     public SlotSet Slots { get; init; } = SlotSet.Empty;
 
-    /// <summary>Slots that the master has lost since the base, and whose keys a replay might still contain.</summary>
+    /// <summary>
+    /// Slots that the master has lost since its last RDB snapshot, whose keys a replay might still have.
+    /// </summary>
     public SlotSet Stale { get; init; } = SlotSet.Empty;
 
     /// <summary>When a slot last may have gained or lost keys that the stream does not show, in Unix seconds.</summary>
     public long StaleAt { get; init; }
 
-    /// <summary>When the master last ran slot commands that no migration explains.</summary>
+    /// <summary>When the master last ran commands that can assign slots, other than for a migration.</summary>
     [JsonIgnore]
     public long? UnexplainedAt { get; init; }
 
@@ -34,7 +36,10 @@ sealed record StreamChain(string Stream, long Start, long End)
     [JsonIgnore]
     public SlotSet NewlyStale { get; init; } = SlotSet.Empty;
 
-    /// <summary>The master's last slot sample, if it may delete keys without replicating that (Redis 7.0).</summary>
+    /// <summary>
+    /// The master's slots and count of slot commands at the last poll. Only set for Redis 7.0, which may delete a lost
+    /// slot's keys without replicating that.
+    /// </summary>
     public SlotAccount? SlotAccount { get; init; }
 
     /// <summary>
@@ -43,7 +48,10 @@ sealed record StreamChain(string Stream, long Start, long End)
     /// </summary>
     public ReplicaDivergence? Doubt { get; init; }
 
-    /// <summary>The settings, each valid from its offset on, and the first also before it. Null if unknown.</summary>
+    /// <summary>
+    /// The master's settings that affect a replay, or null if unknown. Each entry applies from its stream offset on,
+    /// and the first also before it.
+    /// </summary>
     public IReadOnlyList<DatedSettings>? Settings { get; init; }
 
     /// <summary>Continues this archived stream under the replication ID of a replica promoted at the offset.</summary>
@@ -56,7 +64,7 @@ sealed record StreamChain(string Stream, long Start, long End)
             Start = Math.Min(Start, end),
             End = end,
 
-            // The replica does not know about an import in progress, but has kept the imported keys.
+            // A promoted replica does not know of a slot import in progress, but has kept the imported keys.
             Slots = Slots.Intersect(SlotAccount?.Owned ?? Slots),
             Legs = [.. Legs.Select(leg => leg with { Until = Math.Min(leg.Until, end) }), new(Stream, end)],
             Bases = [.. Bases.Where(one => one.Offset <= offset)],
@@ -73,7 +81,7 @@ sealed record StreamChain(string Stream, long Start, long End)
     public StreamChain WithSlots(SlotSet slots, bool mayDropKeys, long at) =>
         (mayDropKeys ? WithStale(Slots.Except(slots), at) : this) with { Slots = slots };
 
-    /// <summary>Marks slots as stale: they may have gained or lost keys that the stream does not show.</summary>
+    /// <summary>Marks slots as stale: they may have gained or lost keys unseen by the replication stream.</summary>
     public StreamChain WithStale(SlotSet slots, long at) => slots.IsEmpty
         ? this
         : this with { Stale = Stale.Union(slots), NewlyStale = NewlyStale.Union(slots), StaleAt = at };
@@ -118,10 +126,10 @@ sealed record StreamChain(string Stream, long Start, long End)
             ? new ShardRecipe(cut, found, Legs) { Settings = SettingsFrom(found.Offset) }
             : null;
 
-    /// <summary>Returns the settings without those that are already superseded at the offset.</summary>
+    /// <summary>Returns the master's recorded settings, minus those already superseded at the stream offset.</summary>
     List<DatedSettings>? SettingsFrom(long offset) =>
         Settings?.Skip(Settings.Skip(1).Count(one => one.Offset <= offset)).ToList();
 }
 
-/// <summary>A former master's replication ID, under which the bytes up to an offset are archived.</summary>
+/// <summary>The part of a shard's archived stream from a former master: its replication ID and end offset.</summary>
 sealed record StreamLeg(string Stream, long Until);

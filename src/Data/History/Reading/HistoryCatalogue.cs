@@ -122,7 +122,7 @@ public sealed class HistoryCatalogue(IStore store, CancellationToken token)
 public sealed record ClusterHistory(
     string Id, string Namespace, BackupOwner Owner, bool Encrypted, HistorySummary Outline)
 {
-    /// <summary>The number of keys at the last complete second.</summary>
+    /// <summary>The cluster's number of keys at the newest second that is restorable for all shards.</summary>
     public long NewestKeys { get; init; }
 
     public DataOrigin? RestoredFrom { get; init; }
@@ -133,6 +133,9 @@ public sealed record ClusterHistory(
 
     internal MixedMoment? Mixed { get; init; }
 
-    /// <summary>All spans, including those that lacked a file. A restore checks again, as it may be back.</summary>
+    /// <summary>
+    /// All ranges of restorable seconds in the index, even those for which a file was found missing. A restore checks
+    /// again, as the file may be back.
+    /// </summary>
     internal IReadOnlyList<RestorableSpan> Spans { get; init; } = [];
 }

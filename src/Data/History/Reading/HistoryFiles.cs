@@ -7,10 +7,13 @@ namespace Slotwise.Data.History.Reading;
 /// <summary>Finds the segments and bases of one history, listing only the relevant hours.</summary>
 sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken token)
 {
-    /// <summary>The number of parallel readers. Each holds up to 5 MiB.</summary>
+    /// <summary>How many requests for history files run in parallel. Each holds up to 5 MiB.</summary>
     public const int MaxReaders = 12;
 
-    /// <summary>The limit for listing hour by hour. After a long outage, most hours are empty.</summary>
+    /// <summary>
+    /// The longest period whose history files are listed with one request per hour. Longer ones are listed by day,
+    /// because after a long outage most hours are empty.
+    /// </summary>
     const int MaxHours = 72;
 
     public int ParallelListings { get; init; } = MaxReaders;
@@ -38,7 +41,7 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
         ];
     }
 
-    /// <summary>Lists the segments of all runs in the given range, oldest first.</summary>
+    /// <summary>Lists the segment files of all archiver runs between two Unix seconds, oldest first.</summary>
     public List<ListedSegment> ListSegments(long first, long last) =>
     [
         .. List(first, last).Select(HistoryNames.ParseSegment).OfType<ListedSegment>()

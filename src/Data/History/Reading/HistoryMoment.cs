@@ -29,7 +29,7 @@ public sealed class HistoryMoment
 
     public DateTimeOffset At => HistoryTime.Of(Second.Second);
 
-    /// <summary>The number of keys that the masters reported at that time.</summary>
+    /// <summary>The total number of keys that the masters reported in this archived second.</summary>
     public long Keys => Second.CountKeys();
 
     /// <summary>

@@ -27,7 +27,7 @@ sealed record StoredRun(IReadOnlyList<ListedIndex> Files, HistoryIndex? Index, T
                 MaxRetryAttempts = Attempts - 1,
                 Delay = TimeSpan.Zero,
 
-                // An archiver may have replaced its index since the listing. A failed listing is not retried.
+                // List the index files again, as an archiver may have replaced one. A failed listing is not retried.
                 OnRetry = _ =>
                 {
                     runs = ListRuns();

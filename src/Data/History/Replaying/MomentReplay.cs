@@ -124,7 +124,7 @@ public sealed record MomentReplay(HistoryMoment Moment, EncryptionKey? Key, IRea
                 }
                 catch (TransferException error) when (error.Reason == Failure.StoreRefused)
                 {
-                    // The store may be full by now.
+                    // The store may be full by now, so keep the replayed shard on the local disk instead.
                     Scratch.WhyNoStore = error.Message;
                 }
             }

@@ -12,26 +12,30 @@ namespace Slotwise.Data.History.Replaying;
 /// </summary>
 sealed class ParallelShardReplay(MomentReplay replay, ScratchSpace scratch, CancellationToken token)
 {
-    /// <summary>The memory that this process needs per lane, including its upload buffers.</summary>
+    /// <summary>The memory that this process needs per shard replayed in parallel, including upload buffers.</summary>
     const long MemoryOfLane = 32 << 20;
 
     const long EmptyServer = 16 << 20;
     const long MinGroupBytes = 32 << 20;
 
-    /// <summary>A safety factor, because streams may compress worse than those of the previous group.</summary>
+    /// <summary>
+    /// A safety factor on the disk space estimated for the next shards' replication streams, which may compress worse
+    /// than those downloaded before.
+    /// </summary>
     const double Margin = 1.25;
 
     readonly HistoryMoment _moment = replay.Moment;
 
     public delegate T Take<out T>(ShardRecipe shard, Func<Snapshot> copy, CancellationToken token);
 
+    /// <summary>Replays the shards in temporary servers, as many in parallel as the limits allow.</summary>
     /// <param name="onDone">Called with each shard's result as soon as it is ready.</param>
     public void Run<T>(List<ShardRecipe> shards, Take<T> take, Action<ShardRecipe, T, ShardFindings> onDone)
     {
         replay.Progress.Begin("listing the history");
         var segments = _moment.ListRequiredSegments(shards, token);
 
-        // This reads a base, so a wrong encryption key is detected before the download.
+        // This reads a shard's RDB snapshot, so a wrong encryption key is detected before the streams are downloaded.
         var lanes = CountLanes(shards);
         var ratio = 1.0;
 

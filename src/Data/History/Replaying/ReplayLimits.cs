@@ -8,12 +8,15 @@ public sealed record ReplayLimits
 
     public int Processors { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>The scratch space that the user configured. Shards that fit into it share one download.</summary>
+    /// <summary>
+    /// The temporary disk space that the user configured, in bytes. Shards whose replication streams fit into it
+    /// together are downloaded in one pass.
+    /// </summary>
     public long? ConfiguredScratch { get; init; }
 
     /// <summary>The ephemeral storage that the pod requested, or null if the scratch disk is not the node's.</summary>
     public long? RequestedScratch { get; init; }
 
-    /// <summary>The fallback for a history that has no recorded <see cref="ReplaySettings"/>.</summary>
+    /// <summary>The temporary servers' settings if the history has no recorded <see cref="ReplaySettings"/>.</summary>
     public string Settings { get; init; } = "";
 }

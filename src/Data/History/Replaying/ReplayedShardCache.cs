@@ -14,7 +14,10 @@ namespace Slotwise.Data.History.Replaying;
 /// <param name="id">A hexadecimal ID that is unique to the restore, the second and the key selection.</param>
 sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, EncryptionKey? key)
 {
-    /// <summary>How long a file is reused. A pod lives at most a day, so the file is not cleaned up under it.</summary>
+    /// <summary>
+    /// How long a restore's later pods may reuse a replayed shard's RDB file in the store. A pod lives at most a day,
+    /// so the file is not cleaned up while it is in use.
+    /// </summary>
     const long UsableFor = HistoryRetention.Day;
 
     const long AbandonedAfter = (2 * HistoryRetention.Day) + HistoryNames.Hour;
@@ -89,7 +92,7 @@ sealed class ReplayedShardCache(IStore store, BackupOwner owner, string id, Encr
         }
     }
 
-    /// <summary>Writes the metadata that lets later pods reuse the file instead of repeating its replay.</summary>
+    /// <summary>Writes the metadata that lets a restore's later pods reuse a replayed shard's RDB file.</summary>
     public void WriteMetadata(int shard, ReplayedShard replayed, CancellationToken token)
     {
         var (name, bytes) = replayed.File.Stored;

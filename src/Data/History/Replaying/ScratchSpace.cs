@@ -19,12 +19,13 @@ sealed class ScratchSpace(ReplayLimits limits)
     /// <summary>Measures the disk. Tests replace it to simulate a smaller one.</summary>
     public Func<(long Free, long Size)> Measure { get; init; } = MeasureDisk;
 
-    /// <summary>Why the replayed shards are kept on this disk instead of in the store.</summary>
+    /// <summary>Why a restore keeps its replayed shards on the local disk instead of in the backup store.</summary>
     public string? WhyNoStore { get; set; }
 
-    /// <summary>The highest usage so far, in bytes.</summary>
+    /// <summary>The most temporary disk space that the replay has used at once, in bytes.</summary>
     public long Peak { get; private set; }
 
+    /// <summary>Accounts for bytes that the replay is about to write to disk. Throws if they do not fit.</summary>
     /// <param name="maxRemaining">For the error: at most how many bytes remain to write, including these.</param>
     public void Reserve(long bytes, long maxRemaining)
     {

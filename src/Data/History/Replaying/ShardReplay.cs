@@ -13,11 +13,14 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
 {
     const string Remedy = "restore another time or a backup";
 
-    /// <summary>Redis 8.4+ replicates the end of a slot migration as a command that needs cluster mode.</summary>
+    /// <summary>
+    /// Whether the temporary server runs in cluster mode. Redis 8.4+ replicates the end of a slot migration as a
+    /// command that needs it.
+    /// </summary>
     bool _hasClusterMode = shard.Cut.Server.StartsWith("redis ", StringComparison.Ordinal)
         && !shard.Cut.Server.StartsWith("redis 7.", StringComparison.Ordinal);
 
-    /// <summary>The fallback settings for a history that has none recorded.</summary>
+    /// <summary>The temporary server's settings if the history has not recorded those of the shard's master.</summary>
     public string Settings { get; init; } = "";
 
     /// <inheritdoc cref="ReplicaProcess.MemoryLimit"/>
@@ -90,7 +93,8 @@ sealed class ShardReplay(string name, ShardRecipe shard, RdbFile baseFile, Fetch
         }
     }
 
-    /// <returns>Warnings.</returns>
+    /// <summary>Sends the shard's RDB snapshot and then its archived commands to the temporary server.</summary>
+    /// <returns>Warnings for the user.</returns>
     List<string> Feed(ReplayReplica replica, List<string> traced, UncertainKeys uncertain, CancellationToken token)
     {
         using var stream = replica.OpenStream();

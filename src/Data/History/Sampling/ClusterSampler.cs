@@ -36,7 +36,7 @@ sealed class ClusterSampler(ServerList list, IPlatform platform, CancellationTok
     public TransferException? PollError =>
         _listError ?? _servers.Values.Select(one => one.Server.Failure).FirstOrDefault(failure => failure is not null);
 
-    /// <summary>Connects and sets the clock. Throws if no server replies.</summary>
+    /// <summary>Connects to all servers, and syncs the archiver's clock to theirs. Throws if none replies.</summary>
     public void Prepare()
     {
         _listing = ListAsync();

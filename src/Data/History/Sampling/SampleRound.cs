@@ -17,7 +17,7 @@ sealed record SampleRound(long Second, IReadOnlyList<ServerSample> Samples)
 
     public SlotSet Unowned => SlotSet.UnionOf(Masters.Select(master => master.Node.Slots)).Complement();
 
-    /// <summary>The migration targets, which must be sampled again after their sources have replied.</summary>
+    /// <summary>The masters importing slots. They must be sampled again after the exporting ones replied.</summary>
     public IEnumerable<ServerSample> Targets => Masters.Where(master => !SentTo(master).IsEmpty);
 
     public bool HasPartialRestore => Masters.Any(master => master.HasPartialRestore);

@@ -13,13 +13,15 @@ sealed class SampledServer(IPlatform platform, CancellationToken token) : IDispo
     static readonly RedisCommand InfoWithCalls =
         ServerCommands.Info("server", "persistence", "replication", "keyspace", "commandstats");
 
-    /// <summary>Lists the marker libraries slotwise_restore and slotwise_restoring.</summary>
+    /// <summary>
+    /// Lists the function libraries that mark an unfinished restore: slotwise_restore, slotwise_restoring.
+    /// </summary>
     static readonly RedisCommand ListMarkers = new("FUNCTION", "LIST", "LIBRARYNAME", "slotwise_restor[ei]*");
 
     Server? _server;
     Task<ServerSample?> _polling = Task.FromResult<ServerSample?>(null);
 
-    /// <summary>The last sample, or null after a failure.</summary>
+    /// <summary>The state that the server reported at the last poll, or null if that poll failed.</summary>
     public ServerSample? Last { get; private set; }
 
     public TransferException? Failure { get; private set; }
@@ -65,7 +67,8 @@ sealed class SampledServer(IPlatform platform, CancellationToken token) : IDispo
 
     async Task<ServerSample> SampleAsync(Server server, ServerAddress address, bool isStandby)
     {
-        // State that is equal before and after INFO is valid at its offset. MULTI would be refused at maxmemory.
+        // CLUSTER NODES and the restore markers are read before and after INFO. If they are equal, they are valid at
+        // INFO's replication offset. MULTI cannot be used, as it would be refused at maxmemory.
         var infoCommand = Last is { MayDropKeysSilently: false } ? Info : InfoWithCalls;
         RedisCommand[] needed =
             [ListMarkers, ClusterCommands.Nodes, infoCommand, ClusterCommands.Nodes, ListMarkers, ClusterCommands.Info];

@@ -10,10 +10,13 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
 
     public string Stream { get; init; } = Info.ReplicationId ?? "";
 
-    /// <summary>Whether it is a master in state ok. An isolated or restarted one may have been replaced.</summary>
+    /// <summary>
+    /// Whether the server is a master with cluster_state ok. An isolated or restarted master is not, and may have been
+    /// replaced.
+    /// </summary>
     public bool IsActiveMaster { get; init; }
 
-    /// <summary>Whether its role or its slots changed during the sample.</summary>
+    /// <summary>Whether the server's role or slots changed while it was being polled.</summary>
     public bool IsChanging { get; init; }
 
     public bool HasPartialRestore { get; init; }
@@ -26,7 +29,7 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     /// <summary>The follower's report. Only set on the master of a standby cluster that stores it.</summary>
     public FollowReport? Follower { get; init; }
 
-    /// <summary>The lower and upper bound of how far its clock is ahead of <see cref="IPlatform.Now"/>.</summary>
+    /// <summary>The bounds of how far the server's clock is ahead of <see cref="IPlatform.Now"/>.</summary>
     public (TimeSpan Min, TimeSpan Max) ClockSkew { get; init; }
 
     /// <summary>
@@ -63,7 +66,8 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public bool MayDropKeysSilently => Info.RedisVersion.StartsWith("7.0.", StringComparison.Ordinal);
 
     /// <summary>
-    /// Its slots and slot commands. Only set for Redis 7.0, and only if its role and slots did not change mid-sample.
+    /// The server's slots and its count of commands that can assign slots, used to detect unreplicated deletions. Only
+    /// set for Redis 7.0, and only if its role and slots did not change during the poll.
     /// </summary>
     public SlotAccount? Account => !MayDropKeysSilently || IsChanging
         ? null

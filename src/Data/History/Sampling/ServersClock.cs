@@ -11,6 +11,7 @@ sealed class ServersClock(IPlatform platform)
 
     public long Second => Now.ToUnixTimeSeconds();
 
+    /// <summary>Adjusts the archiver's clock to the median of the sampled servers' clocks.</summary>
     /// <returns>Whether the clock was wrong and has been adjusted.</returns>
     public bool Correct(IReadOnlyList<ServerSample> samples)
     {
@@ -24,7 +25,7 @@ sealed class ServersClock(IPlatform platform)
             return false;
         }
 
-        // With an even count, adjust only as far as both middle servers agree, because half is not a majority.
+        // With an even number of servers, move the clock only as far as both middle ones agree: half is no majority.
         var error = TimeSpan.FromTicks(Math.Clamp(0, errors[(errors.Count - 1) / 2], errors[errors.Count / 2]));
         var isWrong = error.Duration() > Tolerance;
         _ahead += isWrong ? error : TimeSpan.Zero;
