@@ -19,7 +19,9 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
 
     public IReadOnlyList<string> Patterns { get; } = patterns ?? [];
 
-    /// <summary>The slots to copy; null for all. Only a restore in place sets it.</summary>
+    /// <summary>
+    /// The slots whose keys are copied; null for all. Only a RedisRestore into a running cluster sets it.
+    /// </summary>
     public SlotSet? Slots { get; init; }
 
     /// <summary>Exclusion patterns, which take precedence. Only a restore in place has them.</summary>
@@ -29,7 +31,7 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
         init => (field, _excluded) = (value, [.. value.Select(Encoding.UTF8.GetBytes)]);
     }
 
-    /// <summary>The database that is read.</summary>
+    /// <summary>The number of the source's database from which keys are copied.</summary>
     public int SourceDatabase => database ?? 0;
 
     /// <summary>Whether the user has set a filter, so some keys may not be copied.</summary>
@@ -37,7 +39,9 @@ public sealed class KeyChoice(int? database, IReadOnlyList<string>? patterns)
 
     public bool HasPatterns => _patterns is not [] || _excluded is not [];
 
-    /// <summary>A hash of the database and patterns; null for all keys of database 0.</summary>
+    /// <summary>
+    /// A hash of the database number and key patterns, to detect a changed filter; null for all keys of database 0.
+    /// </summary>
     public string? Id => SourceDatabase == 0 && !HasPatterns ? null : field ??= Hash();
 
     public bool Includes(int keyDatabase, ReadOnlySpan<byte> key) => keyDatabase == SourceDatabase && Matches(key);

@@ -15,7 +15,8 @@ public sealed class StepContext(
     public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The timeout for probing an address that is usually dead. It is short, as clients cannot write meanwhile.
+    /// The timeout for probing a lost master's address before a failover. It is short, as the address is usually dead
+    /// and clients cannot write meanwhile.
     /// </summary>
     static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(300);
 

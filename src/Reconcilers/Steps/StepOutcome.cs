@@ -17,7 +17,7 @@ public sealed record StepOutcome(StepResult Result, string Message, string? Even
     /// <summary>Whether only an event, not the status, reports the refusal, as the spec is still met.</summary>
     public bool IsEventOnly { get; init; }
 
-    /// <summary>The data that the step sent to another shard; null if it migrates no keys itself.</summary>
+    /// <summary>The slots and keys that the step migrated to another shard; null if it sends no keys itself.</summary>
     public MovedData? Moved { get; init; }
 
     public static StepOutcome Done(string eventReason, string message) => new(StepResult.Done, message, eventReason);

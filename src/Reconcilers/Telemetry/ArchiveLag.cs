@@ -8,7 +8,8 @@ namespace Slotwise.Reconcilers.Telemetry;
 public sealed record ArchiveLag(TimeSpan Length, DateTimeOffset At)
 {
     /// <summary>
-    /// Computes the new lag. Without a report it keeps growing, even if another operator replica becomes the leader.
+    /// Computes how far the archive of writes is behind now. While the archiver pod reports nothing, the lag keeps
+    /// growing, even if another operator replica becomes the leader.
     /// </summary>
     /// <returns>Null while there is nothing to archive.</returns>
     public static ArchiveLag? Next(ArchiveLag? before, ClusterView view, RedisClusterStatus status)

@@ -58,7 +58,9 @@ public sealed record ClusterMetricValues
 
     public MemoryReport Memory { get; init; } = MemoryReport.None;
 
-    /// <summary>How often the memory safeguards acted on clients, indexed by <see cref="Intervention"/>.</summary>
+    /// <summary>
+    /// How often connections were closed to protect a server's memory, indexed by <see cref="Intervention"/>.
+    /// </summary>
     public IReadOnlyList<long> Interventions { get; init; } = new long[Enum.GetValues<Intervention>().Length];
 
     public required MoveCounts Moved { get; init; }

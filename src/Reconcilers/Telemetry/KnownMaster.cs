@@ -8,7 +8,10 @@ namespace Slotwise.Reconcilers.Telemetry;
 /// </summary>
 public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId Id)
 {
-    /// <summary>Whether a reconcile found this master gone or restarted before the shard had another one.</summary>
+    /// <summary>
+    /// Whether a reconcile found this master gone or restarted before the shard had a new master. The change of master
+    /// then counts as a failover.
+    /// </summary>
     public bool WasSeenDown { get; init; }
 
     internal static KnownMaster? Next(KnownMaster? before, ClusterView view, int shard)
@@ -33,7 +36,7 @@ public sealed record KnownMaster(string Pod, string PodUid, int Restarts, NodeId
         var isFailed = WasSeenDown || successor.Server.NodeTable.Find(Id) is { HasFailed: true };
         return FindPod(view) switch
         {
-            // A preStop hook hands over, and its pod may be gone before the next reconcile.
+            // A master's preStop hook hands its role to a replica, and its pod may be gone before the next reconcile.
             null or { IsTerminating: true } => isFailed ? MasterChange.PodDeleted : MasterChange.Handover,
             var pod when pod.RefusesConnections || pod.Restarts > Restarts || pod.HasExited =>
                 MasterChange.ProcessExited,

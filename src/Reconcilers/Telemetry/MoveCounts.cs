@@ -11,7 +11,10 @@ public sealed record MoveCounts(long Slots, long Keys, long Bytes)
 {
     internal static readonly MoveCounts None = new(0, 0, 0);
 
-    /// <summary>Slots whose keys a step has counted, and whose new owner no reconcile has seen yet.</summary>
+    /// <summary>
+    /// Migrated slots whose keys are already in the totals, but whose new owner no reconcile has seen yet. Remembering
+    /// them avoids counting their keys twice.
+    /// </summary>
     SlotSet Counted { get; init; } = SlotSet.Empty;
 
     internal MoveCounts Next(

@@ -45,7 +45,7 @@ public sealed record ShardMetricValues(int Index)
         {
             Master = KnownMaster.Next(Master, view, Index),
 
-            // Reuse the old instance, so that a settled cluster retains no new allocations.
+            // Keep the old object if the slots are equal, so that an unchanged cluster retains no new allocations.
             Slots = slots.Equals(Slots) ? Slots : slots,
             Data = info is null ? Data : (info.KeyCount, info.DatasetMemory),
             UsedMemory = info?.UsedMemory,

@@ -10,7 +10,9 @@ namespace Slotwise.Reconcilers.Users;
 /// <param name="Operator">The operator's ACL user, with the permissions that it needs now.</param>
 public sealed record AllowManagingUsers(ServerReference Server, AclUser Operator) : IRepair
 {
-    /// <summary>Empty, so that a refusal in every reconcile blocks no other step on the server.</summary>
+    /// <summary>
+    /// The servers that this step needs exclusively: none, so that a refusal in every reconcile blocks no other step.
+    /// </summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

@@ -15,10 +15,13 @@ public static class ClosedModules
     /// </summary>
     const string MarkerPrefix = "(~slotwise-closed:";
 
-    /// <summary>The commands that can create a value of any type, and so are denied too.</summary>
+    /// <summary>Denied along with a module's own commands, as they can create values of its types too.</summary>
     static readonly string[] RestoreCommandNames = ["restore", "restore-asking"];
 
-    /// <summary>Returns the file names of the server's loaded modules that clients may not use.</summary>
+    /// <summary>
+    /// Returns the file names of the server's loaded modules whose commands are denied to clients, because some other
+    /// server lacks the module or soon will.
+    /// </summary>
     public static IReadOnlyList<string> OnServer(ClusterView view, Member member) =>
     [
         .. from file in PodModules.Of(member).Loaded
@@ -26,7 +29,10 @@ public static class ClosedModules
            select file,
     ];
 
-    /// <summary>Returns, for all servers, the loaded modules that clients may not use.</summary>
+    /// <summary>
+    /// Returns each server's loaded modules whose commands are denied to clients, because some other server lacks the
+    /// module or soon will.
+    /// </summary>
     public static IReadOnlyList<(ServerReference Server, string File)> Of(ClusterView view) =>
         [.. from member in view.Members from file in OnServer(view, member) select (member.Reference, file)];
 
@@ -36,11 +42,17 @@ public static class ClosedModules
         where word.StartsWith(MarkerPrefix, StringComparison.Ordinal)
         select word[MarkerPrefix.Length..].TrimEnd(')');
 
-    /// <summary>Whether exactly these modules are denied to the user. The operator's users are exempt.</summary>
+    /// <summary>
+    /// Whether an ACL user, as a server reports it, is denied the commands of exactly the given module files. Always
+    /// true for the operator's own users, which are exempt.
+    /// </summary>
     public static bool Match(AclUser reported, IReadOnlyList<string> files) => Credentials.IsSystemUser(reported)
         || ForUser(reported).Order(StringComparer.Ordinal).SequenceEqual(files.Order(StringComparer.Ordinal));
 
-    /// <summary>Returns the user with these modules' commands denied, also in each of its selectors.</summary>
+    /// <summary>
+    /// Returns the ACL user with the given module commands denied, also in each of its selectors, and with a marker
+    /// that records each module file.
+    /// </summary>
     public static AclUser Deny(AclUser user, IReadOnlyList<string> files, IEnumerable<string> commands)
     {
         if (files.Count == 0 || Credentials.IsSystemUser(user))

@@ -6,7 +6,10 @@ namespace Slotwise.Reconcilers.Users;
 /// <summary>Makes kubelets update the mounted credentials Secret at once, by annotating the pods.</summary>
 public static class CredentialFiles
 {
-    /// <summary>Requests a refresh for each pod with outdated files, once per version of the Secret.</summary>
+    /// <summary>
+    /// Returns steps that annotate each pod whose mounted credentials are outdated, so that its kubelet updates them at
+    /// once. A pod is annotated once per version of the Secret.
+    /// </summary>
     public static IEnumerable<IStep> Refresh(ClusterView view, IEnumerable<PodObservation> pods) =>
         from pod in pods
         let stamp = CredentialsSync.StampOf(view)

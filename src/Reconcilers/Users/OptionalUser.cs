@@ -12,7 +12,10 @@ namespace Slotwise.Reconcilers.Users;
 /// <param name="NameInSecret">The user's name, if the Secret should hold its password.</param>
 public sealed record OptionalUser(IReadOnlyList<AclUser> Users, IReadOnlyList<string> Surplus, string? NameInSecret)
 {
-    /// <summary>Returns all optional users. The exporter's stays while an exporter needs it to restart.</summary>
+    /// <summary>
+    /// Returns the operator's ACL users for optional features, such as backups and metrics. The metrics exporter's user
+    /// stays while an exporter sidecar needs it to restart.
+    /// </summary>
     public static OptionalUser[] AllOf(ClusterView view) =>
     [
         // +commandlog|len is granted only at runtime: in the ACL file, it would keep older servers from starting.

@@ -37,6 +37,7 @@ public static class PublishBinding
 
     static string NameOf(ClusterView view, string user) => ClusterNames.BindingSecret(view.Observation.Key.Name, user);
 
+    /// <summary>Returns the step that writes a user's connection Secret; null if there is nothing to write.</summary>
     /// <param name="accepted">The desired password once servers accept it; null keeps the published one.</param>
     static ApplyBinding? Publish(ClusterView view, string user, byte[]? accepted)
     {
@@ -99,8 +100,8 @@ public static class PublishBinding
     }
 
     /// <summary>
-    /// Whether all servers accept the password. A server whose ACL users were not queried counts as accepting it: they
-    /// are queried unless the cluster never had a password.
+    /// Whether all servers accept this password for the user <c>default</c>. A server whose ACL users were not queried
+    /// counts as accepting it: they are queried unless the cluster never had a password.
     /// </summary>
     static bool IsAccepted(ClusterView view, byte[] password) => view.Members.All(member =>
         member.Server.Users?.FirstOrDefault(user => user.Name == AclUser.Default) is not { } user

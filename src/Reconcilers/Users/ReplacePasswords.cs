@@ -18,7 +18,9 @@ public static class ReplacePasswords
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a gateway that cannot be probed is assumed to need for loading new settings.</summary>
+    /// <summary>
+    /// How long a gateway proxy pod is assumed to need to load a new password, if it cannot be probed.
+    /// </summary>
     static readonly TimeSpan GatewayReloadTime = TimeSpan.FromMinutes(3);
 
     public static RuleResult Plan(ClusterView view)
@@ -111,7 +113,10 @@ public static class ReplacePasswords
     static bool RejectsPassword(PodObservation pod) =>
         pod.WhyNoAnswer?.Contains("WRONGPASS", StringComparison.Ordinal) == true;
 
-    /// <summary>Whether the server has outdated passwords. <see cref="ManageUsers"/> adds missing users.</summary>
+    /// <summary>
+    /// Whether the server has outdated passwords for one of the operator's own ACL users. A missing user does not
+    /// count: <see cref="ManageUsers"/> adds it.
+    /// </summary>
     static bool Lacks(Member member, SystemLogin login) =>
         member.Server.Users?.FirstOrDefault(user => user.Name == login.User) is { } user
         && (!user.PasswordHashes.SequenceEqual(login.AcceptedHashes.Order(StringComparer.Ordinal))

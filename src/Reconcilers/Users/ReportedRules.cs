@@ -43,7 +43,7 @@ public sealed record ReportedRules(IReadOnlyDictionary<string, string> ByUser)
     public bool AreAmong(AclUser user, IReadOnlyList<AclUser> reported) =>
         reported.Any(other => other.Name == user.Name && AreSame(user, other));
 
-    /// <summary>Returns a copy that also records this reported form of the user's rules.</summary>
+    /// <summary>Returns a copy that also records how a server's ACL LIST normalized the user's rules.</summary>
     public ReportedRules With(AclUser user, AclUser reported)
     {
         if (AreSame(user, reported))

@@ -21,7 +21,10 @@ public sealed record SetUsers(
     /// <summary>The modules, by server, whose commands are denied to the clients' users.</summary>
     public IReadOnlyList<(ServerReference Server, string File)> Denied { get; init; } = [];
 
-    /// <summary>Empty, so that a rule that is rejected in every reconcile blocks no other step.</summary>
+    /// <summary>
+    /// The servers that this step needs exclusively: none, so that an ACL rule that is rejected in every reconcile
+    /// blocks no other step.
+    /// </summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;
@@ -79,12 +82,12 @@ public sealed record SetUsers(
             : "spec.auth, spec.users, spec.metrics or spec.access"),
     ];
 
-    /// <summary>The state of one execution of the step.</summary>
+    /// <summary>Sends one step's ACL user changes to the servers, and collects the results and errors.</summary>
     sealed class Run(StepContext context, ReportedRules recorded, CancellationToken cancellationToken)
     {
         /// <summary>
-        /// The servers that failed to answer, and are skipped from then on: each user would cost a timeout, and a
-        /// failover may be waiting for this reconcile to finish.
+        /// The servers that failed to answer, and get no further ACL users in this step: each user would cost a
+        /// timeout, and a failover may be waiting for this reconcile to finish.
         /// </summary>
         readonly List<ServerReference> _unresponsive = [];
 

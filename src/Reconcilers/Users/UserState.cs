@@ -64,7 +64,10 @@ public sealed class UserState
     /// <summary>Whether the operator manages the clients' ACL users at all.</summary>
     public bool IsManaged { get; }
 
-    /// <summary>The optional users whose passwords the Secret should have.</summary>
+    /// <summary>
+    /// The names of the operator's ACL users for optional features, such as backups, whose passwords the credentials
+    /// Secret should hold.
+    /// </summary>
     public IReadOnlyList<string> OptionalLogins { get; }
 
     /// <summary>All users that every server should have.</summary>
@@ -76,7 +79,9 @@ public sealed class UserState
     /// <summary>The desired content of the clients' ACL file, and the related state in the Secret.</summary>
     public ClientUsers File { get; }
 
-    /// <summary>The normalized forms in which servers report each user's rules.</summary>
+    /// <summary>
+    /// How servers normalize each ACL user's rules in ACL LIST, to recognize rules that are already set.
+    /// </summary>
     public ReportedRules Reported { get; }
 
     /// <summary>Whether the operator has yet to generate the clients' password.</summary>
@@ -127,7 +132,7 @@ public sealed class UserState
     /// <summary>Returns the user's most recently replaced login that is still accepted; otherwise null.</summary>
     public OldLogin? OldLoginOf(string user) => _oldLogins.Where(old => old.User == user).MaxBy(old => old.Since);
 
-    /// <summary>Returns when the grace period of a replaced login ends.</summary>
+    /// <summary>Returns when servers stop accepting a user's replaced password.</summary>
     public DateTimeOffset GraceEndOf(OldLogin old) => old.Since + GracePeriod;
 
     TimeSpan GracePeriod => (_view.Spec.Auth ?? new RedisClusterAuth()).EffectiveGracePeriod;
@@ -163,8 +168,9 @@ public sealed class UserState
             : null;
 
     /// <summary>
-    /// Whether servers are failing to start, possibly because of this user's replaced rules. Such a user is dropped
-    /// from the ACL file, so that servers start and a replica can test the correction. Running servers keep the user.
+    /// Whether servers are failing to start, possibly because of this user's old rules, which are still in the ACL
+    /// file. Such a user is dropped from the file, so that servers start and a replica can test the corrected rules.
+    /// Running servers keep the user.
     /// </summary>
     bool MayPreventStartup(AclUser before) => StartupCrashes.Of(_view).Any(exit =>
         _view.Members.Count == 0
@@ -302,7 +308,7 @@ public sealed class UserState
             }
         }
 
-        // A user with nopass cannot also have passwords, so nopass wins.
+        // Accept the replaced passwords too. A user with nopass cannot also have passwords, so nopass wins below.
         login.UnionWith(_oldLogins.Where(old => old.User == name).Select(old => old.Credential));
         return new AclUser(
             name, login.Contains(AclUser.NoPassword) ? AclUser.NoPassword : string.Join(' ', login), rules);

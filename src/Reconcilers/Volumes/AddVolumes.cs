@@ -15,12 +15,18 @@ public static class AddVolumes
         where view.LacksVolumes && VolumeClaims.TemplateOf(shard.Set) is not null && IsBlocked(view, shard)
         select ReplaceStatefulSet.PlanWithoutVolumes(view, shard)).FirstOrDefault(RuleResult.Nothing);
 
-    /// <summary>Whether a lower pod without a volume keeps the StatefulSet from recreating this ordinal.</summary>
+    /// <summary>
+    /// Whether the pod with this ordinal cannot be recreated yet: a StatefulSet with a claim template stops at a lower
+    /// pod that has no volume.
+    /// </summary>
     public static bool MustWait(ClusterView view, ShardRollout shard, int ordinal) =>
         (view.Spec.Storage is not null || VolumeClaims.TemplateOf(shard.Set) is not null)
         && shard.Pods.Any(pod => pod.Ordinal < ordinal && pod.LacksVolume);
 
-    /// <summary>Whether a pod must be created or removed, but is blocked by a lower pod without a volume.</summary>
+    /// <summary>
+    /// Whether the shard's StatefulSet must create or remove a pod, but is stuck at a lower ordinal whose pod predates
+    /// the claim template and has no volume.
+    /// </summary>
     public static bool IsBlocked(ClusterView view, ShardRollout shard)
     {
         var (pods, wanted) = (view.Observation.PodsOf(shard.Shard).ToList(), shard.Set.Spec!.Replicas ?? 1);

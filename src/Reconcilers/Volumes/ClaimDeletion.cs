@@ -118,10 +118,15 @@ public enum DeletionCause
     /// <summary>A change of <c>spec.storage</c> needs a new volume. See <see cref="VolumeChange"/>.</summary>
     Storage,
 
-    /// <summary>The replica must move to a node that cannot mount the volume.</summary>
+    /// <summary>
+    /// The replica must move to another node or zone for fault tolerance, and its volume cannot follow.
+    /// </summary>
     Move,
 
-    /// <summary>The server is in an inconsistent role and must start empty. See <c>RepairRoles</c>.</summary>
+    /// <summary>
+    /// The server reports itself as a master although it is a replica, and must restart with an empty volume. See
+    /// <c>RepairRoles</c>.
+    /// </summary>
     RoleMismatch,
 
     /// <summary>The PVC's shard or replica was removed by scaling in.</summary>

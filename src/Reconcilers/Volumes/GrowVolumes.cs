@@ -82,13 +82,17 @@ public static class GrowVolumes
         return new RuleResult(steps, waits, []);
     }
 
-    /// <summary>Whether to skip a volume that is about to be replaced. One that is filling up grows anyway.</summary>
+    /// <summary>
+    /// Whether the pod's volume is about to be replaced, and so need not be expanded. One that is filling up is
+    /// expanded anyway.
+    /// </summary>
     static bool WillBeReplaced(ClusterView view, PodObservation pod) =>
         pod is { Server.Volume: VolumeLevel.Normal } or { IsTerminating: true } or { NeverStarted: true }
         && RolloutState.Of(view).Find(pod.Shard)?.VolumeReplacementOf(pod) is not null;
 
     /// <summary>
-    /// Returns the size for all PVCs. With <c>maxSize</c>, it is that of the largest, plus 50% once that one is full.
+    /// Returns the size that all PVCs should have: <c>storage.size</c>, unless <c>maxSize</c> lets them grow. Then it
+    /// is the size of the largest PVC, plus 50% once that one is full, up to <c>maxSize</c>.
     /// </summary>
     static Quantity FindSize(ClusterView view, RedisClusterStorage storage)
     {

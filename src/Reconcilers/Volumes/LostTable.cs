@@ -33,7 +33,8 @@ static class LostTable
             return Format(id, epoch, owner.Slots.Except(view.Owners.Claimed));
         }
 
-        // If no peer's CLUSTER NODES lists the shard's slots, the server claims the slots of its keys.
+        // No peer's CLUSTER NODES lists the shard's slots. Unless it is the only shard, the rebuilt nodes.conf gets
+        // none, and the server claims the slots of its keys.
         var isOnlyShard = view.Observation.Pods.All(other => other.Shard == pod.Shard) && view.Spec.Shards == 1;
         return view.Observation.Pods.All(other => other.Server is not null || StablePhrases.DamageOf(other) is not null)
             ? Format(id, epoch, isOnlyShard ? SlotSet.Full : SlotSet.Empty)

@@ -15,7 +15,10 @@ public static class RecreateStatefulSets
     /// <summary>The requeue delay in case the watch event for the old StatefulSet's deletion is lost.</summary>
     static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>Begins to recreate the next StatefulSet. It is called only for an otherwise settled cluster.</summary>
+    /// <summary>
+    /// Begins to recreate the next StatefulSet whose claim template has an outdated size or metadata. It is called only
+    /// when the cluster has no other change in progress.
+    /// </summary>
     public static RuleResult Plan(ClusterView view) => (
         from shard in RolloutState.Of(view).Shards
         where view is { Spec.Storage: not null, IsFormed: true } && !shard.NeedsUpdate
@@ -51,7 +54,7 @@ public static class RecreateStatefulSets
             case { Metadata.DeletionTimestamp: not null }:
                 return wait;
 
-            // The old StatefulSet was never deleted. If it still needs recreating, it will be saved again.
+            // The StatefulSet to be recreated was never deleted, so drop its saved copy. A retry saves a new one.
             case var live when live.Metadata.Uid == saved.Set.Metadata.Uid:
                 return RuleResult.Of([new RemoveSavedStatefulSet(saved.Holder, ObjectReference.Of(live))]);
 

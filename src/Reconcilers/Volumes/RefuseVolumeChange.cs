@@ -16,7 +16,10 @@ public static class RefuseVolumeChange
     public static RuleResult Plan(ClusterView view) =>
         Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
 
-    /// <summary>Returns the refusal that blocks the replacement of working pods; null if there is none.</summary>
+    /// <summary>
+    /// Returns why working pods must not be replaced: it would lose keys, delete a PVC that the user supplied, or leave
+    /// too little disk space. Null if they may be.
+    /// </summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrCompute(nameof(RefuseVolumeChange), view =>
         RolloutState.Of(view).Shards.Where(shard => shard.NeedsUpdate).ToList() is [_, ..] due
             ? RefuseWithoutReplica(view, due) ?? RefuseUserSupplied(view, due) ?? RefuseSize(view, due)
@@ -41,8 +44,8 @@ public static class RefuseVolumeChange
             + "Set spec.replicasPerShard to 1, which can be undone afterwards")).FirstOrDefault();
 
     /// <summary>
-    /// Refuses a size that is too small for an AOF rewrite. Only a size below that of every master's volume is refused,
-    /// so that a revert always works.
+    /// Refuses new volumes that are too small for an AOF rewrite. Only a size below that of every master's present
+    /// volume is refused, so that reverting the spec always works.
     /// </summary>
     static Refusal? RefuseSize(ClusterView view, List<ShardRollout> due)
     {
@@ -58,7 +61,7 @@ public static class RefuseVolumeChange
             return null;
         }
 
-        // Round up, so that the status message does not change with traffic.
+        // Round the needed disk space up to a power of two, so that the status message does not change with traffic.
         var enough = BitOperations.RoundUpToPowerOf2((ulong)(DiskSpaceFor(largest) >> 20) + 1);
         return TooSmall(view, $"the largest shard needs up to {enough}Mi while its append-only file is rewritten");
     }

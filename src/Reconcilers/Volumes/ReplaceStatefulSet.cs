@@ -32,7 +32,10 @@ public sealed record ReplaceStatefulSet(
     /// <summary>How often to recheck for a missing StorageClass, as the operator does not watch them.</summary>
     static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>The next pod to be replaced, which must pass an admission dry run; null if all pods stay.</summary>
+    /// <summary>
+    /// A dry run of the first pod that the recreated StatefulSet will replace, to check that admission accepts it; null
+    /// if all pods stay.
+    /// </summary>
     public PodAdmissionCheck? NextPod { get; init; }
 
     /// <summary>A StorageClass that must exist because no volume of the cluster uses it yet; else null.</summary>
@@ -218,7 +221,8 @@ public sealed record ReplaceStatefulSet(
     }
 
     /// <summary>
-    /// Whether <see cref="NewClass"/> is missing. False without RBAC to read it; the canary pod then reveals it.
+    /// Whether the StorageClass <see cref="NewClass"/> does not exist. False without RBAC to read it: the first pod
+    /// that gets a new volume then reveals it.
     /// </summary>
     async Task<bool> IsClassMissingAsync(IKubernetesApi api, CancellationToken token)
     {
@@ -249,7 +253,7 @@ public sealed record ReplaceStatefulSet(
         catch (KubernetesApiException e)
             when (e.IsForbidden && e.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
-            // Deleting the old StatefulSet will free its share of the quota first.
+            // The dry run counts as an extra StatefulSet. Deleting the old one will free its quota first.
             return Successor;
         }
     }

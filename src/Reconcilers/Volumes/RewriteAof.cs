@@ -8,7 +8,10 @@ public sealed record RewriteAof(ServerReference Server, ObjectReference Pod, Aof
 {
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("server", "persistence");
 
-    /// <summary>Empty, so that a rewrite that fails in every reconcile blocks no other step on the server.</summary>
+    /// <summary>
+    /// The servers that this step needs exclusively: none, so that an AOF rewrite that fails in every reconcile blocks
+    /// no other step on the server.
+    /// </summary>
     public IReadOnlyList<ServerReference> Servers => [];
 
     public int Stage => Stages.Redis;

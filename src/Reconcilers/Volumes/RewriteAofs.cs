@@ -10,7 +10,10 @@ namespace Slotwise.Reconcilers.Volumes;
 /// </summary>
 public static class RewriteAofs
 {
-    /// <summary>The requeue delay. Servers check their volumes every 10 s, which raises no watch event.</summary>
+    /// <summary>
+    /// How soon to recheck a server whose AOF awaits repair. Servers check their free disk space every 10 s, which
+    /// raises no watch event.
+    /// </summary>
     static readonly TimeSpan RequeueDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The delay between rewrites. Each one forks the server, and may briefly fill the volume.</summary>
@@ -72,7 +75,7 @@ public static class RewriteAofs
         var info = member.Server.Info;
         var capacity = VolumeClaims.CapacityOf(view.Observation.ClaimOf(member.Pod.Name))?.Amount;
 
-        // Some kinds of volumes hold more than the capacity that their PVCs report.
+        // Assume enough space if the size is unknown. Some kinds of volumes hold more than their PVCs report.
         if (capacity is not { } size || info.AofSize > size)
         {
             return true;

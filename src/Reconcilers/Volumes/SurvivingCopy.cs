@@ -26,7 +26,10 @@ public sealed record SurvivingCopy(MemberReference Master, string? RunId)
             : null;
     }
 
-    /// <summary>Rechecks the master. Returns an objection if it has restarted or was demoted, else null.</summary>
+    /// <summary>
+    /// Checks, before another pod's volume is deleted, that the master with the remaining copy has not restarted or
+    /// been demoted. Returns an objection if it has, else null.
+    /// </summary>
     public Task<string?> RecheckAsync(StepContext context, CancellationToken cancellationToken) =>
         context.CheckAsync(
             Master.Server,
@@ -36,7 +39,10 @@ public sealed record SurvivingCopy(MemberReference Master, string? RunId)
                 : $"{Master} has restarted, or is no longer the master",
             cancellationToken);
 
-    /// <summary>Whether the shard may be migrating slots. An unresponsive peer is assumed to belong to it.</summary>
+    /// <summary>
+    /// Whether slots may be migrating to or from the shard. Another shard's migration with an unresponsive server
+    /// counts too, as that server may be in this shard.
+    /// </summary>
     static bool MayMoveSlots(ClusterView view, int shard) => view.Masters.Any(master => master.Shard == shard
         ? master.Server.IsMovingSlots
         : master.Server.Myself.Migrating.Concat(master.Server.Myself.Importing)

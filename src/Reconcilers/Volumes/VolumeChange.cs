@@ -20,7 +20,8 @@ public static class VolumeChange
         };
 
     /// <summary>
-    /// Whether the shard's StatefulSet was recreated for new volumes that some pod does not have yet.
+    /// Whether the shard is midway through a storage change: its StatefulSet has the new claim template, but some pod
+    /// still has its old volume or none.
     /// </summary>
     public static bool HasBegun(ClusterView view, int shard) =>
         view.StatefulSet(shard) is var set
@@ -58,7 +59,8 @@ public static class VolumeChange
         var isTooLarge = size > (storage.MaxSize ?? storage.Size)
             && (isListed || VolumeClaims.RequestOf(template) > storage.Size);
 
-        // Too small a size is also corrected with new volumes here, as their class may not allow expansion.
+        // A PVC that is too small is normally expanded. If it is blank, or the shard is getting new volumes anyway,
+        // replace it instead, as its class may not allow expansion.
         var isTooSmall = size < storage.Size
             && (ClaimDeletion.IsBlank(view, claim, pod: null) || HasBegun(view, shard));
         var isListedForThisSpec = isListed

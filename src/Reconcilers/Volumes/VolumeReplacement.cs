@@ -6,7 +6,7 @@ namespace Slotwise.Reconcilers.Volumes;
 /// <param name="Claim">The PVC; null for a pod without a volume.</param>
 public sealed record VolumeReplacement(PodObservation Pod, V1PersistentVolumeClaim? Claim, DeletionCause Cause)
 {
-    /// <summary>Why a replica is moved to another node or zone.</summary>
+    /// <summary>The reason that users are shown when a replica is recreated on another node or zone.</summary>
     public const string MoveReason =
         "it is needed on another node, so that the cluster survives the loss of a node or a zone";
 

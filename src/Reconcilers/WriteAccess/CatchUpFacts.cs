@@ -29,7 +29,10 @@ public sealed record CatchUpFacts(DateTimeOffset Now, string ClusterUid)
     public bool IsStagePending { get; init; }
 }
 
-/// <summary>An event that ends a stage of a catch-up, in which a standby copies its source's restore.</summary>
+/// <summary>
+/// An event that advances the state machine with which a standby cluster blocks reads while it copies the result of a
+/// restore that ran in its source cluster.
+/// </summary>
 public enum CatchUpTrigger
 {
     /// <summary>The follower asks to block reads so that it can copy a (further) restore from the source.</summary>
@@ -38,7 +41,7 @@ public enum CatchUpTrigger
     /// <summary>A shard has gone back to a half-copied restore, from an old file or a promoted replica.</summary>
     FoundMark,
 
-    /// <summary>The stage has taken effect on the servers.</summary>
+    /// <summary>The current stage, such as blocking reads, has taken effect on the standby's servers.</summary>
     Done,
 
     /// <summary>The standby has received all keys that were restored in its source.</summary>

@@ -60,8 +60,8 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
         replica.Server is { Myself.MasterId: { } id, Info.FunctionLibraries: > 1 } && view.Find(id) is null;
 
     /// <summary>
-    /// Describes a replica that lags behind its master; null if none does. The marker library is added before the
-    /// restored keys and removed after them, so the number of function libraries reveals a lag.
+    /// Describes a replica that lags behind its master; null if none does. A function library that marks an unfinished
+    /// restore is added before the restored keys and removed after them, so the library count reveals a lag.
     /// </summary>
     string? FindLaggingReplica(Func<RedisInfo, RedisInfo, bool> isLagging) => (
         from replica in view.Members

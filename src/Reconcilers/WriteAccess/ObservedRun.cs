@@ -45,7 +45,10 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
         _ => null,
     };
 
-    /// <summary>Reports a pod with an outdated ACL file, whose restart would let clients back in.</summary>
+    /// <summary>
+    /// Describes a pod whose mounted ACL file is outdated; null if there is none. If its server restarted during a
+    /// restore, it would admit the clients that the restore blocks.
+    /// </summary>
     public static string? FindOutdatedAclFile(ClusterView view) => (
         from member in view.Members
         where !CredentialsSync.IsSynced(view, member.Pod)
@@ -56,14 +59,20 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
     string? FindRunningBackup() =>
         _seen.Jobs?.Find(JobObjects.BackupName(_seen.Key.Name)) is null ? null : "a backup is still running";
 
-    /// <summary>Reports a manually created ACL user, which the operator cannot restrict.</summary>
+    /// <summary>
+    /// Describes an ACL user that was created by hand; null if there is none. It holds up an Exact restore, as the
+    /// operator cannot block that user's access.
+    /// </summary>
     string? FindUnmanagedUser() => (
         from member in view.Members
         from user in ClientsOf(member)
         where user.Name != AclUser.Default && view.Spec.Users.All(known => known.Name != user.Name)
         select $"{member} has the user {user}, which spec.users lacks: add or delete that user").FirstOrDefault();
 
-    /// <summary>Reports a manually set password of <c>default</c>, which the restore would overwrite.</summary>
+    /// <summary>
+    /// Describes a server where the password of <c>default</c> was set by hand; null if there is none. An Exact restore
+    /// would overwrite that password when it blocks clients.
+    /// </summary>
     string? FindManualPassword() => (
         from member in ClientUsers.AreManaged(view.Spec, ClientUsers.Read(_seen.CredentialsSecret)) ? [] : view.Members
         where ClientsOf(member).Any(user => user is { Name: AclUser.Default, Login: not AclUser.NoPassword })

@@ -12,13 +12,13 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
     public bool IsAccepted { get; init; }
 
     /// <summary>
-    /// Whether the Job's ACL user is gone from all responding servers, which has disconnected all the Job's pods.
+    /// Whether the restore Job's ACL user is gone from all responding servers, which has disconnected its pods.
     /// </summary>
     public bool IsJobLockedOut { get; init; }
 
     public bool HasServers { get; init; }
 
-    /// <summary>Whether a server still restricts clients because of the restore.</summary>
+    /// <summary>Whether a server still has the ACL rules that block clients during the restore.</summary>
     public bool RefusesClients { get; init; }
 
     /// <summary>Whether a restore Job may start its first stage, which counts what the restore would change.</summary>
@@ -47,7 +47,7 @@ public sealed record RestoreFacts(DateTimeOffset Now, string ClusterUid)
 
     public bool HasJobFinished { get; init; }
 
-    /// <summary>Why the Job has no running pod, according to Kubernetes; null without a Job.</summary>
+    /// <summary>Why the restore's Job has no running pod, according to Kubernetes; null without a Job.</summary>
     public string? JobProblem { get; init; }
 
     /// <summary>How long the restore has had no running Job pod in its stage; null if Jobs cannot be listed.</summary>

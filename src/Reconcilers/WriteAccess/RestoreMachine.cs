@@ -15,7 +15,8 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// How long the Job waits for an approval. slotwise restore sends one in time, which saves a second check.
+    /// How long a restore's Job keeps running while it awaits the user's approval. <c>slotwise restore</c> approves
+    /// within this time, which saves a new Job from counting the keys to change again.
     /// </summary>
     static readonly TimeSpan SuspendAfter = TimeSpan.FromSeconds(30);
 
@@ -48,7 +49,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         (Writing, Trigger.Done, Ending),
         (Writing, Trigger.Failed, Ending),
 
-        // The Job's ACL user is deleted. Clients regain access only if no master holds a partial restore.
+        // The restore Job's ACL user is deleted. Clients regain access only if no master holds a partial restore.
         (Ending, Trigger.Done, Ended),
         (Ending, Trigger.ShardFellBack, Writing),
         (Ending, Trigger.ShardFellBackTooLate, Ended),
@@ -181,7 +182,10 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
         };
     }
 
-    /// <summary>Returns the record with the data that an event adds, such as the preview or the result.</summary>
+    /// <summary>
+    /// Returns the stored restore state with the data that a state machine event adds, such as the counts of keys that
+    /// would change, or the final result.
+    /// </summary>
     static WriteRecord Apply(WriteRecord record, Trigger trigger, JobReport? result, RestoreFacts facts)
     {
         var run = trigger == Trigger.Ordered ? facts.NextRun! : record.Restore!;

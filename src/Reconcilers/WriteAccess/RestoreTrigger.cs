@@ -9,7 +9,7 @@ public enum RestoreTrigger
     /// <summary>The servers and the restore's Job have completed the current stage.</summary>
     Done,
 
-    /// <summary>The run was cancelled or has timed out, or its Job has failed.</summary>
+    /// <summary>The restore was cancelled or has timed out, or its Job has failed.</summary>
     Failed,
     DryRunCounted,
     NeedsApproval,

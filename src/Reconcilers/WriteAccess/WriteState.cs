@@ -47,7 +47,10 @@ public sealed class WriteState
     /// <summary>The clients' ACL users that can still write on some server.</summary>
     public IEnumerable<string> Writers => _view.Members.SelectMany(WritersOn).Distinct();
 
-    /// <summary>Whether the cluster should be writable, but some server still restricts its clients.</summary>
+    /// <summary>
+    /// Whether the cluster is leaving read-only mode: it should be writable, but some server still has read-only ACL
+    /// rules for a client.
+    /// </summary>
     public bool IsOpening =>
         !Current.IsReadOnly && _view.Members.Any(member => member.Server.Users?.Any(ReadOnlyAcl.IsReadOnly) == true);
 

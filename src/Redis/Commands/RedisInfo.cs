@@ -28,7 +28,7 @@ public sealed class RedisInfo
     /// <summary>The uptime in whole seconds of the server's clock, so it can be off by one second.</summary>
     public TimeSpan Uptime => TimeSpan.FromSeconds(Number("uptime_in_seconds"));
 
-    /// <summary>An upper bound for the age of the process.</summary>
+    /// <summary>An upper bound for how long the server has run, as INFO reports uptime only in whole seconds.</summary>
     public TimeSpan MaxProcessAge =>
         Uptime + (_fields.FindNumber("server_time_usec") is { } now
             ? TimeSpan.FromMicroseconds(now % 1_000_000)

@@ -26,7 +26,7 @@ public static class CertificateKeys
                 return false;
             }
 
-            // Servers must not get a certificate that the operator cannot present as a client.
+            // The operator presents the servers' certificate as a client, so .NET must be able to use this key.
             contexts.CheckRuntime();
             return true;
         }

@@ -3,7 +3,9 @@ namespace Slotwise.Redis;
 /// <summary>Combines a timeout with the caller's token, and reports which of them caused a cancellation.</summary>
 sealed class Deadline : IDisposable
 {
-    /// <summary>Limits the extensions, in case a server never stops sending.</summary>
+    /// <summary>
+    /// How often an expired timeout may be extended because the socket is ready. A server might never stop sending.
+    /// </summary>
     const int MaxExtensions = 5;
 
     static readonly TimeSpan Extension = TimeSpan.FromMilliseconds(100);
@@ -64,7 +66,7 @@ sealed class Deadline : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // The operation has just completed.
+            // The timed operation has just completed and disposed this deadline, so there is nothing to cancel.
         }
     }
 }

@@ -21,7 +21,7 @@ sealed class OpenSslContexts
     const string CertificateField = "CertificateHandle";
     const string KeyField = "KeyHandle";
 
-    // The members that Native AOT must not trim.
+    // The private members of SslStreamCertificateContext are used by reflection, so Native AOT must not trim them.
     const DynamicallyAccessedMemberTypes Used =
         DynamicallyAccessedMemberTypes.NonPublicConstructors | DynamicallyAccessedMemberTypes.NonPublicFields;
 
@@ -30,6 +30,7 @@ sealed class OpenSslContexts
     readonly FieldInfo? _key;
     bool _isChecked;
 
+    /// <summary>Looks up the private members through which an OpenSSL key is put into a TLS context.</summary>
     /// <param name="type">The runtime's <see cref="SslStreamCertificateContext"/>.</param>
     public OpenSslContexts([DynamicallyAccessedMembers(Used)] Type type)
     {
@@ -40,6 +41,7 @@ sealed class OpenSslContexts
         _key = type.GetField(KeyField, Private);
     }
 
+    /// <summary>Checks that this .NET version has the private members needed to use Ed25519 and RSA-PSS keys.</summary>
     /// <exception cref="CryptographicException">The runtime's private members differ.</exception>
     public void CheckRuntime()
     {
@@ -50,6 +52,7 @@ sealed class OpenSslContexts
         }
     }
 
+    /// <summary>Creates a TLS context for a certificate whose key is an OpenSSL handle that .NET cannot load.</summary>
     /// <exception cref="CryptographicException">The runtime's private members differ.</exception>
     public SslStreamCertificateContext Create(
         X509Certificate2 leaf, SafeHandle key, ReadOnlyCollection<X509Certificate2> issuers)

@@ -44,7 +44,7 @@ sealed class PooledRedisServer(
         IReadOnlyList<RedisCommand> commands,
         TimeSpan timeout,
         CancellationToken cancellationToken) =>
-        // Do not reconnect between the two batches: a new connection could reach an unverified server.
+        // Send the queries and the commands on one connection: a new one could reach a server that was not checked.
         OnConnectionAsync<IReadOnlyList<RespValue>?>(
             async (connection, deadline) => predicate(await connection.ExecuteAsync(queries, deadline))
                 ? await connection.ExecuteAsync(commands, deadline)
@@ -120,7 +120,7 @@ sealed class PooledRedisServer(
             _users--;
             _lastUse = options.TimeProvider.GetTimestamp();
 
-            // A connection that broke during use stays until it is replaced. Its user saw the failure, so skip it.
+            // Watch an idle connection for a disconnect, unless it broke during use: its caller has seen that failure.
             unwatched = _users == 0 && !_isRetired && !_isWatched && _connection is { IsClosed: false } ? _connection : null;
             _isWatched |= unwatched is not null;
             CloseIfUnused();

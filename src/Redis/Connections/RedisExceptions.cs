@@ -28,7 +28,7 @@ public sealed class RedisTimeoutException(RedisEndpoint endpoint, string message
 public sealed class RedisAuthenticationException(RedisEndpoint endpoint, RedisServerException refusal)
     : RedisConnectionException(endpoint, "authentication failed: " + refusal.Message, refusal)
 {
-    /// <summary>Such as <c>WRONGPASS</c>.</summary>
+    /// <summary>The error code with which the server rejected the login, such as <c>WRONGPASS</c>.</summary>
     public string Code { get; } = refusal.Code;
 }
 

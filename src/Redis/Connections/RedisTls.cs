@@ -15,8 +15,8 @@ public sealed record RedisTls(string Authorities)
     public ClientCertificate? Certificate { get; init; }
 
     /// <summary>
-    /// Certificates that are trusted even if they have expired or name another namespace, as after a restore. This lets
-    /// the operator connect to install the next certificate.
+    /// Server certificates (PEM) that are trusted even if they have expired or name another namespace, as after a
+    /// restore. This lets the operator connect to install the next certificate.
     /// </summary>
     public string Pinned { get; init; } = "";
 

@@ -26,7 +26,10 @@ public static class FollowKeys
     /// </summary>
     public static string Idle(int slot) => Mark(slot) + ":idle";
 
-    /// <summary>All persistent keys that a follower may have in the slot, except its report.</summary>
+    /// <summary>
+    /// The names of the persistent bookkeeping keys that the follower pod may have in one slot of the standby, such as
+    /// its replication position. The key with its status report is not included.
+    /// </summary>
     public static RedisArgument[] StateKeysOf(int slot) =>
         [Mark(slot), Expiring(slot), PendingRereads(slot), Idle(slot)];
 

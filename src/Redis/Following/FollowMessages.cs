@@ -8,7 +8,10 @@ public sealed record FollowOrders
 {
     public bool Promotes { get; init; }
 
-    /// <summary>Whether to make the source read-only. False if the user has declared its writers stopped.</summary>
+    /// <summary>
+    /// Whether a switchover makes the source Redis read-only before the standby takes over. False if the user has
+    /// declared that the source's writers are stopped.
+    /// </summary>
     public bool ClosesSource { get; init; }
 
     /// <summary>The token with which the user has approved that the follower replaces the standby's keys.</summary>
@@ -71,7 +74,9 @@ public sealed record FollowReport(string Run)
 {
     public const string Field = "json";
 
-    /// <summary>An older report means that the follower is not running or cannot reach its cluster.</summary>
+    /// <summary>
+    /// If its last status report is older than this, the follower pod is not running or cannot reach the standby.
+    /// </summary>
     public static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(30);
 
     public static RedisCommand<FollowReport?> Read { get; } = new(Parse, "HGETALL", FollowKeys.Report);
@@ -86,7 +91,10 @@ public sealed record FollowReport(string Run)
     /// <summary>A hash of the database number and key patterns that select the keys to copy; null for all.</summary>
     public string? Choice { get; init; }
 
-    /// <summary>The number of keys that the filter excluded when it was set; null without a filter.</summary>
+    /// <summary>
+    /// How many of the source's keys the database and key pattern filter left out of the copy, counted when the filter
+    /// was set; null without a filter.
+    /// </summary>
     [JsonPropertyName("leftBehind")]
     public long? ExcludedKeys { get; init; }
 
@@ -99,7 +107,10 @@ public sealed record FollowReport(string Run)
 
     public string? Problem { get; init; }
 
-    /// <summary>The value that the user must put into the approval annotation before keys are replaced.</summary>
+    /// <summary>
+    /// The value that the user must put into the annotation <c>slotwise.dev/replace-keys</c> before the follower pod
+    /// may replace the standby's keys with the source's.
+    /// </summary>
     [JsonPropertyName("question")]
     public string? ApprovalToken { get; init; }
 
@@ -122,11 +133,16 @@ public sealed record FollowReport(string Run)
     /// <summary>Whether the source still took writes at the end of a switchover that left it writable.</summary>
     public SourceWrites LastWrites { get; init; }
 
-    /// <summary>Names a read-only source server that could not save its configuration file, and the fix.</summary>
+    /// <summary>
+    /// A warning, with the fix, that a source server was made read-only for the switchover but could not save that in
+    /// its configuration file.
+    /// </summary>
     [JsonPropertyName("unsaved")]
     public string? UnsavedConfigWarning { get; init; }
 
-    /// <summary>The cluster has every write from before this time; null until the first full copy completes.</summary>
+    /// <summary>
+    /// The standby has all of the source's writes from before this time; null until the first full copy completes.
+    /// </summary>
     public DateTimeOffset? SyncedAt { get; init; }
 
     /// <summary>
@@ -157,7 +173,7 @@ public sealed record FollowReport(string Run)
 
     public long CopiedKeys { get; init; }
 
-    /// <summary>The total number of keys in the copies that are in progress.</summary>
+    /// <summary>The total number of keys in the full copies from the source that are in progress.</summary>
     public long TotalKeys { get; init; }
 
     /// <summary>The number of times that the follower had to copy slots from the source again in full.</summary>
@@ -186,7 +202,9 @@ public sealed record FollowReport(string Run)
     /// </summary>
     public int? Token { get; init; }
 
-    /// <summary>The source's UID if it is a RedisCluster, whose own operator keeps it read-only.</summary>
+    /// <summary>
+    /// The source's UID if it is a RedisCluster, whose own operator keeps it read-only after the switchover.
+    /// </summary>
     public string? SourceUid { get; init; }
 
     /// <summary>
@@ -210,6 +228,7 @@ public sealed record FollowReport(string Run)
     [JsonPropertyName("foundOpen")]
     public string? WritableSourceWarning { get; init; }
 
+    /// <summary>Returns the preflight findings that block the switchover, as the user has not accepted them.</summary>
     /// <param name="closesSource">Whether the switchover is to make the entire source read-only.</param>
     public IReadOnlyList<Hazard> UnacceptedHazards(string? accepted, bool closesSource)
     {

@@ -1,14 +1,17 @@
 namespace Slotwise.Redis;
 
-/// <summary>The source's features that applications may rely on. Null means that it is not reported.</summary>
+/// <summary>
+/// The features of the Redis being copied that its applications may rely on, and may miss after moving to the standby.
+/// Null means that the source does not report it.
+/// </summary>
 public sealed record SourceTraits
 {
-    /// <summary><c>noeviction</c> also for a source without a memory limit.</summary>
+    /// <summary>The source's maxmemory-policy; <c>noeviction</c> if it has no memory limit.</summary>
     public string? EvictionPolicy { get; init; }
 
     public string? KeyspaceEvents { get; init; }
 
-    /// <summary>The ACL users, except <c>default</c> and those of Slotwise.</summary>
+    /// <summary>The names of the source's ACL users, except <c>default</c> and those of Slotwise.</summary>
     public IReadOnlyList<string>? Users { get; init; }
 
     public int? SearchIndexes { get; init; }

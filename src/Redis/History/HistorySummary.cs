@@ -9,7 +9,7 @@ public sealed record HistorySummary(
 {
     public static HistorySummary Empty { get; } = new([], [], [], []);
 
-    /// <summary>The restorable second that was stored last.</summary>
+    /// <summary>The most recently archived second that a point-in-time restore can reach.</summary>
     public DateTimeOffset? ArchivedUntil { get; init; }
 
     /// <summary>
@@ -19,7 +19,10 @@ public sealed record HistorySummary(
     public MixedRestorePoint? Mixed { get; init; }
 }
 
-/// <summary>A restore point with each slot's newest data, for when no second is archived for all slots.</summary>
+/// <summary>
+/// A restore point that takes each slot's newest archived data, although the slots are archived up to different times.
+/// It recovers writes after the last second that is archived for all slots.
+/// </summary>
 /// <param name="OlderSlots">The slots that are more than two seconds older than <paramref name="At"/>.</param>
 public sealed record MixedRestorePoint(string Id, DateTimeOffset At, string OlderSlots, DateTimeOffset OldestAt)
 {

@@ -16,7 +16,10 @@ public static partial class ReplaySettings
 
     static readonly string[] ModulePatterns = ["ts-*", "bf-*", "cf-*", "bf.*"];
 
-    /// <summary>Reads the settings. Those of other modules are prefixed with the module's name and a dot.</summary>
+    /// <summary>
+    /// Reads the settings that a replay of archived writes must match: encodings and module defaults. The pattern
+    /// <c>*.*</c> finds those of other modules, which are prefixed with the module's name and a dot.
+    /// </summary>
     public static RedisCommand<IReadOnlyDictionary<string, string>> Query { get; } =
         ServerCommands.ConfigGet([.. EncodingPatterns, .. ModulePatterns, "*.*"]);
 
@@ -26,7 +29,10 @@ public static partial class ReplaySettings
             .OrderBy(one => one.Key, StringComparer.Ordinal)
             .Select(one => $"{one.Key} {one.Value}"));
 
-    /// <summary>Parses and filters the settings again, as anyone who can write to the store can edit them.</summary>
+    /// <summary>
+    /// Parses the Redis settings that were saved for a point-in-time restore. It filters them again, as anyone who can
+    /// write to the backup store can edit them.
+    /// </summary>
     public static IEnumerable<(string Name, string Value)> Read(string text) =>
         from line in text.Split('\n')
         let parts = line.Split(' ', 2)
@@ -36,7 +42,8 @@ public static partial class ReplaySettings
     public static bool IsModuleSetting(string name) => !MatchesAny(EncodingPatterns, name);
 
     /// <summary>
-    /// Filters settings: history metadata is unencrypted, and an unknown module's string may be a password.
+    /// Whether a Redis setting may be saved with the archived writes. That metadata is unencrypted, so an unknown
+    /// module's setting must be a number or a switch: a string may be a password.
     /// </summary>
     static bool ShouldStore(string name, string value) => Name().IsMatch(name) && !ProcessSetting().IsMatch(name)
         && (MatchesAny(EncodingPatterns, name) || MatchesAny(ModulePatterns, name)
@@ -49,7 +56,9 @@ public static partial class ReplaySettings
     [GeneratedRegex(@"^[A-Za-z0-9._-]{1,100}\z")]
     private static partial Regex Name();
 
-    /// <summary>Matches settings that do not affect keys.</summary>
+    /// <summary>
+    /// Matches server settings, such as thread counts, that do not affect keys and so are not archived.
+    /// </summary>
     [GeneratedRegex(@"thread|^search\.|^lua\.|^ts-libmr|^ts-topology")]
     private static partial Regex ProcessSetting();
 

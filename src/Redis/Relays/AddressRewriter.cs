@@ -21,7 +21,10 @@ sealed class AddressRewriter(IAddressBook addresses, CancellationToken cancellat
             ? $"{code} {slot} {outside.Host}:{outside.Port}\r\n"
             : null;
 
-    /// <summary>Returns null if the reply does not have the expected format.</summary>
+    /// <summary>
+    /// Puts external addresses into a reply to CLUSTER SLOTS, SHARDS, NODES or REPLICAS. Returns null if the reply does
+    /// not have the expected format.
+    /// </summary>
     public async ValueTask<RespValue?> RewriteTopologyAsync(RequestKind kind, RespValue reply) => kind switch
     {
         RequestKind.Slots when All(reply, IsRange) => await MapAsync(reply, RewriteRangeAsync),

@@ -33,7 +33,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     bool _isForwardingReplies;
     long _serverReads;
 
-    // Used only by the task that forwards replies, so it needs no lock.
+    // Collects a reply such as CLUSTER SLOTS until its addresses can be rewritten. Only the task that forwards replies
+    // uses it, so it needs no lock.
     ArrayBufferWriter<byte>? _topology;
 
     /// <summary>Whether the server has executed a request. If it requires a password, this implies a login.</summary>
@@ -112,7 +113,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         await WaitForLastRepliesAsync(stop);
     }
 
-    // Returns false if a drain has stopped the relay. These requests are then not forwarded.
+    // Records the client's requests before they are forwarded. Returns false if a graceful shutdown has stopped the
+    // relay; they are then not forwarded.
     bool TryScan(RequestScanner scanner, ReadOnlySpan<byte> requests)
     {
         lock (_lock)
@@ -151,7 +153,7 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         bool mayBlock, hasLostTrack;
         lock (_lock)
         {
-            // Even a partial request can cause an error reply.
+            // The client closed in the middle of a request. The server may still answer it with an error, so wait.
             if (_isInRequest)
             {
                 _tracker.Send(RequestKind.Uncountable, 0);
@@ -332,7 +334,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
         }
     }
 
-    // Sets a state flag, then resumes reading requests or stops the relay if the new state allows it.
+    // Sets one of the relay's state flags. Then resumes reading from the client if few enough replies are pending, and
+    // stops the relay if none is pending and the client has closed or a graceful shutdown has begun.
     void SetFlag(ref bool flag, bool value)
     {
         lock (_lock)

@@ -24,7 +24,7 @@ sealed class ReplyScanner(ReplyTracker tracker)
     RequestKind _topology;
     int _topologyDepth;
 
-    // The state of the outermost collection.
+    // The type and item count of the top-level RESP collection being read, and its fields if it is a pub/sub push.
     RespType _type;
     long _items;
     Push? _push;
@@ -96,7 +96,10 @@ sealed class ReplyScanner(ReplyTracker tracker)
         return new ReplySegment(at, _topology);
     }
 
-    /// <summary>Treats the rest of the current topology reply as an ordinary reply. False if there is none.</summary>
+    /// <summary>
+    /// Stops marking the current reply, such as that to CLUSTER SLOTS, as one whose addresses are to be rewritten.
+    /// Returns false if no such reply was being read.
+    /// </summary>
     public bool TryEndTopology()
     {
         var hadBegun = _topology != RequestKind.Ordinary;
@@ -129,7 +132,8 @@ sealed class ReplyScanner(ReplyTracker tracker)
         return length;
     }
 
-    // Counts a value at its header line. Returns false if more input is needed.
+    // Handles the header line of one RESP value, and counts the value as a reply or as an item of the open collection.
+    // Returns false if more input is needed.
     bool TryRead(in RespLine line, ReadOnlySpan<byte> following)
     {
         _isInLongLine = line.IsTruncated;
@@ -179,7 +183,7 @@ sealed class ReplyScanner(ReplyTracker tracker)
         return true;
     }
 
-    // The first item of a push is its type, and the second is the channel.
+    // Reads one of the first two items of a pub/sub push: its type, such as "subscribe", and then its channel.
     void ReadPushed(ReadOnlySpan<byte> item)
     {
         if (Index == 1)

@@ -13,7 +13,7 @@ sealed class ReplyTracker
     readonly Queue<(long Position, RequestKind Kind, int Arguments)> _tracked = new();
     readonly Dictionary<long, RequestKind> _queuedTopologies = [];
 
-    // State derived from requests.
+    // What the client has sent so far: the number of replies due, and modes such as MULTI and CLIENT REPLY.
     long _sent;
     long _sentUpToBlocking;
     bool _isInMulti;
@@ -23,7 +23,7 @@ sealed class ReplyTracker
     bool _hasDisabledReplies;
     bool _hasUncountedSync;
 
-    // State derived from replies.
+    // What the server has sent so far: the number of replies, queued commands and confirmed subscriptions.
     long _answered;
     long _queued;
     int _confirmed;
@@ -45,7 +45,9 @@ sealed class ReplyTracker
 
     public bool IsInTransaction => _isInMulti || _isWatching;
 
-    /// <summary>Whether the client should wait for replies before it sends more.</summary>
+    /// <summary>
+    /// Whether so many tracked requests await replies that the proxy should stop reading from the client.
+    /// </summary>
     public bool IsFull => _tracked.Count >= MaxTracked;
 
     /// <summary>Whether the next reply starts a replication stream, unless it is an error.</summary>
@@ -58,12 +60,15 @@ sealed class ReplyTracker
     public RequestKind OldestPending =>
         _tracked.TryPeek(out var request) && request.Position == _answered ? request.Kind : RequestKind.Ordinary;
 
-    /// <summary>Returns the kind of the queued request at an index of the next EXEC reply.</summary>
+    /// <summary>
+    /// Returns which topology command, such as CLUSTER SLOTS, an item of the next EXEC reply answers; <c>Ordinary</c>
+    /// for any other command.
+    /// </summary>
     public RequestKind QueuedAt(long index) => _queuedTopologies.Count == 0 ? RequestKind.Ordinary : _queuedTopologies.GetValueOrDefault(index);
 
     public void Send(RequestKind kind, int arguments)
     {
-        // Servers differ in how they handle CLIENT REPLY before an empty request and inside MULTI.
+        // Replies become unpredictable if CLIENT REPLY precedes an empty request or is inside MULTI: servers differ.
         var isUnclear = kind == RequestKind.Empty ? _skipsNextReply : _isInMulti && kind is RequestKind.ReplyOn or RequestKind.ReplyOff or RequestKind.ReplySkip;
         var hasNoReply = TrackRequest(kind);
         if (HasLostTrack || isUnclear || (hasNoReply && kind.ChangesReplies()))
@@ -107,7 +112,8 @@ sealed class ReplyTracker
             return;
         }
 
-        // A subscription inside MULTI adds more items to the EXEC reply than its header announces.
+        // Give up matching replies to requests if MULTI queues too many topology commands, or one such as SUBSCRIBE,
+        // which adds more items to the EXEC reply than its header announces.
         if (oldest.ChangesReplies() || _queuedTopologies.Count >= MaxTracked)
         {
             StopTracking();
@@ -144,7 +150,7 @@ sealed class ReplyTracker
         }
     }
 
-    /// <summary>Handles any other reply.</summary>
+    /// <summary>Counts a reply that needs no special handling, unlike errors and pub/sub confirmations.</summary>
     public void ReceiveValue(bool isMap)
     {
         HasExecutedRequest = true;
@@ -177,7 +183,7 @@ sealed class ReplyTracker
         error.StartsWith("NOAUTH "u8) || error.StartsWith("BUSY "u8) || error.IndexOf("'client|reply'"u8) >= 0
         || Encoding.ASCII.GetString(error).StartsWith("ERR unknown command 'client'", StringComparison.OrdinalIgnoreCase);
 
-    // Updates the request state, and returns true if the request gets no reply.
+    // Tracks the client's MULTI, WATCH and CLIENT REPLY modes. Returns true if the server will not answer the request.
     bool TrackRequest(RequestKind kind)
     {
         var isSkipped = _skipsNextReply;
@@ -215,7 +221,7 @@ sealed class ReplyTracker
         _confirmed = 0;
         _slotJustLeft = NoSlot;
 
-        // A server may send an unsolicited error before it closes the connection.
+        // Do not count a reply that matches no request, such as an error that a server sends before it disconnects.
         if (oldest == RequestKind.Uncountable || !HasPendingReply)
         {
             return;

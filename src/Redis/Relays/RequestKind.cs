@@ -9,7 +9,7 @@ enum RequestKind : byte
     /// <summary>An empty line or array, which gets no reply.</summary>
     Empty,
 
-    /// <summary>May block indefinitely, and then consume an element.</summary>
+    /// <summary>A command such as BLPOP, which may block indefinitely and then consume an element.</summary>
     Blocking,
     Multi,
 
@@ -40,13 +40,13 @@ enum RequestKind : byte
     /// <summary>SYNC or PSYNC.</summary>
     Sync,
 
-    /// <summary>The replies that follow cannot be predicted.</summary>
+    /// <summary>A request, such as REPLCONF ACK, after which replies can no longer be matched to requests.</summary>
     Uncountable,
 }
 
 static class RequestKinds
 {
-    /// <summary>The length of the longest word that affects the classification.</summary>
+    /// <summary>The length of the longest command word that the proxy must recognize: <c>punsubscribe</c>.</summary>
     public const int MaxWordLength = 12;
 
     /// <summary>Classifies a request by its first three words, in lower case, and its word count.</summary>

@@ -8,7 +8,7 @@ sealed class RequestScanner(ReplyTracker tracker)
 {
     const int KeptWords = 3;
 
-    // One extra character, so that a truncated word cannot match a known one.
+    // The characters kept of each word of a request: one extra, so that a truncated word cannot match a known command.
     const int KeptLength = RequestKinds.MaxWordLength + 1;
 
     readonly char[] _kept = new char[KeptWords * KeptLength];
@@ -20,7 +20,7 @@ sealed class RequestScanner(ReplyTracker tracker)
 
     State _state;
 
-    // Includes the two bytes after the word, which the server skips without checking them.
+    // The unread bytes of the current bulk string, including its CR LF, which the server skips without checking.
     long _wordLeft;
     long _expectedWords;
     long _words;
@@ -131,7 +131,7 @@ sealed class RequestScanner(ReplyTracker tracker)
             case (_, '\0') or (State.InlineQuoted or State.InlineEscaped, '\n'):
                 return State.Malformed;
             case (State.InlineQuoted, '\\'):
-                // An escape sequence could spell any command name.
+                // Escapes are not decoded, so stop parsing if the command name has one: it could spell any command.
                 Keep([next]);
                 return _words == 0 ? State.Malformed : State.InlineEscaped;
             case (State.InlineQuoted, _) when next == _quote:

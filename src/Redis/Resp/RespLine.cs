@@ -14,7 +14,7 @@ public readonly ref struct RespLine
     /// <summary>The maximum length of the header line of a blob or collection.</summary>
     public const int MaxHeaderLength = 1 + MaxDigits + EndLength;
 
-    // Twice such a number still fits a long.
+    // The most digits in a RESP length. Doubling such a number, as for a map's keys and values, still fits a long.
     const int MaxDigits = 18;
 
     readonly ReadOnlySpan<byte> _bytes;

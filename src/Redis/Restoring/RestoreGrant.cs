@@ -18,6 +18,9 @@ public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
 
     public string Selector => $"{Start}:{Run}:{Stage}:{Source})";
 
+    /// <summary>
+    /// Reads the stage that the restore Job may run from its ACL user's selector; null if there is none.
+    /// </summary>
     /// <param name="users">The lines of ACL LIST.</param>
     public static RestoreGrant? Find(IEnumerable<string> users) => users
         .Where(line => line.StartsWith($"user {User} ", StringComparison.Ordinal))
@@ -32,7 +35,10 @@ public sealed record RestoreGrant(string Run, RestoreStage Stage, string Source)
             : null;
 }
 
-/// <summary>The stages of a RedisRestore. The four stages before Writing occur only in mode Exact.</summary>
+/// <summary>
+/// The stages of a RedisRestore. Those from Preparing to ClosingReads, which block clients and back up the present
+/// keys, occur only in mode Exact.
+/// </summary>
 [JsonConverter(typeof(JsonStringEnumConverter<RestoreStage>))]
 public enum RestoreStage
 {
@@ -46,7 +52,7 @@ public enum RestoreStage
     ClosingReads,
     Writing,
 
-    /// <summary>The Job's ACL user is removed first. Then clients get their permissions back.</summary>
+    /// <summary>The restore Job's ACL user is deleted first. Then clients get their permissions back.</summary>
     Ending,
     Ended,
 }

@@ -37,7 +37,9 @@ public sealed record RestoreSignal(string Run)
     }
 }
 
-/// <summary>What a restore would do to the chosen keys. The counts were taken while clients kept running.</summary>
+/// <summary>
+/// How many of the selected keys a restore would add, change, delete and keep. Clients kept running during the count.
+/// </summary>
 /// <param name="Kept">The source's keys that already exist in the cluster and stay unchanged.</param>
 public sealed record RestorePreview(string Source, long Added, long Changed, long Deleted, long Kept)
 {

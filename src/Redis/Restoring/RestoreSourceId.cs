@@ -10,12 +10,15 @@ public static partial class RestoreSourceId
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)), 0, 5);
 
     /// <summary>
-    /// Whether this cluster created the ID. False for plain files, and for an earlier cluster of the same name.
+    /// Whether the ID names a backup or archived second of this very cluster. False for plain RDB files, and for an
+    /// earlier cluster of the same name.
     /// </summary>
     public static bool IsCreatedBy(string id, string identity, DateTimeOffset createdAt) =>
         id.Split('-').Contains($"{LineageOf(identity)}{createdAt.ToUnixTimeSeconds():x8}");
 
-    /// <summary>In whole seconds; null for plain files.</summary>
+    /// <summary>
+    /// Returns the time, in whole seconds, in the ID of a backup or archived second; null for plain RDB files.
+    /// </summary>
     public static DateTimeOffset? FindTime(string id) => DateTimeOffset.TryParseExact(
         Time().Match(id).Value, "-yyyyMMdd-HHmmss", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
         out var time)

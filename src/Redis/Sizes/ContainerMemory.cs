@@ -15,19 +15,29 @@ public readonly record struct ContainerMemory(long Resident, long Limit)
     /// <summary>1/50 of the limit is reserved for the kernel's page tables and for a late write pause.</summary>
     const int ReserveDivisor = 50;
 
-    /// <summary>Even with the strongest throttling, writes copy 1/32 of the pages during a fork.</summary>
+    /// <summary>
+    /// A fork needs at least 1/32 of the server's memory for copy-on-write, even with the strongest write throttling.
+    /// </summary>
     const int MinCopiedDivisor = 32;
 
-    /// <summary>Suggested limits are rounded up to this, so that messages do not change with every write.</summary>
+    /// <summary>
+    /// The container memory limits that messages suggest are rounded up to a multiple of this, so that the messages do
+    /// not change with every write.
+    /// </summary>
     const long Step = 64 << 20;
 
     /// <summary>The most that a server and its fork may take together.</summary>
     public long Ceiling => Limit - FixedReserve - (Limit / ReserveDivisor);
 
-    /// <summary>The headroom for a fork. A server that already uses the reserve gets half of the free memory.</summary>
+    /// <summary>
+    /// The bytes that a fork may take for copy-on-write. A server that has grown into the container's safety reserve
+    /// still gets half of the free memory.
+    /// </summary>
     public long Headroom => Math.Max(Math.Max(Ceiling - Resident, (Limit - Resident) / 2), 1 << 20);
 
-    /// <summary>Whether writes during a fork can exhaust the headroom, and so may need throttling.</summary>
+    /// <summary>
+    /// Whether copy-on-write during a fork can exhaust the container's free memory, so that writes may need throttling.
+    /// </summary>
     public bool IsTight => Resident > Headroom;
 
     /// <summary>Whether a fork can complete if writes are throttled.</summary>

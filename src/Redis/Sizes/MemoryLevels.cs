@@ -10,10 +10,15 @@ public readonly record struct MemoryLevels
     /// <summary>The server's binary and its startup allocations.</summary>
     const long ProgramBytes = 8 << 20;
 
-    /// <summary>The smallest size worth reporting. Less than this is noise in any server.</summary>
+    /// <summary>
+    /// The least fragmentation or other memory overhead worth reporting. Less is noise in any server.
+    /// </summary>
     const long MinReportable = 8 << 20;
 
-    /// <summary>With less headroom, normal growth could cross all thresholds between two samples.</summary>
+    /// <summary>
+    /// The least free container memory to assume above maxmemory. With less, normal growth could cross all the
+    /// thresholds that guard against an OOM kill between two polls.
+    /// </summary>
     const long MinHeadroom = 24 << 20;
 
     /// <param name="limit">The memory limit of the container.</param>
@@ -38,19 +43,26 @@ public readonly record struct MemoryLevels
     /// <summary>The resident memory of a server that is at its maxmemory, without fragmentation.</summary>
     public long FullUsage { get; }
 
-    /// <summary>The free memory of a server that uses <see cref="FullUsage"/>.</summary>
+    /// <summary>The container memory that is still free when the server is at its maxmemory.</summary>
     public long Headroom { get; }
 
-    /// <summary>The fragmentation in bytes at which a server starts to defragment.</summary>
+    /// <summary>
+    /// The bytes of fragmentation from which the operator may turn on a server's active defragmentation.
+    /// </summary>
     public long DefragmentFrom => Math.Max(MinReportable / 2, Headroom / 8);
 
-    /// <summary>The size at which a consumer of memory is reported.</summary>
+    /// <summary>
+    /// The bytes from which memory overhead, such as fragmentation, cached scripts or socket buffers, is large enough
+    /// to report or act on.
+    /// </summary>
     public long ReportFrom => Math.Max(MinReportable, Headroom / 4);
 
     /// <summary>Above this memory use, free pages and cached scripts are released, and a cache evicts more.</summary>
     public long EvictFrom => At(0.35);
 
-    /// <summary>Above this level, a server that cannot evict refuses writes.</summary>
+    /// <summary>
+    /// The memory use above which a server that cannot evict keys is made to refuse writes, to prevent an OOM kill.
+    /// </summary>
     public long RefuseWritesFrom => At(0.55);
 
     /// <summary>The memory use at which the operator has lowered maxmemory as far as it can.</summary>

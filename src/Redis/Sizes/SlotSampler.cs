@@ -4,7 +4,9 @@ namespace Slotwise.Redis.Sizes;
 /// <param name="isTimeUp">Stops the sampling when it returns true. Counting is not affected.</param>
 public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, CancellationToken token)
 {
-    /// <summary>The slots or keys per pipeline. One pipeline delays clients by a millisecond or two.</summary>
+    /// <summary>
+    /// How many slots or keys are measured per pipeline. One pipeline delays clients by a millisecond or two.
+    /// </summary>
     const int BatchSize = 1000;
 
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1.5);
@@ -51,6 +53,7 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
             && long.TryParse(digits, out var spent) ? spent : 0;
     }
 
+    /// <summary>Measures one key of every slot, and more keys of the slots that appear to be large.</summary>
     /// <param name="suspects">Slots in which large keys were found before.</param>
     public async Task SampleAsync(SlotSet suspects)
     {
@@ -64,7 +67,10 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
             slot.Stats.Bytes ?? (Math.Max(slot.MeanKeySize, typicalKeySize) * slot.Stats.Keys);
     }
 
-    /// <summary>Searches for large keys that the sampling missed, until time runs out.</summary>
+    /// <summary>
+    /// Measures many keys per slot, in random slot order until time runs out, to find large keys that the first small
+    /// sample missed.
+    /// </summary>
     public Task SearchAsync(Random random) => ReadKeysAsync(_slots.OrderBy(_ => random.Next()), 5 * BatchSize);
 
     async Task ReadKeysAsync(IEnumerable<SlotSize> slots, int maxKeys)
@@ -86,7 +92,7 @@ public sealed class SlotSampler(IRedisServer server, Func<bool> isTimeUp, Cancel
                 await QueryAsync(names.SelectMany(keys => keys).Select(ServerCommands.MemoryUsage)));
             foreach (var (slot, keys) in batch.Zip(names))
             {
-                // A key may have expired or moved meanwhile.
+                // MEMORY USAGE returns no size for a key that has expired or moved since it was listed. It counts as 0.
                 slot.RecordSample(
                     [.. keys.Select(key => (key, sizes.Dequeue().TryGetInteger(out var bytes) ? bytes : 0))]);
             }

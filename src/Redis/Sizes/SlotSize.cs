@@ -5,7 +5,9 @@ public sealed class SlotSize(SlotStats stats)
 {
     public const long LargeKey = 1 << 20;
 
-    /// <summary>With fewer sampled keys, the server's average is the better estimate for the other keys.</summary>
+    /// <summary>
+    /// With fewer sampled keys in a slot, its other keys are estimated from the server's average key size instead.
+    /// </summary>
     const int MinSampleSize = 8;
 
     const int MaxTagLength = 60;
@@ -21,7 +23,7 @@ public sealed class SlotSize(SlotStats stats)
 
     public long LargestKey => LargestKeys is [var first, ..] ? first : 0;
 
-    /// <summary>The hash tag of the largest key, with its braces; null if that key has none.</summary>
+    /// <summary>The hash tag of the slot's largest sampled key, with its braces; null if that key has none.</summary>
     public string? Tag { get; private set; }
 
     public double MeanKeySize => (double)_sampledBytes / Math.Max(1, Sampled);

@@ -7,7 +7,7 @@ public readonly record struct SlotStats(int Slot, long Keys, long? Bytes = null,
     /// <summary>The directive that enables CPU time tracking. Every server with SLOT-STATS supports it.</summary>
     public const string Directive = "cluster-slot-stats-enabled";
 
-    /// <summary>Servers answer only for their own slots.</summary>
+    /// <summary>Reads the statistics of a range of slots. A server reports only the slots that it owns.</summary>
     public static RedisCommand<IReadOnlyList<SlotStats>> Between(int first, int last) =>
         new(reply => [.. reply.Items.ToArray().Select(Read)], "CLUSTER", "SLOT-STATS", "SLOTSRANGE", first, last);
 

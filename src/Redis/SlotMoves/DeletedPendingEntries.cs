@@ -8,6 +8,9 @@ static class DeletedPendingEntries
 
     public static RedisCommand Describe(RedisArgument key) => new("XINFO", "STREAM", key, "FULL", "COUNT", 1);
 
+    /// <summary>
+    /// Whether a consumer group of the stream has a pending entry whose message was deleted or trimmed.
+    /// </summary>
     /// <param name="stream">The reply to <see cref="Describe"/>.</param>
     public static async Task<bool> ExistInAsync(RedisArgument key, RespValue stream, FragileKeyScanner.QueryAsync query)
     {

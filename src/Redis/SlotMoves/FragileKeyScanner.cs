@@ -8,10 +8,14 @@ public sealed class FragileKeyScanner
 {
     const int ScanCount = 2000;
 
-    /// <summary>A result stays valid for this multiple of the scan's duration, which bounds the cost.</summary>
+    /// <summary>
+    /// A finished keyspace scan is reused for this multiple of its duration, which bounds the load on the master.
+    /// </summary>
     const int ValidityFactor = 10;
 
-    /// <summary>The time budget of one call. A failover may be waiting for the caller's reconcile to finish.</summary>
+    /// <summary>
+    /// How long one call may scan keys. A failover may be waiting for the caller's reconcile to finish.
+    /// </summary>
     static readonly TimeSpan TimeBudget = TimeSpan.FromMilliseconds(500);
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
@@ -45,7 +49,9 @@ public sealed class FragileKeyScanner
     public static FragileKeyScanner StreamsWithDeletedPending() =>
         new("stream", DeletedPendingEntries.Describe, DeletedPendingEntries.ExistInAsync) { _skipsSlots = true };
 
-    /// <summary>Returns those of the slots that have such keys; null while the scan is incomplete.</summary>
+    /// <summary>
+    /// Returns those of the slots that have keys which a migration would damage; null while the scan is incomplete.
+    /// </summary>
     /// <param name="scope">The master's slots that callers may ask about. Added slots need a new scan.</param>
     /// <param name="version">Changes when such a key is known to have appeared, which invalidates the result.</param>
     public async Task<SlotSet?> FindAsync(
@@ -77,8 +83,9 @@ public sealed class FragileKeyScanner
     }
 
     /// <summary>
-    /// Advances a cursor to the next slot in scope. Servers with native migration scan slot by slot, and keep the slot
-    /// in the cursor's lowest bits. That is not guaranteed, so after one failed probe the server is scanned in full.
+    /// Moves a SCAN cursor ahead to the next slot that is to be checked. Servers with native migration scan slot by
+    /// slot, and keep the slot in the cursor's lowest bits. That is not guaranteed, so after one failed probe the
+    /// server is scanned in full.
     /// </summary>
     async Task<string> SkipAsync(IRedisSession master, string cursor, SlotSet scope, CancellationToken token)
     {
@@ -101,7 +108,7 @@ public sealed class FragileKeyScanner
         var (next, keys) = scan.Read((await SendAsync([scan]))[0]);
         var found = new List<int>();
 
-        // Use small batches, as the reply for a stream includes its first message.
+        // Inspect the keys in small batches, as XINFO STREAM returns a stream's first message, which may be large.
         foreach (var batch in keys.Chunk(64))
         {
             foreach (var (key, reply) in batch.Zip(
@@ -121,6 +128,7 @@ public sealed class FragileKeyScanner
             await master.ExecuteAsync(commands, ReplyTimeout, token);
     }
 
+    /// <summary>The progress of one scan of a master for keys that a slot migration would damage.</summary>
     /// <param name="Cursor">Null once the scan is complete.</param>
     /// <param name="At">The timestamp of its last progress.</param>
     sealed record Search(SlotSet Scope, string Version, SlotSet Found, string? Cursor, TimeSpan Took, long At);

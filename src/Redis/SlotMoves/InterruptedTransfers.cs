@@ -15,7 +15,9 @@ public sealed class InterruptedTransfers
     string? _replicationId;
     long _offset;
 
-    /// <summary>The slots that this process has opened, and has not closed yet.</summary>
+    /// <summary>
+    /// The slots whose migration this operator process has begun with an empty target, and not yet finished.
+    /// </summary>
     public SlotSet Opened { get; private set; } = SlotSet.Empty;
 
     /// <summary>
@@ -33,7 +35,10 @@ public sealed class InterruptedTransfers
 
     internal bool Contains(int slot) => _interrupted.Contains(slot);
 
-    /// <summary>Tracks slots that are being opened and have no keys on the target.</summary>
+    /// <summary>
+    /// Records slots whose migration is beginning and that have no keys on the target. Copies that an interrupted
+    /// MIGRATE leaves there may later be overwritten.
+    /// </summary>
     internal void MarkOpened(SlotSet slots)
     {
         lock (_lock)
@@ -51,8 +56,9 @@ public sealed class InterruptedTransfers
     }
 
     /// <summary>
-    /// Checks the source for a failover. A promoted replica keeps the tracked slots only if it has replicated every
-    /// confirmed key transfer. For keys that were in flight it can lack the last writes, as after any failover.
+    /// Checks the migration's source for a failover. After one, the target's leftover copies may still be overwritten
+    /// only if the promoted replica has replicated every confirmed key transfer. For keys that were in flight it can
+    /// lack the last writes, as after any failover.
     /// </summary>
     internal void Observe(RedisInfo source)
     {

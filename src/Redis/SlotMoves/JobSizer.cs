@@ -15,7 +15,9 @@ public sealed class JobSizer
     /// </summary>
     const long MinKeys = 8000;
 
-    /// <summary>Limits growth per job, because short pauses are measured imprecisely.</summary>
+    /// <summary>
+    /// The most by which the key limit of slot migration jobs grows per job, as short pauses are measured imprecisely.
+    /// </summary>
     const int MaxGrowth = 2;
 
     /// <summary>
@@ -30,10 +32,13 @@ public sealed class JobSizer
     /// </summary>
     static readonly TimeSpan ForkPerKey = TimeSpan.FromMicroseconds(1);
 
-    /// <summary>The target pause for a small server.</summary>
+    /// <summary>How long a small Valkey server should block at most when it deletes a migration job's keys.</summary>
     static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The target pause for a large server: half the time after which it counts as unresponsive.</summary>
+    /// <summary>
+    /// How long a large Valkey server should block at most when it deletes a migration job's keys: half the time after
+    /// which it counts as unresponsive.
+    /// </summary>
     static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(750);
 
     (SlotSet Slots, long Keys)? _last;
@@ -59,7 +64,9 @@ public sealed class JobSizer
         return _last.Value.Slots;
     }
 
-    /// <summary>Adjusts the job size to how long the server blocked at the end of the last job.</summary>
+    /// <summary>
+    /// Adjusts the keys per slot migration job to how long the source blocked while it deleted the last job's keys.
+    /// </summary>
     public void Adjust(SlotSet slots, TimeSpan pause)
     {
         if (_last is not { } last || last.Slots != slots)

@@ -6,13 +6,17 @@ namespace Slotwise.Redis.SlotMoves;
 /// </summary>
 sealed class KeyComparison(SlotMove move)
 {
-    // Comparing larger keys would keep both servers and the operator busy for too long.
+    // The largest key whose copies on a migration's source and target are compared. Larger ones would keep both servers
+    // and the operator busy for too long.
     const long MaxBytes = 16 << 20;
 
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     static readonly RedisCommand Asking = new("ASKING");
 
-    /// <summary>Keys that the target lacks count as Same. Keys too large to compare count as Different.</summary>
+    /// <summary>
+    /// Splits keys by whether a migration's source and target have the same value. Keys that the target lacks count as
+    /// Same. Keys too large to compare count as Different.
+    /// </summary>
     public async Task<(IReadOnlyList<SizedKey> Same, IReadOnlyList<SizedKey> Different)> CompareAsync(
         IReadOnlyList<SizedKey> keys, CancellationToken cancellationToken)
     {
@@ -64,7 +68,7 @@ sealed class KeyComparison(SlotMove move)
         _ => one == other,
     };
 
-    // Latin-1 turns bytes into characters one to one.
+    // Sorts a hash's or set's entries for comparison. Latin-1 maps each byte to one character, so no data is lost.
     static IEnumerable<(string Name, string Value)> Sorted(RespValue reply)
     {
         var width = reply.Kind == RespKind.Map ? 2 : 1;

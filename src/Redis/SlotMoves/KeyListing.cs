@@ -11,7 +11,10 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
     /// <summary>The MEMORY USAGE commands per pipeline. Each takes the source a few microseconds.</summary>
     const int MaxSizeQueries = 250;
 
-    /// <summary>The key names per pipeline, unless one slot has more. Clients wait about 0.5 ms for it.</summary>
+    /// <summary>
+    /// The key names fetched per pipeline of CLUSTER GETKEYSINSLOT, unless one slot has more. Such a pipeline delays
+    /// clients by about 0.5 ms.
+    /// </summary>
     const int MaxNames = 1000;
 
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -51,7 +54,7 @@ sealed class KeyListing(SlotMove move, SlotMoveObstacles obstacles)
             var sized = new List<SizedKey>(keys.Count);
             foreach (var key in keys)
             {
-                // Expired keys are still listed. In a migrating slot only MIGRATE removes them, as if they were sent.
+                // An expired key is still listed but has no size. Keep it: in a migrating slot only MIGRATE removes it.
                 var size = sizes.Dequeue();
                 sized.Add(new SizedKey(key, KeyComparison.IsGone(size) ? 0 : Replies.Integer(size.ThrowIfError())));
             }

@@ -4,18 +4,22 @@ namespace Slotwise.Redis.SlotMoves;
 sealed class KeyTransfer(
     SlotMove move, KeyListing listing, TargetHeadroom headroom, SlotMoveObstacles obstacles, TimeProvider time)
 {
-    /// <summary>After this many failures to reach the target, the rest is left for the next call.</summary>
+    /// <summary>
+    /// After this many MIGRATE failures to reach the target, the remaining keys wait for a later attempt.
+    /// </summary>
     const int MaxInterruptions = 3;
 
     /// <summary>The MIGRATE commands per pipeline, one for each slot.</summary>
     const int MaxCommands = 8;
 
-    /// <summary>The time that a healthy target may need under load.</summary>
+    /// <summary>The lowest MIGRATE timeout: the time that a healthy target may need to reply under load.</summary>
     static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(200);
 
     static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Matched as substrings, because the source's error wraps the target's.</summary>
+    /// <summary>
+    /// Error codes that mean an ACL problem. They are matched as substrings, as a MIGRATE error wraps the target's.
+    /// </summary>
     static readonly string[] PermissionErrors = ["NOPERM ", "WRONGPASS ", "NOAUTH "];
 
     static readonly RedisCommand<RedisInfo> ReplicationInfo = ServerCommands.Info("replication");
@@ -28,10 +32,16 @@ sealed class KeyTransfer(
 
     public long Bytes { get; private set; }
 
-    /// <summary>Slots of the last <see cref="SendAsync"/> that may still have keys at the source.</summary>
+    /// <summary>
+    /// The slots of the last <see cref="SendAsync"/> that may still have keys at the source, and so cannot be assigned
+    /// to the target yet.
+    /// </summary>
     public SlotSet Unfinished { get; private set; } = SlotSet.Empty;
 
-    /// <summary>Sends the keys of open slots, the listed ones first, until none is left or time runs out.</summary>
+    /// <summary>
+    /// Sends the keys of migrating slots to the target with MIGRATE, until none is left or time runs out. It starts
+    /// with <c>listed</c>, and then lists the remaining keys itself.
+    /// </summary>
     public async Task SendAsync(
         SlotSet slots, IReadOnlyList<ListedSlot> listed, Func<bool> isTimeUp, CancellationToken cancellationToken)
     {
@@ -56,7 +66,7 @@ sealed class KeyTransfer(
             && await headroom.FitsAsync(listed, cancellationToken));
     }
 
-    // Groups the keys into pipelines that fit the window. Each batch in a pipeline has keys of one slot.
+    // Groups the keys into MIGRATE pipelines within the current byte limit. Each command has keys of one slot.
     IEnumerable<List<ListedSlot>> Pipelines(IReadOnlyList<ListedSlot> listed)
     {
         var pipeline = new List<ListedSlot>();
@@ -191,7 +201,7 @@ sealed class KeyTransfer(
             + $"to {move.Target.Session.Endpoint}: {error}";
         if (error.StartsWith("IOERR", StringComparison.Ordinal) || error.Contains("BUSYKEY ", StringComparison.Ordinal))
         {
-            // What was not acknowledged is still at the source and is sent again.
+            // Keys that the target did not acknowledge are still at the source, and are sent again.
             move.Interrupted.MarkInterrupted(slots);
             if (++_interruptions >= MaxInterruptions)
             {

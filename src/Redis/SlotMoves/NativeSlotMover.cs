@@ -12,7 +12,10 @@ public sealed class NativeSlotMover(SlotMoveMethod method, TimeProvider time) : 
     static readonly RedisCommand<IReadOnlyDictionary<string, string>> GetMinReplicas =
         ServerCommands.ConfigGet(ReadOnlyMarker.Directive);
 
-    /// <summary>For Valkey only. Redis deletes in the background, so its pause does not grow with the job.</summary>
+    /// <summary>
+    /// Limits the keys per slot migration job on Valkey, which blocks while it deletes them. Redis deletes them in the
+    /// background, and needs no limit.
+    /// </summary>
     public JobSizer Size { get; init; } = new();
 
     public async Task<SlotMoveResult> MoveAsync(SlotMove move, CancellationToken cancellationToken)
@@ -53,8 +56,9 @@ public sealed class NativeSlotMover(SlotMoveMethod method, TimeProvider time) : 
     }
 
     /// <summary>
-    /// Starts a Redis task, unless a switchover has made the target read-only since planning or does so concurrently.
-    /// The task would then lose its keys: see <see cref="ClusterInfo.HasSlotTasks"/>.
+    /// Starts a native Redis slot import, unless a switchover to a standby has made the target read-only since
+    /// planning, or does so concurrently. The import would then lose its keys: see
+    /// <see cref="ClusterInfo.HasSlotTasks"/>.
     /// </summary>
     static async Task<RespValue> StartTaskAsync(IRedisSession target, SlotSet slots, CancellationToken token)
     {

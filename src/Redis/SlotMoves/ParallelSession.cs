@@ -9,7 +9,9 @@ public sealed class ParallelSession(IReadOnlyList<IRedisSession> sessions) : IRe
 {
     public const int Connections = 8;
 
-    /// <summary>Fewer slots than this are migrated faster than extra connections can be opened.</summary>
+    /// <summary>
+    /// The fewest slots for which a migration opens extra connections. Fewer move faster than connections open.
+    /// </summary>
     public const int MinSlots = 32;
 
     /// <summary>
@@ -27,7 +29,7 @@ public sealed class ParallelSession(IReadOnlyList<IRedisSession> sessions) : IRe
             return await sessions[0].ExecuteAsync(commands, timeout, cancellationToken);
         }
 
-        // Distribute by rank, because the slot numbers left by an interrupted batch are not evenly spread.
+        // Assign slots to connections round-robin, not by slot number: an interrupted batch leaves uneven numbers.
         var slots = commands.Select(Slot).Distinct().Order().ToList();
         var shares = Enumerable.Range(0, commands.Count)
             .ToLookup(index => slots.BinarySearch(Slot(commands[index])) % sessions.Count);

@@ -6,13 +6,17 @@ namespace Slotwise.Redis.SlotMoves;
 /// </summary>
 sealed class SetSlotRun
 {
-    /// <summary>A slot with this many keys is a group of its own.</summary>
+    /// <summary>
+    /// The most keys in a group of slots that are migrated together. A larger slot is migrated alone.
+    /// </summary>
     const int MaxGroupKeys = 10_000;
 
-    // Open slots cause ASK redirections, but every group makes all servers rewrite their nodes.conf.
+    // The most slots with keys that migrate together. Migrating slots cause ASK redirections, but every group makes all
+    // servers rewrite their nodes.conf.
     const int MaxGroupSlots = 128;
 
-    // A call may take this many time budgets to finish the slots that it opened, so few stay open between calls.
+    // A round of migration may take this multiple of its time budget to finish the slots that it has begun, so that few
+    // stay half migrated between rounds.
     const int MaxTimeBudgets = 3;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
@@ -88,7 +92,7 @@ sealed class SetSlotRun
         }
     }
 
-    // All slots without keys first, as one group; then groups of about equal work.
+    // Splits slots into groups to migrate together: first all empty slots, then groups of about equal work.
     static IEnumerable<SlotSet> Groups(List<(int Slot, long Keys)> counts)
     {
         var empty = SlotSet.Of([.. counts.Where(count => count.Keys == 0).Select(count => count.Slot)]);
@@ -143,7 +147,8 @@ sealed class SetSlotRun
         return [.. slots.Select((slot, index) => (slot, commands[index].Read(replies[index])))];
     }
 
-    // The group must fit into one pipeline. "listed" has the keys that were listed before the group was opened.
+    // Migrates a group of slots from SETSLOT IMPORTING to SETSLOT NODE. Its SETSLOT commands must fit into one
+    // pipeline. "listed" has the keys that were listed beforehand, which are sent first.
     async Task MoveGroupAsync(SlotSet group, IReadOnlyList<ListedSlot> listed, CancellationToken cancellationToken)
     {
         var open = await ImportAsync(group, cancellationToken);
@@ -156,7 +161,7 @@ sealed class SetSlotRun
         await FinishAsync(opened.Except(_transfer.Unfinished), cancellationToken);
     }
 
-    // Returns the slots for which the target accepts keys.
+    // Sets the slots to IMPORTING on the target. Returns those for which the target now accepts keys.
     async Task<SlotSet> ImportAsync(SlotSet group, CancellationToken cancellationToken)
     {
         var slots = SlotSet.Of([.. group.Where(slot => !_state.IsOwnedByTarget(slot))]);
@@ -184,7 +189,8 @@ sealed class SetSlotRun
         return group.Except(slots).Union(accepted);
     }
 
-    // From now on the source redirects clients to the target for missing keys, so no key can be created on it.
+    // Sets the slots to MIGRATING on the source, and returns those accepted and those of them with keys. From now on
+    // the source redirects clients to the target for missing keys, so no key can be created on it.
     async Task<(SlotSet Opened, SlotSet NonEmpty)> MigrateAsync(SlotSet slots, CancellationToken cancellationToken)
     {
         var set = SlotSet.Of([.. slots.Where(slot => !_state.IsMigrating(slot))]);

@@ -9,7 +9,10 @@ public static class SimpleKeyTypes
     /// <summary>The INFO keysizes fields. Each is a histogram of keys by size, such as <c>1=20,64=3,1K=1</c>.</summary>
     static readonly string[] Fields = ["strings_sizes", "lists_items", "sets_items", "zsets_items", "hashes_items"];
 
-    /// <summary>Checks whether all keys have these types. False if the server does not report the counts.</summary>
+    /// <summary>
+    /// Checks whether all of a server's keys are strings, lists, sets, sorted sets or hashes, which migrate safely.
+    /// False if the server does not report the counts.
+    /// </summary>
     public static RedisCommand<bool> CoverAllKeys { get; } = new(ReadCoverAllKeys, "INFO", "keysizes", "keyspace");
 
     static bool ReadCoverAllKeys(RespValue reply)

@@ -18,22 +18,27 @@ public sealed record SlotMove
     /// <summary>The source's credentials for the target (MIGRATE AUTH2); null for none.</summary>
     public RedisCredentials? Credentials { get; init; }
 
-    /// <summary>The time budget of a call, after which no new work starts.</summary>
+    /// <summary>How long one round of the slot migration may start new work. A later round does the rest.</summary>
     public TimeSpan TimeBudget { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long one key may block. To exceed a quarter of cluster-node-timeout, raise that first.</summary>
+    /// <summary>
+    /// How long the MIGRATE of one key may block the servers. To allow more than a quarter of cluster-node-timeout,
+    /// raise that timeout first.
+    /// </summary>
     public required TimeSpan MaxStall { get; init; }
 
     /// <summary>
-    /// How many sources may be sending to the target. With several, each uses only its share of the free memory and
-    /// sends no large key, because the other transfers would time out behind that key.
+    /// How many masters may be migrating slots to this target at once. With several, each uses only its share of the
+    /// target's free memory and sends no large key, because the other transfers would time out behind that key.
     /// </summary>
     public int Senders { get; init; } = 1;
 
     /// <summary>Whether the target may evict keys to free memory, which loses them.</summary>
     public bool AllowEviction { get; init; }
 
-    /// <summary>The interrupted transfers of earlier calls for the source's shard.</summary>
+    /// <summary>
+    /// The slots in which an earlier, interrupted MIGRATE may have left keys on the target that are safe to overwrite.
+    /// </summary>
     public InterruptedTransfers Interrupted { get; init; } = new();
 }
 

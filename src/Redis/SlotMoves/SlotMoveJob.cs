@@ -24,7 +24,9 @@ public enum SlotMoveJobState
     /// <summary>The slots have moved.</summary>
     Done,
 
-    /// <summary>Redis retries a failed import every second until it is cancelled.</summary>
+    /// <summary>
+    /// The slot migration has failed. Redis retries a failed import every second until it is cancelled.
+    /// </summary>
     Failed,
 
     Cancelled,

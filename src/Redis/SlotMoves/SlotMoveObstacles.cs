@@ -1,6 +1,8 @@
 namespace Slotwise.Redis.SlotMoves;
 
-/// <summary>Collects the obstacles that one call of a mover encounters.</summary>
+/// <summary>
+/// Collects the reasons, such as a key that is too large, why slots cannot move in one round of a migration.
+/// </summary>
 sealed class SlotMoveObstacles(IEnumerable<SlotMoveObstacle> known)
 {
     readonly List<SlotMoveObstacle> _all = [.. known];
@@ -12,14 +14,14 @@ sealed class SlotMoveObstacles(IEnumerable<SlotMoveObstacle> known)
     /// <summary>Whether no more slots can be migrated between these two servers for now.</summary>
     public bool IsStopped { get; private set; }
 
-    /// <summary>Keeps only the obstacle's slots from moving.</summary>
+    /// <summary>Records a problem that keeps only its own slots from migrating. The other slots continue.</summary>
     public void Block(SlotMoveObstacle obstacle)
     {
         _all.Add(obstacle);
         Blocked = Blocked.Union(obstacle.Slots);
     }
 
-    /// <summary>Keeps every slot from moving.</summary>
+    /// <summary>Records a problem that stops this round of the migration for all slots.</summary>
     public void Stop(SlotMoveObstacle obstacle)
     {
         Block(obstacle);

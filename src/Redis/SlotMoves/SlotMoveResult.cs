@@ -6,10 +6,10 @@ namespace Slotwise.Redis.SlotMoves;
 /// </summary>
 public sealed record SlotMoveResult(SlotSet Moved, long Keys, IReadOnlyList<SlotMoveObstacle> Obstacles)
 {
-    /// <summary>The memory that the keys took at the source.</summary>
+    /// <summary>The bytes of memory that the migrated keys used on the source master.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The slots for which a server began a job.</summary>
+    /// <summary>The slots for which a server began a native migration, which continues in the background.</summary>
     public SlotSet Started { get; init; } = SlotSet.Empty;
 
     /// <summary>The result when nothing was done, because the plan does not match the servers' state.</summary>
