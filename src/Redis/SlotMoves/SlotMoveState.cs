@@ -32,22 +32,25 @@ sealed class SlotMoveState
     /// <summary>Whether the target has slots. If not, Redis does not fail it over, even if it holds keys.</summary>
     public bool IsTargetVoter => !_target.Slots.IsEmpty;
 
-    /// <summary>Slots without an owner in the target's view. It rejects their keys until an owner is set.</summary>
+    /// <summary>
+    /// Slots of the migration that have no owner in the target server's view. The target rejects their keys until an
+    /// owner is set.
+    /// </summary>
     public SlotSet UnknownToTarget { get; }
 
-    /// <summary>Slots that the target owns and the source no longer claims.</summary>
+    /// <summary>Slots whose migration is complete: the target owns them, and the source no longer does.</summary>
     public SlotSet Moved { get; }
 
     /// <summary>Slots whose migration has started on either side, or only awaits the source's confirmation.</summary>
     public SlotSet Open { get; }
 
-    /// <summary>Slots of the source whose migration has not started.</summary>
+    /// <summary>Slots that are to be moved, but are not yet marked as MIGRATING or IMPORTING.</summary>
     public SlotSet Closed { get; }
 
     /// <summary>Slots that the source is migrating to a third server, which may already have some keys.</summary>
     public SlotSet MigratingElsewhere { get; }
 
-    /// <summary>Slots that neither server owns.</summary>
+    /// <summary>Slots that are to be moved, but belong to neither the source nor the target server.</summary>
     public SlotSet OwnedByNeither { get; }
 
     public IReadOnlyList<SlotMoveObstacle> Obstacles => Array.FindAll<SlotMoveObstacle>(

@@ -3,7 +3,8 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Ends a migration: assigns MIGRATING/IMPORTING slots, now empty at the source, to the target.</summary>
 sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 {
-    // The polls until the source learns of the new owner. It takes one or two, or a hundred on an overloaded machine.
+    // How often a migration's source is polled until it has learned the slots' new owner by gossip. It takes one or two
+    // polls, or a hundred on an overloaded machine.
     const int MaxPolls = 300;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
@@ -83,7 +84,7 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
             ],
             cancellationToken);
 
-        // After any failure the caller assigns the slots one by one, which gives each slot its own error.
+        // If the batch transaction fails, the caller assigns the slots one by one, so each slot gets its own error.
         return replies[^1] is { IsError: false } executed && executed.Items.Length == replies.Count - 1 && !executed.Items.ToArray().Any(reply => reply.IsError);
     }
 
@@ -128,7 +129,8 @@ sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
         return (refused.Build(), error);
     }
 
-    // The source may have lost its last slot through gossip, and already be a replica (redis #9223).
+    // Whether SETSLOT failed because the server is a replica. A migration's source becomes one when it learns by gossip
+    // that it has lost its last slot (redis #9223).
     static bool IsAlreadyReplica(string error) =>
         error.Contains("Please use SETSLOT only with masters", StringComparison.Ordinal)
         || error.Contains("Please use SETSLOT only with primaries", StringComparison.Ordinal);

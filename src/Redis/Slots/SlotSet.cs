@@ -80,7 +80,6 @@ public sealed class SlotSet : IEquatable<SlotSet>, IEnumerable<int>
         return FromBits(bits);
     }
 
-    /// <summary>Creates a set from an inclusive range.</summary>
     public static SlotSet FromRange(int first, int last)
     {
         Span<ulong> bits = stackalloc ulong[WordCount];

@@ -1,12 +1,10 @@
 namespace Slotwise.Redis;
 
-/// <summary>A reusable builder of slot sets.</summary>
 public sealed class SlotSetBuilder
 {
     readonly ulong[] _bits = new ulong[SlotSet.WordCount];
     bool _isEmpty = true;
 
-    /// <summary>Adds an inclusive range.</summary>
     public void Add(int first, int last)
     {
         SlotSet.SetRange(_bits, first, last);

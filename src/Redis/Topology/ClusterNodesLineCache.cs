@@ -10,7 +10,10 @@ public sealed class ClusterNodesLineCache
 {
     const int FieldsBeforePong = 5;
 
-    /// <summary>The last line for each node ID, with its text before and after the pong time.</summary>
+    /// <summary>
+    /// The last parsed CLUSTER NODES line for each node ID. It is reused for a new line whose text differs only in the
+    /// pong time.
+    /// </summary>
     readonly ConcurrentDictionary<NodeId, Line> _last = [];
 
     public ClusterNodesTable Read(RespValue reply) =>

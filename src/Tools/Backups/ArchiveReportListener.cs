@@ -45,7 +45,10 @@ sealed class ArchiveReportListener : IAsyncDisposable
         },
     };
 
-    /// <summary>Accepts connections. At the limit it closes the oldest, so leaks never lock out the operator.</summary>
+    /// <summary>
+    /// Accepts connections to the archiver's status port. At the connection limit it closes the oldest, so leaked
+    /// connections never lock out the operator.
+    /// </summary>
     async Task ServeAsync()
     {
         List<(Socket Socket, Task Handler)> open = [];
@@ -96,7 +99,7 @@ sealed class ArchiveReportListener : IAsyncDisposable
         catch (Exception error) when (error
             is SocketException or ObjectDisposedException or OperationCanceledException or RedisProtocolException)
         {
-            // The client sees a closed connection.
+            // A broken or invalid request needs no error reply: the connection is closed below.
         }
         finally
         {

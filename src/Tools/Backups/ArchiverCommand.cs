@@ -115,8 +115,9 @@ sealed class ArchiverCommand(JobTask task, string clusterUid, TextWriter log)
     }
 
     /// <summary>
-    /// Returns the value if the mounted Secret is still this cluster's, and otherwise stops the archiver. A pod can
-    /// outlive its cluster and get the Secret of a new one with the same name.
+    /// Returns <paramref name="read"/>, just read from the mounted Secret, if that Secret still belongs to this
+    /// cluster. Otherwise stops the archiver: its pod can outlive the cluster and get the Secret of a new one with the
+    /// same name.
     /// </summary>
     T CheckStillOurs<T>(T read, CancellationTokenSource stop)
     {

@@ -54,7 +54,10 @@ static class BackupListing
         .EnumerateFiles(directory, "*", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 3 })
         .Take(MaxSearched);
 
-    /// <summary>Lists files of the entire bucket. Returns none if a policy allows only one prefix.</summary>
+    /// <summary>
+    /// Lists files from the bucket's root, to suggest the backup folder that the user meant. Returns none if the
+    /// bucket's access policy allows only one prefix.
+    /// </summary>
     static List<string> SearchBucket(string bucket, Func<string, IStore> open, CancellationToken token)
     {
         var files = new List<string>();

@@ -18,7 +18,10 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 
     public IStore Store => _store!;
 
-    /// <summary>The store of the named resource, or null for a directory or a URL.</summary>
+    /// <summary>
+    /// The backup store of the RedisCluster or RedisBackup that the user named, or null if the user gave a directory or
+    /// a URL.
+    /// </summary>
     public NamedStore? Named { get; private set; }
 
     /// <summary>The API client. The kubeconfig is loaded on first use.</summary>
@@ -30,7 +33,10 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
 
     public static bool IsUrl(string text) => text.Contains("://", StringComparison.Ordinal);
 
-    /// <summary>Resolves a resource name. Returns null for a URL or a directory, which takes precedence.</summary>
+    /// <summary>
+    /// Finds the backup store of the RedisCluster or RedisBackup with this name. Returns null if the text is a URL or
+    /// an existing directory, which takes precedence over a resource.
+    /// </summary>
     public async Task<NamedStore?> FindNamedAsync(string text, CancellationToken token) =>
         text.Length == 0 || IsUrl(text) || Directory.Exists(text) ? null : await FindResourceAsync(text, token);
 
@@ -47,7 +53,10 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
         _store = await _pod.OpenAsync(token);
     }
 
-    /// <summary>Returns the backup ID that the user gave, or else that of the RedisBackup.</summary>
+    /// <summary>
+    /// Returns the backup ID from the command line, or else that of the RedisBackup that the user named. Throws if the
+    /// two differ.
+    /// </summary>
     public string? ChooseId(string? given) => Named?.Id is { } own && (given ?? own) != own
         ? throw new UserErrorException($"ID {given}: the RedisBackup is {own}: leave ID out, or name its cluster")
         : given?.TrimEnd('/') ?? Named?.Id;
@@ -71,7 +80,7 @@ sealed class BackupSource(ParseResult result, TransferOptions options, LiveOptio
         return latest.Backup!;
     }
 
-    /// <summary>Returns the encryption key from the command line, or else from the store's Secret.</summary>
+    /// <summary>Returns the key to decrypt a backup: from the command line, or else from its store's Secret.</summary>
     public async Task<EncryptionKey?> FindKeyAsync(Manifest backup, CancellationToken token)
     {
         var given = options.FindKey(result);

@@ -28,17 +28,22 @@ sealed record BackupUses(
     public RedisCluster? RestoringCluster =>
         Clusters.FirstOrDefault(cluster => Id.IsPinned && MayHaveWritten(cluster) && IsRestoring(cluster));
 
-    /// <summary>The RedisBackups that refer to exactly these files.</summary>
+    /// <summary>The RedisBackups that certainly refer to this backup: they name its ID and the same store.</summary>
     public IEnumerable<RedisBackup> Referrers => Backups.Where(one => IsThisStore(StoreOf(one), one));
 
-    /// <summary>The RedisBackups that may refer to these files or to a copy: a store can have many addresses.</summary>
+    /// <summary>
+    /// The RedisBackups with this backup's ID whose store may be the same under another address, or may hold a copy.
+    /// </summary>
     public IEnumerable<RedisBackup> PossibleReferrers =>
         from one in Backups
         let store = StoreOf(one)
         where IsDirectory ? store?.Volume is not null : MayBeThisStore(store, one) && !IsThisStore(store, one)
         select one;
 
-    /// <summary>Finds the cluster in a namespace whose retention policy may cover the backup.</summary>
+    /// <summary>
+    /// Finds the RedisCluster in <paramref name="ns"/> that may have made this backup, judging by its name and store.
+    /// Its retention policy would then cover the backup.
+    /// </summary>
     public RedisCluster? FindOwner(string ns) => Clusters.FirstOrDefault(one =>
         NamespacedName.Of(one) == new NamespacedName(ns, Id.Owner.Name) && MayBeThisStore(one.Spec.Backup?.Store, one));
 

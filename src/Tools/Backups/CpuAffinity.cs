@@ -29,7 +29,7 @@ static class CpuAffinity
             }
             catch (Exception error) when (error is ArgumentException or InvalidOperationException or Win32Exception)
             {
-                // The thread has exited, or a sandbox forbids the call. The Job works either way.
+                // The thread has exited, or a sandbox forbids setting CPU affinity. The Job also works without it.
             }
         }
     }

@@ -4,15 +4,19 @@ using Slotwise.Kubernetes.Configuration;
 
 namespace Slotwise.Tools.Backups;
 
-/// <param name="Expired">The RedisBackups that referred to the deleted files.</param>
+/// <summary>The output of <c>slotwise backup delete</c>.</summary>
+/// <param name="Expired">The RedisBackups that referred to the deleted files, and are now marked Expired.</param>
 sealed record DeleteResult(string Id, int Files, long Bytes, IReadOnlyList<string> Expired);
 
-/// <summary>Deletes an unused backup and marks its RedisBackup as Expired. A rerun can always resume.</summary>
+/// <summary>
+/// Runs <c>slotwise backup delete</c>: deletes a backup's files if nothing needs them, and marks its RedisBackup as
+/// Expired. Running it again completes an interrupted deletion.
+/// </summary>
 sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, CancellationToken token)
 {
     readonly BackupRemoval _removal = new(source.Store, id, token);
 
-    /// <summary>The namespaces whose resources were listed; null for all.</summary>
+    /// <summary>The namespaces that were searched for resources that use the backup; null for all.</summary>
     List<string>? _listedNamespaces;
 
     bool IsDirectory => source.Named is null && !BackupSource.IsUrl(source.Store.Location);
@@ -56,7 +60,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
 
         objections.ForEach(objection => Console.Error.WriteLine($"Warning: --force overrides that {objection}."));
 
-        // Dry-run first, so that a user who may not update the RedisBackups deletes nothing.
+        // Dry-run the RedisBackup updates first, so that a user who may not make them deletes no files.
         await CorrectAsync(uses, ns, isDryRun: true);
         try
         {
@@ -90,7 +94,10 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         $"RedisBackup {backup.Metadata.Name} has that id, possibly in another store: run slotwise backup delete "
         + $"{backup.Metadata.Name} -n {backup.Metadata.NamespaceProperty}";
 
-    /// <summary>Reads the backup's namespace. Same-named clusters in other namespaces may share the store.</summary>
+    /// <summary>
+    /// Reads from the backup's manifest which namespace it was taken in, as same-named clusters in different namespaces
+    /// may share a store. Returns null if the manifest is unreadable.
+    /// </summary>
     string? ReadNamespace()
     {
         try
@@ -210,7 +217,10 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
         return uses;
     }
 
-    /// <summary>Adds the resources of one namespace, or of all. Returns null if listing is forbidden.</summary>
+    /// <summary>
+    /// Adds the RedisClusters and RedisBackups of one namespace (null for all) to those that are checked for a use of
+    /// the backup. Returns null if listing is forbidden.
+    /// </summary>
     async Task<BackupUses?> AddAsync(BackupUses uses, string? ns)
     {
         try
@@ -259,7 +269,7 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
             }
             catch (KubernetesApiException error) when (error.IsNotFound)
             {
-                // It was deleted meanwhile.
+                // The resource was deleted meanwhile, so it needs no update.
             }
         }
     }

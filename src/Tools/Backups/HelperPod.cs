@@ -14,12 +14,12 @@ class HelperPod(KubernetesApi api, NamespacedName cluster, string role) : IAsync
 
     public string Name { get; } = $"{cluster.Name}-{role}-{Random.Shared.GetHexString(5, lowercase: true)}";
 
-    /// <summary>The delay before the next poll.</summary>
+    /// <summary>The delay before the CLI polls its temporary pod again. It grows with the pod's age.</summary>
     public TimeSpan Backoff => ClusterView.Backoff(_age.Elapsed) * 2;
 
     public bool IsPastStartTimeout => _age.Elapsed > StartTimeout;
 
-    /// <summary>The pod as of the last poll, or null before the first.</summary>
+    /// <summary>The CLI's temporary pod as last read from the API server, or null before the first poll.</summary>
     public V1Pod? Latest { get; private set; }
 
     protected KubernetesApi Api => api;
@@ -48,7 +48,10 @@ class HelperPod(KubernetesApi api, NamespacedName cluster, string role) : IAsync
         return Latest.Status?.ContainerStatuses?.FirstOrDefault(one => one.Name == JobObjects.Container)?.State;
     }
 
-    /// <summary>Builds the error for a polled pod. The hint is shown if the pod's status names no cause.</summary>
+    /// <summary>
+    /// Builds the error message for a failure of the CLI's temporary pod. It ends with the cause from the pod's last
+    /// polled status or, if that names none, with the hint.
+    /// </summary>
     public UserErrorException Error(string problem, string hint = "see the namespace's events") =>
         new($"pod {Name} {problem}: {FollowerObservation.ProblemOf(Latest!) ?? hint}");
 

@@ -45,7 +45,10 @@ sealed class ImportSources(string from, Func<string, IStore> open) : IDisposable
         ? Console.OpenStandardInput()
         : throw new UserErrorException("FILE is -, and standard input is a terminal: pipe a file into this command");
 
-    /// <summary>Opens a pipe such as /dev/stdin. Returns null otherwise, leaving errors to the store.</summary>
+    /// <summary>
+    /// Opens the path if it is a pipe, such as /dev/stdin. Returns null for a regular or unreadable file, so that the
+    /// code that opens regular files reports any error.
+    /// </summary>
     static FileStream? FindPipe(string path)
     {
         try

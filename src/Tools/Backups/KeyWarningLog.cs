@@ -3,7 +3,10 @@ using Slotwise.Tools.Live;
 
 namespace Slotwise.Tools.Backups;
 
-/// <summary>Sends key names from a restore Job to the CLI via the pod log. No status may contain them.</summary>
+/// <summary>
+/// Passes warnings that contain key names from a restore Job to the CLI through the pod's log, because key names must
+/// not appear in a resource's status.
+/// </summary>
 sealed class KeyWarningLog(LiveApi api, NamespacedName cluster, TextWriter terminal)
 {
     const string Prefix = "Warning: ";
@@ -30,7 +33,7 @@ sealed class KeyWarningLog(LiveApi api, NamespacedName cluster, TextWriter termi
         }
     }
 
-    /// <summary>Prints each logged message once. Runs in the CLI.</summary>
+    /// <summary>Prints the warnings in the log of this RedisRestore's Job, each only once. Runs in the CLI.</summary>
     public async Task ShowAsync(string restore, CancellationToken token)
     {
         try

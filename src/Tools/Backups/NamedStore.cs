@@ -9,16 +9,16 @@ sealed record NamedStore(string Namespace, string Cluster, RedisClusterSpec? Spe
     public const string OfCluster = "rediscluster";
     public const string OfBackup = "redisbackup";
 
-    /// <summary>The cluster whose backups are selected, or null for all.</summary>
+    /// <summary>The name of the cluster whose backups to select from a shared store, or null for any.</summary>
     public string? Owner { get; init; } = Cluster;
 
     /// <summary>The namespace of the cluster whose latest backup is looked up in the store, or null for any.</summary>
     public string? OwnerNamespace { get; init; } = Namespace;
 
-    /// <summary>The backup that spec.restoreFrom names.</summary>
+    /// <summary>The backup ID in the cluster's <c>spec.restoreFrom</c>, if the store was taken from there.</summary>
     public string? RestoredId { get; init; }
 
-    /// <summary>The backup ID, if the named resource is a RedisBackup.</summary>
+    /// <summary>The backup's ID if the user named a RedisBackup, or null if the user named a RedisCluster.</summary>
     public string? Id { get; init; }
 
     public string Place => JobStores.PlaceOf(Store, Namespace);

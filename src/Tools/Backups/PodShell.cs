@@ -14,7 +14,8 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
 
     static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(2);
 
-    /// <param name="input">The exec protocol cannot close stdin, so the script must know the length.</param>
+    /// <summary>Runs a shell script in the pod's container, and streams its stdin and stdout.</summary>
+    /// <param name="input">Its stdin. Kubernetes exec cannot close that, so the script must know the length.</param>
     /// <exception cref="IOException">The script failed, or its outcome is unknown.</exception>
     public async Task RunAsync(string script, Stream? input, Stream output, CancellationToken token)
     {
@@ -49,7 +50,9 @@ sealed class PodShell(KubernetesApi api, NamespacedName pod, string container)
         }
     }
 
-    /// <summary>Receives output until the exit status, which is the last non-empty message.</summary>
+    /// <summary>
+    /// Copies a Kubernetes exec's stdout until the exit status arrives as the last non-empty message.
+    /// </summary>
     static async Task ReceiveAsync(WebSocket socket, Stream output, CancellationTokenSource idle)
     {
         var buffer = new byte[ChunkSize];

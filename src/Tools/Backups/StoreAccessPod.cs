@@ -9,7 +9,8 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
 {
     string? _image;
 
-    /// <param name="build">Builds the pod from the settings (with the image set) and whether this is OpenShift.</param>
+    /// <summary>Creates the temporary pod through which the CLI accesses a backup store.</summary>
+    /// <param name="build">Builds the pod from the Job settings (image set) and whether this is OpenShift.</param>
     public async Task CreateAsync(Func<JobSettings, bool, V1Pod> build, CancellationToken token)
     {
         _image = named.Job.Image ?? await FindImageAsync(token);
@@ -25,7 +26,7 @@ sealed class StoreAccessPod(KubernetesApi api, NamedStore named, string role)
         }
     }
 
-    /// <summary>Polls the pod once. Throws if it does not start, or if its container has failed.</summary>
+    /// <summary>Checks once on the CLI's temporary pod. Throws if it does not start, or has failed.</summary>
     /// <param name="mayTakeLong">Whether a running container may outlast the startup timeout.</param>
     /// <returns>The state of Slotwise's container.</returns>
     public async Task<V1ContainerState?> CheckAsync(bool mayTakeLong, CancellationToken token)

@@ -20,7 +20,7 @@ sealed class StoreRelayPod(KubernetesApi api, NamedStore named) : IAsyncDisposab
     readonly TunnelPool _tunnels = new(api, named.Namespace);
     readonly StoreAccessPod _pod = new(api, named, "store");
 
-    /// <summary>Builds the command that runs in the pod.</summary>
+    /// <summary>Builds the hidden <c>relay</c> command, which serves a backup store to the CLI from a pod.</summary>
     public static Command BuildCommand()
     {
         var hash = new Argument<string>("HASH");

@@ -15,7 +15,7 @@ static class StoreSecrets
         return new ReopeningStore(address.Open, () => ReadLogin(store, logins));
     }
 
-    /// <summary>Reads the encryption key, to detect changes. Returns null if there is none.</summary>
+    /// <summary>Reads the mounted backup encryption key, to detect its rotation. Null if there is none.</summary>
     public static string? ReadKey() =>
         Read(JobObjects.KeyFile, Encoding.Latin1)?.TrimEnd('\r', '\n') is { Length: > 0 } key ? key : null;
 
@@ -41,7 +41,7 @@ static class StoreSecrets
         }
         catch (IOException)
         {
-            // The kubelet is updating the mounted files.
+            // The kubelet is updating the mounted Secret's files, so treat this one as missing for now.
             return null;
         }
     }

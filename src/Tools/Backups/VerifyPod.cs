@@ -13,7 +13,10 @@ static class VerifyPod
 
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Builds the command that runs in the pod. Its last log line is the result.</summary>
+    /// <summary>
+    /// Builds the hidden <c>replay</c> command, which tests a point-in-time restore inside a pod. The CLI reads the
+    /// result from its last log line.
+    /// </summary>
     public static Command BuildCommand()
     {
         var ns = new Argument<string?>("NAMESPACE") { Arity = ArgumentArity.ZeroOrOne };

@@ -78,7 +78,7 @@ sealed class CliCommand
         bool[] choices = [result.GetValue(_masters), result.GetValue(_all), pods.Length > 0];
         var afterDashes = result.Tokens.SkipWhile(one => one.Type != TokenType.DoubleDash).Skip(1).Count();
 
-        // A mistyped option must not become an argument of the command.
+        // Accept the Redis command only after "--", so that a mistyped option does not become part of it.
         var mistake = arguments.Length > afterDashes ? $"{arguments[0]}: is no option: write a command after --"
             : choices.Count(isGiven => isGiven) > 1 ? "--masters, --all and --pod exclude each other: give one of them"
             : arguments is [] && (choices[0] || choices[1] || pods.Length > 1)
@@ -100,7 +100,7 @@ sealed class CliCommand
             return result.GetValue(_pods) is [_, ..] pods ? servers.FindAll(server => pods.Contains(server.Pod)) : null;
         }
 
-        // A shard without a selected server must be reported as a failure.
+        // Add an unreachable placeholder for each shard without a selected server, so it is reported as a failure.
         var chosen = servers.FindAll(server => server.IsMaster || result.GetValue(_all));
         var missing = Enumerable.Range(0, snapshot.Spec.Shards).Union(servers.Select(server => server.Shard))
             .Except(chosen.Select(server => server.Shard))

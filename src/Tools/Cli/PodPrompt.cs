@@ -50,7 +50,7 @@ static class PodPrompt
         [
             "sh", "-c", Script, $"{MemoryBudget(clientPod) >> 10}", "-h", server.Endpoint!.Value.Host,
 
-            // A redirection would move the prompt away from the chosen server.
+            // Follow redirections (-c) only if the user chose no pod, as they would move the prompt away from it.
             .. named is null ? (string[])["-c"] : [],
             .. login is null ? [] : (string[])["--user", login.User],
         ];
@@ -72,7 +72,10 @@ static class PodPrompt
         bool IsMaster(PodSnapshot pod) => snapshot.MasterOf(pod.Shard)?.Name == pod.Name;
     }
 
-    /// <summary>Returns half of the container's memory headroom, or the minimum if the server did not answer.</summary>
+    /// <summary>
+    /// Returns the bytes that redis-cli may use inside a server's container: half of the container's free memory, or
+    /// the minimum if the server did not answer.
+    /// </summary>
     static long MemoryBudget(PodSnapshot pod) => pod.Server is { } server
         ? Math.Min(MaxMemory, ContainerMemory.Of(server.Info, pod.MemoryLimit)?.Headroom / 2 ?? MaxMemory)
         : MinMemory;

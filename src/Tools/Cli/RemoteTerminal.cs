@@ -8,7 +8,7 @@ namespace Slotwise.Tools.Cli;
 /// <summary>Connects the user's terminal to redis-cli running in a pod, over a Kubernetes exec WebSocket.</summary>
 sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
 {
-    // A message's first byte is its channel.
+    // The channels of the Kubernetes exec protocol. Each WebSocket message starts with its channel number.
     const byte Input = 0;
     const byte Output = 1;
     const byte Status = 3;
@@ -60,7 +60,7 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
                 return;
             }
 
-            // Reading stdin cannot be cancelled, so the task runs until the process exits.
+            // The task that forwards stdin is not awaited: a read cannot be cancelled, so it runs until exit.
             limit.CancelAfter(Timeout.Infinite);
             _ = Task.Run(() => isTerminal ? SendKeysAsync() : SendLinesAsync(), token);
         }

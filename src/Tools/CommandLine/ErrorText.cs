@@ -4,7 +4,7 @@ using Slotwise.Kubernetes.LeaderElection;
 
 namespace Slotwise.Tools.CommandLine;
 
-/// <summary>The error messages of failed commands.</summary>
+/// <summary>Turns exceptions into the one-line error messages that the CLI prints.</summary>
 static class ErrorText
 {
     public const string NotInstalled =

@@ -23,7 +23,7 @@ sealed class KubernetesOptions
         command.Add(_context);
     }
 
-    /// <summary>Returns the given options as kubectl arguments.</summary>
+    /// <summary>Returns the user's <c>--kubeconfig</c> and <c>--context</c> as kubectl arguments.</summary>
     public IEnumerable<string> Given(ParseResult result) =>
         new[] { _kubeconfig, _context }.SelectMany(option => result.GetValue(option) is { } value ? new[] { option.Name, value } : []);
 

@@ -60,7 +60,7 @@ sealed class LoginOptions
         };
     }
 
-    /// <summary>Returns the user that was given without a password, or null.</summary>
+    /// <summary>Returns the <c>--user</c> value if it is not "default" and has no password file, or null.</summary>
     public string? FindUserWithoutPassword(ParseResult result) =>
         result.GetValue(_passwordFile) is null && result.GetValue(_user) is { } user and not "default" ? user : null;
 

@@ -44,7 +44,7 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
 
     void AddObjects()
     {
-        // Put back spec.paused as the user set it: the checks examine a paused cluster as if it were not.
+        // Show spec.paused as the user set it. The doctor had cleared it, to examine the cluster as if it were active.
         AddYaml(
             "rediscluster.yaml",
             [_observed.Cluster with { Spec = _observed.Cluster.Spec with { Paused = readings.Examination.IsPaused } }]);
@@ -139,6 +139,8 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
     async Task<IReadOnlyList<V1Pod>> FindOperatorsAsync(CancellationToken cancellationToken)
     {
         var options = OperatorPods.Selection;
+
+        // If the user may not list all namespaces, assume that an operator in the cluster's own namespace manages it.
         foreach (var ns in OperatorPods.NamespacesFor(_observed.Key))
         {
             var what = $"the operator's pods in {(ns is null ? "all namespaces" : $"namespace {ns}")}";
@@ -150,7 +152,6 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
 
         return Report([]);
 
-        // An operator in the cluster's own namespace is the one that manages it.
         IReadOnlyList<V1Pod> Report(IReadOnlyList<V1Pod> pods)
         {
             if (pods.Count == 0)
@@ -209,7 +210,10 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
         ]));
     }
 
-    /// <summary>Sends a request. On failure, records it in missing.txt and returns null.</summary>
+    /// <summary>
+    /// Sends an API request for the support bundle. On failure, lists <paramref name="what"/> in the bundle's
+    /// missing.txt and returns null.
+    /// </summary>
     async Task<T?> TryAsync<T>(
         string what, Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
         where T : class

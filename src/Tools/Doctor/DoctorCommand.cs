@@ -30,7 +30,7 @@ static class DoctorCommand
             var findings = Checks.Run(readings.Examination);
             var text = FindingsText.Write(readings, findings);
 
-            // Print the findings even if they are incomplete, which is when they are needed most.
+            // Print the findings even if the examination was incomplete: a broken cluster is when they matter most.
             var (output, errors) = (result.InvocationConfiguration.Output, result.InvocationConfiguration.Error);
             await output.WriteAsync(TextLayout.Fit(text));
             if (readings.WhyIncomplete is { } reason)

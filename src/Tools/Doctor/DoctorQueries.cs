@@ -8,7 +8,7 @@ sealed record ServerAnswers(ServerFacts Facts, string Info, string ClusterInfo, 
 /// <summary>Runs the doctor's extra queries on the servers, as the operator's user. Reads no keys or values.</summary>
 sealed class DoctorQueries(IRedisServers redis, ClusterView view)
 {
-    /// <summary>A short timeout, since the server answered a moment ago.</summary>
+    /// <summary>The timeout of the doctor's extra queries. It is short, as these servers have just answered.</summary>
     static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(3);
 
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("all");
@@ -32,7 +32,7 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
             },
             cancellationToken);
 
-    /// <summary>Queries only the settings and the ACL users.</summary>
+    /// <summary>Reads only the servers' settings and ACL users, to warn of manual changes in a plan.</summary>
     public Task<IReadOnlyDictionary<string, ServerFacts>> QuerySettingsAsync(CancellationToken token) => QueryEachAsync(
         view.Members,
         async (member, server) =>
@@ -42,7 +42,7 @@ sealed class DoctorQueries(IRedisServers redis, ClusterView view)
         },
         token);
 
-    /// <summary>Adds a second reading of INFO.</summary>
+    /// <summary>Reads each server's INFO again, so that the doctor can compute rates from the two readings.</summary>
     public Task<IReadOnlyDictionary<string, ServerAnswers>> QueryAgainAsync(
         IReadOnlyDictionary<string, ServerAnswers> before, CancellationToken cancellationToken) =>
         QueryEachAsync(

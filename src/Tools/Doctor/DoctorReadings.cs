@@ -76,7 +76,7 @@ sealed record DoctorReadings(
         }
         catch (Exception error) when (error is KubernetesApiException or UserErrorException)
         {
-            // The nodes are only needed for placement advice.
+            // Go on without the list of all nodes: only the advice on pod placement needs it.
             return view;
         }
     }

@@ -37,15 +37,21 @@ static partial class LogFilter
         where !subject.Success || new NamespacedName(subject.Groups["ns"].Value, subject.Groups["name"].Value) == cluster
         select $"{line}\n");
 
-    /// <summary>Matches a server line (three formats), a script's line, a heading or a stack frame.</summary>
+    /// <summary>
+    /// Matches the log lines that a support bundle may keep: a Redis log line in any of three formats, a line of the
+    /// pod's own scripts, a crash report heading or a stack frame.
+    /// </summary>
     [GeneratedRegex(@"^(\d+:([MSCX] |signal-handler )|pid=\d+ role=|(start|gate|handover): |(===|\*\*\*|------) [A-Z]|\S.*\[0x[0-9a-f]+\]$|Reading the configuration file)")]
     private static partial Regex KnownLine();
 
-    /// <summary>Matches dumps of memory and of command arguments.</summary>
+    /// <summary>Matches log lines that dump memory or command arguments, which support bundles must omit.</summary>
     [GeneratedRegex(@"\([0-9a-f]{8,}\) -> |argv\[|[Qq]uery buffer|qbuf=")]
     private static partial Regex Dump();
 
-    /// <summary>Matches from a quote to the end of the line, except for apostrophes and logfmt field quotes.</summary>
+    /// <summary>
+    /// Matches the part of a log line to redact: from the first quote to the end, as servers quote keys and values.
+    /// Apostrophes and the quotes around logfmt fields do not count.
+    /// </summary>
     [GeneratedRegex("""((?<![A-Za-z])'|(?<!(timestamp|message)=|timestamp="[^"]*)"|`).*""")]
     private static partial Regex Quote();
 

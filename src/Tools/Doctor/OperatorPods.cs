@@ -30,7 +30,7 @@ static class OperatorPods
             catch (Exception error)
                 when (error is KubernetesApiException or KubernetesUnreachableException or UserErrorException)
             {
-                // The pods are only needed for a recommendation, so this is not an error.
+                // Not an error: the doctor needs the operator's pods only to advise spreading them over nodes.
             }
         }
 

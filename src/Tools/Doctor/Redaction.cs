@@ -16,10 +16,13 @@ sealed partial class Redaction
 {
     const string Hidden = DirectiveSecrets.Hidden;
 
-    /// <summary>The length below which a text is hidden only as a separate word, and only if from a Secret.</summary>
+    /// <summary>
+    /// The length from which a secret value is redacted wherever it occurs. A shorter one is redacted only as a
+    /// separate word, and only if it comes from a Secret.
+    /// </summary>
     const int MinDistinctiveLength = 6;
 
-    /// <summary>The texts to hide, longest first, as one may contain another.</summary>
+    /// <summary>The secret values to redact from a support bundle, longest first, as one may contain another.</summary>
     readonly List<string> _secrets;
 
     public Redaction(ClusterObservation seen)

@@ -10,13 +10,17 @@ sealed record Workload(ClusterTraffic Traffic)
 {
     public static readonly Workload None = new(ClusterTraffic.None);
 
-    /// <summary>A short timeout, because the doctor has already waited this long for any hung server.</summary>
+    /// <summary>
+    /// The timeout for the doctor's traffic and key queries. It is short, because the doctor's earlier queries have
+    /// already waited this long for any hung server.
+    /// </summary>
     static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
     static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The longer sampling time, used if a shard has more memory in use than its sampled keys explain.
+    /// How long the doctor samples keys in search of large ones, instead of the usual second, if a shard uses more
+    /// memory than its sampled keys explain.
     /// </summary>
     static readonly TimeSpan SearchTime = TimeSpan.FromSeconds(5);
 

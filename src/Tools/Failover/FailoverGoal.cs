@@ -33,7 +33,10 @@ public sealed record FailoverGoal(NamespacedName Cluster, Member Candidate, Memb
     public HandoverRequest? FindRequest(ClusterView view) =>
         view.Observation.Pod(Candidate.Shard, Candidate.Ordinal) is { } pod ? HandoverRequest.On(pod) : null;
 
-    /// <summary>Returns the success message once the servers confirm the new roles, and null until then.</summary>
+    /// <summary>
+    /// Returns the success message of <c>slotwise failover</c> once the chosen replica is the master and the old master
+    /// is its synced replica, and null until then.
+    /// </summary>
     public string? FindSuccess(ClusterView view)
     {
         if (view.MasterOf(Candidate.Shard)?.Id != Candidate.Id
@@ -59,7 +62,7 @@ public sealed record FailoverGoal(NamespacedName Cluster, Member Candidate, Memb
         return string.Join('\n', lines);
     }
 
-    /// <summary>Describes the current roles, for when <see cref="FindSuccess"/> returns null.</summary>
+    /// <summary>Names the shard's current master, to explain why a requested failover has not succeeded.</summary>
     public string DescribeRoles(ClusterView view) => view.MasterOf(Candidate.Shard) switch
     {
         null => $"no master of shard {Candidate.Shard} answers",

@@ -36,7 +36,7 @@ public sealed class FailoverRun(
         var isRequested = false;
         try
         {
-            // Prefer the server's clock: the local one is wrong more often than a node's.
+            // Timestamp the request by the Redis server's clock: the user's machine is more often wrong than a node.
             var now = goal.Candidate.Server.Info.ClockMilliseconds is { } clock
                 ? DateTimeOffset.FromUnixTimeMilliseconds(clock)
                 : time.GetUtcNow();

@@ -62,7 +62,7 @@ static class CompareCommand
         return command;
     }
 
-    /// <returns>Null if none was given.</returns>
+    /// <summary>Validates the number and length of the <c>--keys</c> patterns. Null if none was given.</summary>
     static string[]? CheckPatterns(string[]? patterns) => patterns switch
     {
         null or [] => null,

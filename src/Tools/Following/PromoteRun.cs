@@ -91,11 +91,17 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         },
     };
 
-    /// <summary>Returns how long to wait in a state. A reported failure may be stale or transient.</summary>
+    /// <summary>
+    /// Returns how long <c>slotwise promote</c> waits while the Following condition stays in this state. Even a
+    /// reported failure gets a grace period, as it may be stale or transient.
+    /// </summary>
     static TimeSpan TimeoutFor(V1Condition? state) =>
         state is null ? ReactionTimeout : state.Status == "True" ? CompletionTimeout : FailureGracePeriod;
 
-    /// <summary>Waits for the status to reflect the spec, as a script may promote right after changing it.</summary>
+    /// <summary>
+    /// Waits until the status has the spec's generation, since a script may run <c>slotwise promote</c> right after
+    /// editing the spec.
+    /// </summary>
     async Task<RedisCluster> AwaitCurrentStatusAsync(CancellationToken token)
     {
         var cluster = resource;
@@ -162,7 +168,10 @@ public sealed class PromoteRun(IKubernetesApi api, RedisCluster resource, TextWr
         }
     }
 
-    /// <summary>Withdraws the request, so that the source does not become read-only unexpectedly later.</summary>
+    /// <summary>
+    /// Takes back <c>spec.follow.promote</c>, so that no switchover starts unexpectedly later and makes the source
+    /// Redis read-only.
+    /// </summary>
     async Task<(V1Condition? Promoted, string Outcome)> WithdrawAsync(RedisCluster before, JsonObject request)
     {
         await ReportAsync(

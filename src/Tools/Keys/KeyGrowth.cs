@@ -15,7 +15,7 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
     const int MaxKeysPerSlot = 5000;
     const int MaxMeasured = 1000;
 
-    /// <summary>The minimum in keys per second. Less is normal churn in most applications.</summary>
+    /// <summary>The lowest growth of keys without a TTL that is reported, per second. Less is normal churn.</summary>
     const int MinRate = 3;
     const int ManyKeys = 20_000;
 
@@ -24,8 +24,8 @@ sealed record KeyGrowth(string Pod, string? Prefix, double KeysPerSecond, TimeSp
     static readonly RedisCommand<RedisInfo> Info = ServerCommands.Info("default", "commandstats");
 
     /// <summary>
-    /// Returns a dangerous growth, or null. Ignores small databases, since every new one grows, and servers that run
-    /// RESTORE, as in slot moves and imports.
+    /// Detects that keys without a TTL are about to fill a server, or returns null. Ignores small databases, since
+    /// every new one grows, and servers that run RESTORE, as in slot moves and imports.
     /// </summary>
     /// <param name="keyBytes">The size of a new key; null to take it from the server's figures.</param>
     public static KeyGrowth? Detect(ServerTraffic server, double? keyBytes = null)

@@ -7,7 +7,7 @@ namespace Slotwise.Tools.Keys;
 /// <summary>Measures the keys of all shards, each on a replica that is in sync, or else on its master.</summary>
 sealed class KeySurvey(DataGaps gaps)
 {
-    /// <summary>Limits memory use: each shard's survey has a prefix table of several megabytes.</summary>
+    /// <summary>How many shards' keys are measured at once. Each needs a prefix table of several megabytes.</summary>
     const int ParallelShards = 8;
 
     readonly Lock _lock = new();
@@ -23,13 +23,13 @@ sealed class KeySurvey(DataGaps gaps)
 
     public List<ServerClient> Sources { get; } = [];
 
-    /// <summary>The number of keys that the totals are based on.</summary>
+    /// <summary>The number of keys whose size was measured. If they are a sample, totals are extrapolated.</summary>
     public long Measured { get; private set; }
 
-    /// <summary>The number of keys queried so far.</summary>
+    /// <summary>The number of keys whose size has been requested so far, for the progress line.</summary>
     public long Queried => Interlocked.Read(ref _queried);
 
-    /// <summary>The memory that the servers use for their keys and tables.</summary>
+    /// <summary>The bytes that the surveyed servers use for their keys and hash tables, according to INFO.</summary>
     public long Memory { get; private set; }
 
     public async Task RunAsync(IReadOnlyList<ServerClient> servers, CancellationToken token)

@@ -7,14 +7,17 @@ namespace Slotwise.Tools.Keys;
 /// <summary>Measures the keys of one server: all of them if the time suffices, and else a random sample.</summary>
 sealed class ShardSurvey(ServerClient server, CancellationToken token)
 {
-    /// <summary>The keys per request. A request takes the server about two milliseconds.</summary>
+    /// <summary>The keys per request when measuring key sizes. A request takes the server about 2 ms.</summary>
     const int BatchSize = 1000;
     const int MaxKeysPerSlot = 10 * BatchSize;
 
     readonly Stopwatch _time = new();
     int _pages;
 
-    /// <summary>The keys in the slow log of the shard's master, which may be large.</summary>
+    /// <summary>
+    /// The keys in the slow log of the shard's master. They may be large, so they are measured in addition to the
+    /// random sample.
+    /// </summary>
     public IEnumerable<byte[]> SlowKeys { get; init; } = [];
 
     public SizeTally Tally { get; private set; } = new();
@@ -22,7 +25,10 @@ sealed class ShardSurvey(ServerClient server, CancellationToken token)
     /// <summary>The number of keys that each sampled key represents, or null if all were measured.</summary>
     public double? Weight { get; private set; }
 
-    /// <summary>False if the sample is the beginning of a scan, which newer servers order by slot.</summary>
+    /// <summary>
+    /// Whether the measured keys are representative. False if they are only the first pages of a SCAN, which newer
+    /// servers order by slot.
+    /// </summary>
     public bool IsUnbiased { get; private set; } = true;
 
     public RedisInfo Info { get; private set; } = RedisInfo.Parse("");
@@ -36,7 +42,8 @@ sealed class ShardSurvey(ServerClient server, CancellationToken token)
     bool CanSample => Tally.Total.Keys >= _pages * BatchSize / 4
         && (Info.IsReplica || Info.KeyCount > Info.Number("db0", "expires") || Info.Number("db0", "avg_ttl") > 60_000);
 
-    /// <param name="budget">Null measures all keys, however long that takes.</param>
+    /// <summary>Measures the sizes of one server's keys: all of them, or a sample if time runs short.</summary>
+    /// <param name="budget">The time limit. Null measures all keys, however long that takes.</param>
     /// <param name="largeKeySlots">Slots that are known to have a large key.</param>
     public async Task<ShardSurvey> RunAsync(TimeSpan? budget, SlotSet largeKeySlots, Action<int> onKeys)
     {

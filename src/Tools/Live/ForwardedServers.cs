@@ -30,7 +30,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
 
     public bool IsForbidden { get; private set; }
 
-    /// <summary>Opens the connections that the next observation will use.</summary>
+    /// <summary>Opens a port-forwarded connection to each server, for the queries that follow to reuse.</summary>
     /// <returns>Whether any server answered.</returns>
     public async Task<bool> TryConnectAsync(ClusterObservation observation, CancellationToken cancellationToken)
     {
@@ -127,7 +127,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         var isOpen = false;
         try
         {
-            // Close the tunnel with its connection, as one direction may still be reading.
+            // Never reuse this port-forward tunnel: when one copy direction ends, the other may still be reading.
             using var forward = await api.RequestAsync(
                 (_, token) => _tunnels.ConnectNewAsync(pod, port, token), _shutdown.Token);
             isOpen = true;
@@ -136,7 +136,7 @@ sealed class ForwardedServers(LiveApi api, string ns) : IRedisServers, IAsyncDis
         }
         catch (Exception error) when (error is KubernetesApiException or IOException or OperationCanceledException or KubernetesUnreachableException or UserErrorException)
         {
-            // The client sees a closed connection.
+            // The local client only sees its connection close, so record why the port-forward could not be opened.
             Failure = isOpen ? Failure : error.Message;
             IsForbidden |= error is KubernetesApiException { IsForbidden: true };
         }

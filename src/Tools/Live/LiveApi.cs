@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Live;
 /// <summary>A read-only API client for interactive commands. Unanswered requests fail early, in one line.</summary>
 sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 {
-    /// <summary>The request timeout. Including startup, a command then fails within five seconds.</summary>
+    /// <summary>How long the CLI waits for the API server. With startup, a CLI command then fails within 5 s.</summary>
     static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(3);
 
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
@@ -77,7 +77,7 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
     public async Task<T> RequestAsync<T>(
         Func<KubernetesApi, CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
-        // A login may need a person at a browser, so it does not count towards the timeout.
+        // A kubeconfig login may wait for a person at a browser, so get the credentials before the timeout starts.
         await configuration.Credentials.GetAsync(cancellationToken);
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var answer = request(Client, abandon.Token);
@@ -89,7 +89,8 @@ sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
                 return await answer;
             }
 
-            // Count only idle ticks. While this process uses CPU, it is reading a long response or is slow itself.
+            // Only idle time counts towards the timeout. While this process uses CPU, it is reading a long response or
+            // is slow itself.
             idle += Environment.CpuUsage.TotalTime - used < Tick / 25 ? Tick : TimeSpan.Zero;
         }
 

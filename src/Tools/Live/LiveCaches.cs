@@ -5,7 +5,10 @@ namespace Slotwise.Tools.Live;
 /// <summary>Reads, once, what the operator's informer caches would hold for one cluster.</summary>
 static class LiveCaches
 {
-    /// <summary>Reads the objects. Omits nodes and objects named in the spec if the user may not read them.</summary>
+    /// <summary>
+    /// Reads the Kubernetes objects that the operator would have cached for a cluster. Omits nodes, and objects that
+    /// the spec names, if the user may not read them.
+    /// </summary>
     public static async Task<ClusterCaches> ReadAsync(LiveApi api, RedisCluster cluster, CancellationToken cancellationToken)
     {
         var name = NamespacedName.Of(cluster);

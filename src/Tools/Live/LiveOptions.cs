@@ -29,7 +29,10 @@ sealed class LiveOptions
         return new LiveCluster(configuration, cluster);
     }
 
-    /// <summary>Resolves the kubeconfig and the namespace, which a file may name, without sending a request.</summary>
+    /// <summary>
+    /// Loads the kubeconfig and determines the cluster's namespace, without sending a request. The namespace may also
+    /// come from a manifest file.
+    /// </summary>
     /// <exception cref="UserErrorException">The name is empty, or the file and the command line disagree.</exception>
     public (KubernetesConfiguration Configuration, NamespacedName Cluster) Locate(ParseResult result, string name, string? namespaceOfFile = null)
     {

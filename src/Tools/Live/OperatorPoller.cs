@@ -16,7 +16,7 @@ sealed partial class OperatorPoller(
     /// <summary>The wait for the operator to react. It must exceed a standby operator's takeover time.</summary>
     public required TimeSpan ReactionTimeout { get; init; }
 
-    /// <summary>The initial period in which nothing is printed.</summary>
+    /// <summary>How long after a request the CLI delays printing what the operator is waiting for.</summary>
     public TimeSpan QuietFor { get; init; }
 
     public TimeSpan Elapsed => time.GetElapsedTime(_started);
@@ -28,7 +28,9 @@ sealed partial class OperatorPoller(
     }
 
     /// <summary>Prints the operator's Reconciling or Stalled message, unless it was printed before.</summary>
-    /// <param name="isRequestOpen">False if the request is gone, so that the message is about other work.</param>
+    /// <param name="isRequestOpen">
+    /// Whether the user's failover or replace request is still pending. If not, the message is about other work.
+    /// </param>
     /// <returns>False if the operator has shown no work on the request for <see cref="ReactionTimeout"/>.</returns>
     public bool ReportProgress(ClusterView view, bool isRequestOpen)
     {
@@ -50,7 +52,10 @@ sealed partial class OperatorPoller(
     static string? FindMessage(ClusterView view) => view.Observation.Cluster.Status?.Conditions
         .FirstOrDefault(one => one is { Type: Conditions.Reconciling or Conditions.Stalled, Status: "True" })?.Message;
 
-    /// <summary>Matches countdowns and amounts, but not the numbers in a pod's name.</summary>
+    /// <summary>
+    /// Matches countdowns and amounts in a status message, but not the numbers in a pod's name. A message that differs
+    /// only in these is not printed again.
+    /// </summary>
     [GeneratedRegex(@"(?<![\w-])\d+")]
     private static partial Regex Numbers();
 }

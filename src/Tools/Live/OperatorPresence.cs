@@ -69,14 +69,14 @@ sealed class OperatorPresence(LiveApi api, IRedisServers redis, ClusterView view
     }
 
     /// <summary>
-    /// Whether an operator is connected, or null if unknown. Logs in as an application, because the operator's user may
-    /// not list clients.
+    /// Whether this server's CLIENT LIST shows an operator's connection, or null if unknown. Logs in as an application,
+    /// because the operator's user may not list clients.
     /// </summary>
     async Task<bool?> IsConnectedAsync(Member member, CancellationToken cancellationToken)
     {
         try
         {
-            // Our own connection would look like the operator's.
+            // Close the CLI's own connection first: it uses the operator's login, and would be mistaken for it.
             redis.Forget(member.Pod.Uid);
             var server = redis.Get(member.Reference.Endpoint, $"{member.Pod.Uid}/clients", FindClientLogin());
             var reply =

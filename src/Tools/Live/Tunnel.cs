@@ -26,7 +26,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
     // The pending read of a frame header. The next connection inherits it, as cancelling it aborts the WebSocket.
     Task? _readingHeader;
 
-    // The stream ID and the remaining bytes of the current frame.
+    // The SPDY frame that is being read: its stream ID, and how many of its bytes are still unread.
     int _stream;
     int _left;
 
@@ -70,7 +70,7 @@ sealed class Tunnel(WebSocket socket) : IDisposable
             _stream = BinaryPrimitives.ReadInt32BigEndian(_header);
             _left = BinaryPrimitives.ReadInt32BigEndian(_header.AsSpan(4)) & 0xFFFFFF;
 
-            // The data stream always closes before the error stream, even after an error.
+            // The connection ends when its SPDY error stream closes, as the data stream always closes before that.
             _isClosed = (_stream == _dataStream - 2 && (_header[4] & SpdyFrames.Fin) != 0)
                 || _stream == SpdyFrames.GoAway;
         }
@@ -80,7 +80,8 @@ sealed class Tunnel(WebSocket socket) : IDisposable
         return length;
     }
 
-    // Reads a non-data frame. Only a reset or an error matters: the rest are replies or belong to old connections.
+    // Reads a SPDY frame that is not data of the current connection. Only that connection's reset or error message
+    // matters: the other frames are protocol replies, or belong to earlier connections.
     async Task ReadOtherFrameAsync(CancellationToken cancellationToken)
     {
         var content = new byte[Math.Min(_left, MaxErrorBytes)];
@@ -149,7 +150,8 @@ sealed class Tunnel(WebSocket socket) : IDisposable
         }
     }
 
-    // If the pod's side closed first, the tunnel is not reusable: the runtime may be stuck on unread bytes.
+    // Ends the connection, and returns whether its port-forward tunnel can carry another. It cannot if the pod's side
+    // closed first: the container runtime may be stuck on unread bytes.
     async Task<bool> TryFreeAsync()
     {
         if (_isClosed)

@@ -20,8 +20,8 @@ sealed class TunnelPool(KubernetesApi kubernetes, string ns) : IDisposable
     volatile bool _isApiServerOld;
 
     /// <summary>
-    /// Connects to a pod's port, reusing a tunnel if possible. The callback verifies a connection, or disposes it and
-    /// throws, and may be called for a second one.
+    /// Connects to a pod's port, reusing an idle port-forward tunnel if possible. <paramref name="verify"/> tests the
+    /// connection, and disposes it and throws if it is dead. If a reused tunnel fails, a new one is opened and tested.
     /// </summary>
     public async Task<Stream> ConnectAsync(
         string pod, int port, Func<Stream, CancellationToken, Task<Stream>> verify, CancellationToken cancellationToken)

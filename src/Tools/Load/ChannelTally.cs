@@ -28,6 +28,7 @@ sealed class ChannelTally(TimeProvider time)
         }
     }
 
+    /// <summary>Counts a pub/sub test message that a server has accepted.</summary>
     /// <param name="deliveredBy">The server that delivered the message, or null if it had no subscriber.</param>
     public void Publish(long number, RedisEndpoint? deliveredBy)
     {
@@ -43,7 +44,7 @@ sealed class ChannelTally(TimeProvider time)
 
             _delivered++;
 
-            // The message may arrive before the publisher gets its reply.
+            // Await the message only if the subscriber has not received it yet: it may outrun the SPUBLISH reply.
             if (number > _last)
             {
                 _awaited.Enqueue((number, time.GetTimestamp()));
@@ -55,7 +56,7 @@ sealed class ChannelTally(TimeProvider time)
     {
         lock (_lock)
         {
-            // After a failover, the library may be subscribed on both the new and the old master.
+            // Ignore duplicates: after a failover, the client may be subscribed on the new and the old master.
             if (_remembered.Contains(number))
             {
                 return;

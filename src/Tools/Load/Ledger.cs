@@ -10,10 +10,10 @@ namespace Slotwise.Tools.Load;
 /// </summary>
 sealed class Ledger
 {
-    /// <summary>One in this many commands reads back an earlier write.</summary>
+    /// <summary>One in this many commands of a load test reads back an earlier write, instead of writing.</summary>
     const int ReadEvery = 8;
 
-    /// <summary>The delay between read attempts in the final check.</summary>
+    /// <summary>The delay before retrying a failed read, when a load test ends by reading all its keys back.</summary>
     static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     readonly ILedgerClient _client;
@@ -41,22 +41,25 @@ sealed class Ledger
             LedgerLayout.Build(options.Prefix, writer, (options.Keys / options.Writers) + (writer < options.Keys % options.Writers ? 1 : 0)))];
     }
 
-    /// <summary>The results so far.</summary>
+    /// <summary>The load test's counts so far, such as of acknowledged and lost writes.</summary>
     public LedgerReport Report => _tally.Report(_client.Redirects);
 
-    /// <summary>Writes, and reads samples back, until cancelled.</summary>
+    /// <summary>Runs a load test's writers until cancelled. Each also spot-checks its earlier writes.</summary>
     public Task WriteAsync(CancellationToken stop) => Task.WhenAll(_writers.Select((cells, writer) => WriteAsync(cells, writer, stop)));
 
-    /// <summary>Reads every value back. Values still unread at cancellation count as unchecked.</summary>
+    /// <summary>
+    /// Ends a load test by reading every written value back from the masters, to find lost writes. Values still unread
+    /// at cancellation count as unchecked.
+    /// </summary>
     public Task CheckAsync(CancellationToken deadline) => Task.WhenAll(_writers.Select(async cells =>
     {
         await Task.Yield();
         var next = 0;
 
-        // The pipeline does not get the token, as the remaining values must still be counted after a cancellation.
+        // The retry pipeline gets no token: after a cancellation, the unread values must still count as unchecked.
         await _checkRetry.ExecuteAsync(_ => TryCheckRestAsync(), CancellationToken.None);
 
-        // An attempt stops at the first value that it cannot read, and the next attempt resumes there.
+        // Verifies this writer's remaining keys. Returns false at the first unreadable one; a retry resumes there.
         async ValueTask<bool> TryCheckRestAsync()
         {
             for (; next < cells.Count; next++)
@@ -76,7 +79,7 @@ sealed class Ledger
         }
     }));
 
-    /// <summary>Removes every key, as far as the servers can be reached.</summary>
+    /// <summary>Deletes the load test's keys, skipping those whose servers cannot be reached.</summary>
     public Task RemoveAsync(CancellationToken deadline) => Task.WhenAll(_writers.Select(async cells =>
     {
         await Task.Yield();
@@ -88,7 +91,7 @@ sealed class Ledger
             }
             catch (Exception error) when (error is RedisException or OperationCanceledException)
             {
-                // A leftover key can be identified by its prefix.
+                // Cleanup is best effort: the user can find a leftover test key by its prefix.
             }
         }
     }));
@@ -148,7 +151,7 @@ sealed class Ledger
         }
     }
 
-    /// <returns>False when it could not be read.</returns>
+    /// <summary>Reads one test value back and records whether it is right. False if it could not be read.</summary>
     async Task<bool> TryCheckAsync(LedgerCell cell, ReadFrom from, CancellationToken deadline)
     {
         var shard = _client.ShardOf(cell.Slot);

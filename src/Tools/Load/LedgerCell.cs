@@ -7,21 +7,21 @@ abstract class LedgerCell(string key)
 
     public int Slot { get; } = SlotHash.Of(key);
 
-    /// <summary>Whether anything was ever acknowledged, so that there is something to check.</summary>
+    /// <summary>Whether any write to this test key was acknowledged, so that there is a value to verify.</summary>
     public abstract bool IsWritten { get; }
 
-    /// <summary>Builds the next write. Its outcome must be recorded before another is built.</summary>
+    /// <summary>Builds the next write to this test key. Its outcome must be recorded before another is built.</summary>
     public abstract RedisCommand BuildWrite(TimeProvider time);
 
-    /// <summary>Records that the last write was acknowledged. The server is null if unknown.</summary>
+    /// <summary>Records when and by which server (null if unknown) a test key's last write was acknowledged.</summary>
     public abstract void Acknowledge(DateTimeOffset at, RedisEndpoint? server);
 
-    /// <summary>Records that the last write got no reply, so it may or may not have taken effect.</summary>
+    /// <summary>Records that this test key's last write got no reply, so it may or may not have taken effect.</summary>
     public abstract void MarkUncertain();
 
     /// <summary>
-    /// Reads back what was written, and classifies the result. If <paramref name="isFinal"/> is set, the result will be
-    /// counted, so later checks do not report it again.
+    /// Reads this test key back, and classifies its value as fine, lost, wrong or late. With <paramref name="isFinal"/>
+    /// the caller counts the result, so later checks do not report the same problem again.
     /// </summary>
     public abstract Task<CellResult> CheckAsync(
         Func<RedisCommand, Task<RespValue>> queryAsync, TimeProvider time, bool isFinal);

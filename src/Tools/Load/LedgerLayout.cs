@@ -6,7 +6,7 @@ static class LedgerLayout
     /// <summary>The fewest keys that a writer needs in order to have one of every kind.</summary>
     public const int KeysPerWriter = 20;
 
-    /// <summary>The TTL of expiring strings.</summary>
+    /// <summary>The TTL of those string keys of a load test that are written with an expiry.</summary>
     public static readonly TimeSpan Expiry = TimeSpan.FromSeconds(30);
 
     const int BigKeys = 2;

@@ -20,7 +20,8 @@ sealed record LedgerOptions
     public int? Rate { get; init; }
 
     /// <summary>
-    /// Where samples are read while writing. A value that a replica lacks is rechecked on the master.
+    /// Whether a load test's spot checks read from masters or replicas. A value that a replica lacks is rechecked on
+    /// the master.
     /// </summary>
     public ReadFrom ReadFrom { get; init; }
 }

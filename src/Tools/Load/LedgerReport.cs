@@ -5,7 +5,7 @@ namespace Slotwise.Tools.Load;
 /// <summary>The results so far of <c>slotwise load</c>, which writes keys and checks that no write is lost.</summary>
 sealed record LedgerReport
 {
-    /// <summary>The time since the first write.</summary>
+    /// <summary>How long the load test has run, since its first write.</summary>
     public required double Seconds { get; init; }
 
     /// <summary>Writes that the servers acknowledged.</summary>
@@ -23,13 +23,13 @@ sealed record LedgerReport
     /// <summary>Values found in a key to which they were never written.</summary>
     public required long Wrong { get; init; }
 
-    /// <summary>Writes without an answer that took effect after a later one was acknowledged.</summary>
+    /// <summary>Writes that got no reply, and took effect after a later write to the key was acknowledged.</summary>
     public required long Late { get; init; }
 
     /// <summary>Reads that found a replica behind its master.</summary>
     public required long Stale { get; init; }
 
-    /// <summary>Values that the final check could not read, so their state is unknown.</summary>
+    /// <summary>Written values that could not be read back at the end of the load test, so they may be lost.</summary>
     public required long Unchecked { get; init; }
 
     /// <summary>MOVED and ASK redirections that the client followed.</summary>
@@ -47,13 +47,13 @@ sealed record LedgerReport
 
     public required double MaxMilliseconds { get; init; }
 
-    /// <summary>The longest time, by shard, for which commands waited without any being acknowledged.</summary>
+    /// <summary>Each shard's longest write outage, in which writes were pending and none was acknowledged.</summary>
     public required IReadOnlyDictionary<string, double> LongestGapMilliseconds { get; init; }
 
     /// <summary>The results of the sharded pub/sub probe, or null if none ran.</summary>
     public PubSubReport? PubSub { get; init; }
 
-    /// <summary>Descriptions of the first lost, wrong or late values.</summary>
+    /// <summary>Descriptions of the first test values that were lost, wrong, or replaced by a delayed write.</summary>
     public required IReadOnlyList<string> Findings { get; init; }
 
     /// <summary>

@@ -21,7 +21,7 @@ sealed class LedgerTally(TimeProvider time)
     long _stale;
     long _unchecked;
 
-    /// <summary>Sends a write, and records its latency and its shard's wait time.</summary>
+    /// <summary>Sends a load test's write, and records its latency and any write outage of its shard.</summary>
     public async Task<LedgerReply> MeasureAsync(string? shard, Func<Task<LedgerReply>> sendAsync)
     {
         var start = time.GetTimestamp();
@@ -68,7 +68,7 @@ sealed class LedgerTally(TimeProvider time)
         }
     }
 
-    /// <summary>Records the result of reading a value back.</summary>
+    /// <summary>Counts a value that the load test read back, and records it if it was not as expected.</summary>
     public void Found(LedgerCell cell, CellResult finding, string? shard)
     {
         Interlocked.Increment(ref _checked);

@@ -17,14 +17,18 @@ sealed class LoadRun(
 {
     static readonly TimeSpan ShowInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The final check's timeout: enough for a failover, and the most a user waits after Ctrl-C.</summary>
+    /// <summary>
+    /// The time limit for reading all keys back at the end of a load test. It is enough for a failover, and the most
+    /// that a user waits after Ctrl-C.
+    /// </summary>
     static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(25);
 
     static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(10);
 
     volatile ClusterSnapshot? _snapshot;
 
-    /// <param name="show">Called about once a second, one call at a time.</param>
+    /// <summary>Runs a load test: writes keys, reads them all back, and deletes them if all were right.</summary>
+    /// <param name="show">Displays the progress. Called about once a second, one call at a time.</param>
     /// <param name="interrupted">Stops the writing. Acknowledged writes are still checked.</param>
     /// <returns>The last report.</returns>
     /// <exception cref="UserErrorException">The cluster cannot be reached.</exception>
@@ -47,7 +51,7 @@ sealed class LoadRun(
         await ShowWhileAsync(ledger.CheckAsync(deadline.Token), () => show(new LoadProgress("reading back", Report())));
         var report = Report();
 
-        // After a failure, keep the keys for investigation.
+        // Delete the test keys only if all were read back correctly. Otherwise keep them for investigation.
         if (report.IsClean)
         {
             using var cleanup = new CancellationTokenSource(CleanupTimeout, time);
@@ -128,5 +132,5 @@ sealed class LoadRun(
     }
 }
 
-/// <summary>The current phase, and the results so far.</summary>
+/// <summary>A load test's current phase, such as "writing" or "reading back", and its results so far.</summary>
 sealed record LoadProgress(string Phase, LedgerReport Report);

@@ -2,7 +2,7 @@ namespace Slotwise.Tools.Load;
 
 static class LoadText
 {
-    /// <summary>One line, for a log.</summary>
+    /// <summary>Formats a load test's progress as one line, for a log.</summary>
     public static string Line(LoadProgress progress)
     {
         var report = progress.Report;
@@ -11,7 +11,6 @@ static class LoadText
             + $"gap {LongestGap(report)}";
     }
 
-    /// <summary>Returns the report as rows of names and values.</summary>
     public static IReadOnlyList<(string Name, string Value)> Rows(LedgerReport report)
     {
         List<(string, string)> rows =
@@ -51,7 +50,7 @@ static class LoadText
         }
     }
 
-    /// <summary>Formats the complete report, including findings.</summary>
+    /// <summary>Formats a load test's final report: its counts, first errors, and first lost or wrong values.</summary>
     public static string Full(LedgerReport report) =>
         string.Concat(Rows(report)
             .Select(row => TextLayout.Wrap($"{row.Name,-13}{row.Value}\n", TextLayout.DefaultWidth))

@@ -18,8 +18,9 @@ sealed class PodShards
     public string? ShardAt(RedisEndpoint endpoint) => _shards.GetValueOrDefault(endpoint with { Tls = null });
 
     /// <summary>
-    /// Until cancelled, rereads the pods whenever a master has an unknown address. Polls continuously if masters use
-    /// hostnames, which survive a pod's replacement, or are reached through the API server.
+    /// Keeps the map from server addresses to shards current until cancelled, by rereading the pods whenever a master
+    /// has an unknown address. Polls continuously if masters use hostnames, which survive a pod's replacement, or are
+    /// reached through the API server.
     /// </summary>
     public async Task WatchAsync(
         ApplicationClient client,
@@ -40,7 +41,7 @@ sealed class PodShards
             }
             catch (Exception error) when (error is OperationCanceledException || ErrorText.TryDescribe(error) is not null)
             {
-                // Retry in a second.
+                // The pods could not be read. Keep the old addresses, and retry in a second.
             }
         }
     }

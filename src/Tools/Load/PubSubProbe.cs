@@ -23,7 +23,7 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
         sum.OutOfOrder + one.OutOfOrder,
         sum.Interruptions + one.Interruptions));
 
-    /// <summary>Publishes and subscribes until cancelled.</summary>
+    /// <summary>Publishes numbered test messages on shard channels and counts their arrival, until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await Task.WhenAll(_tallies.Select((tally, index) => RunAsync($"{prefix}:channel:{index}", tally, stop)));
@@ -51,7 +51,7 @@ sealed class PubSubProbe(ApplicationClient client, string prefix, TimeProvider t
         }
     }
 
-    /// <returns>False if the server reports no subscriber.</returns>
+    /// <summary>Publishes one numbered test message. Returns false if the server reports no subscriber.</summary>
     async Task<bool> PublishAsync(string channel, long number, ChannelTally tally)
     {
         try

@@ -26,7 +26,8 @@ sealed class RatePacer(TimeSpan interval, double phase, TimeProvider time)
             now = _next;
         }
 
-        // Compensate for timers, which fire a millisecond or more late, but not for slow servers.
+        // Keep to the schedule when a timer fires a little late, as timers do by a millisecond or more. After a longer
+        // delay, such as a slow server's, restart the schedule instead of catching up in a burst.
         _next = now - _next < interval + TimerSlack ? _next + interval : now + interval;
     }
 }

@@ -6,7 +6,10 @@ namespace Slotwise.Tools.Load;
 /// </summary>
 sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry) : LedgerCell(key)
 {
-    /// <summary>How long a value may outlive its TTL: a migration copies the remaining TTL, and takes time.</summary>
+    /// <summary>
+    /// How long a test key may outlive its TTL before that is an error. A slot migration copies the remaining TTL,
+    /// which extends the key's life by the time in transit.
+    /// </summary>
     static readonly TimeSpan TtlTolerance = TimeSpan.FromSeconds(10);
 
     const int MaxUncertain = 16;
@@ -14,7 +17,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
 
     readonly string _place = field is null ? key : $"{key}/{field}";
 
-    // The numbers of the last unanswered writes, which may take effect now, later or never.
+    // The sequence numbers of this key's last writes that got no reply. They may take effect now, later or never.
     readonly Queue<long> _uncertain = new();
 
     Queue<Acknowledgement> _remembered = new();
@@ -52,7 +55,7 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         var reply = await queryAsync(
             field is null ? new RedisCommand("GET", Key) : new RedisCommand("HGET", Key, field));
 
-        // Unanswered writes may never have run, so the TTL counts from the last acknowledged one.
+        // A missing key is fine once the TTL of its last acknowledged write is over: later ones may never have run.
         if (reply.IsNull && time.GetElapsedTime(_acknowledgedSentAt) >= expiry)
         {
             return CellResult.Fine;
@@ -108,7 +111,10 @@ sealed class RegisterCell(string key, string? field, int size, TimeSpan? expiry)
         }
     }
 
-    /// <summary>Classifies the number that was read (null if missing) while no write was in flight.</summary>
+    /// <summary>
+    /// Judges the sequence number read from a test key (null if missing) against the last acknowledged write. No write
+    /// may be in flight.
+    /// </summary>
     Verdict Classify(long? seen) => seen switch
     {
         null => _acknowledged == 0 ? Verdict.Fine : Verdict.Lost,

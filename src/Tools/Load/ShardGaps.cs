@@ -38,7 +38,7 @@ sealed class ShardGaps(TimeProvider time)
         }
     }
 
-    /// <summary>Records that a command has completed.</summary>
+    /// <summary>Records that a write to the named shard has finished. If acknowledged, it ends any outage.</summary>
     public void End(string? name, bool isAcknowledged)
     {
         if (name is null)

@@ -9,7 +9,7 @@ enum Verdict
     /// <summary>An acknowledged write is not there: the value is older, or missing.</summary>
     Lost,
 
-    /// <summary>A value that was never written there, or that the server had refused.</summary>
+    /// <summary>The test key holds a value that was never written to it, or that the server had refused.</summary>
     Wrong,
 
     /// <summary>

@@ -11,7 +11,8 @@ public static class NeighbourCheck
     const string Rename = "give the RedisCluster another name";
 
     /// <summary>
-    /// Lists what would prevent the cluster's creation. For an existing one, the status reports this.
+    /// Lists the conflicts with other objects in the namespace that would prevent a new cluster's creation. For an
+    /// existing cluster, its status reports them.
     /// </summary>
     public static IEnumerable<Refusal> Refuse(RedisCluster cluster, Neighbours others)
     {

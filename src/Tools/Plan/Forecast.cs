@@ -14,15 +14,18 @@ public sealed record Forecast
     /// <summary>The actions, in the order in which they begin.</summary>
     public IReadOnlyList<ForecastAction> Actions { get; init; } = [];
 
-    /// <summary>The waits that remain after the actions, and that time alone does not resolve.</summary>
+    /// <summary>What the operator would still wait for after the planned actions, however much time passes.</summary>
     public IReadOnlyList<Wait> RemainingWaits { get; init; } = [];
 
     public IReadOnlyList<Refusal> Refusals { get; init; } = [];
 
-    /// <summary>Slot moves that are refused because their keys do not fit.</summary>
+    /// <summary>Slot moves that the operator would refuse, as the target lacks the memory for their keys.</summary>
     public IReadOnlyList<ForecastMove> RefusedMoves { get; init; } = [];
 
-    /// <summary>References to objects that do not exist. One with a key is to a Secret that lacks that key.</summary>
+    /// <summary>
+    /// The spec's references to Kubernetes objects that do not exist. If a reference has a key, the Secret exists but
+    /// lacks that key.
+    /// </summary>
     public IReadOnlyList<SpecReference> Missing { get; init; } = [];
 
     /// <summary>What else the user should know, such as what cannot be foreseen.</summary>

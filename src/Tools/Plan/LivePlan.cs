@@ -172,7 +172,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
         return problem is null ? view.Observation : throw new UserErrorException(problem);
     }
 
-    /// <summary>Uses the client without the short timeout, as an admission webhook may take 30 s.</summary>
+    /// <summary>
+    /// Builds the context for dry-running the operator's steps. Its API client lacks the CLI's short timeout, as an
+    /// admission webhook may take 30 s.
+    /// </summary>
     StepContext ContextFor(ClusterObservation observation) => new(observation, live.Api.Client, live.Redis, new RandomPasswordSource(), TimeProvider.System);
 
     /// <summary>Dry-runs the creation of replacement pods and of added pods.</summary>
@@ -197,7 +200,10 @@ sealed class LivePlan(LiveCluster live, RedisCluster present, ResourceFile? file
             await NewPodDryRun.RefuseAddedAsync(forecast, observation, context, cancellationToken));
     }
 
-    /// <summary>Dry-runs the steps that only the API server can validate, one of each type.</summary>
+    /// <summary>
+    /// Dry-runs the planned changes that only the API server can validate, such as growing PVCs, one of each type.
+    /// Returns the rejections by step type.
+    /// </summary>
     async Task<Dictionary<Type, Refusal>> TryStepsAsync(ClusterObservation observation, Forecast forecast, CancellationToken cancellationToken)
     {
         var refusals = new Dictionary<Type, Refusal>();

@@ -18,7 +18,10 @@ namespace Slotwise.Tools.Plan;
 /// </summary>
 public sealed class PlanSimulation
 {
-    /// <summary>The time limit, in CPU time so that a busy machine gives the same plan.</summary>
+    /// <summary>
+    /// The time limit of the simulation behind <c>slotwise plan</c>. It is CPU time, so that a busy machine gives the
+    /// same plan.
+    /// </summary>
     public static readonly TimeSpan CpuTimeLimit = TimeSpan.FromSeconds(20);
 
     /// <summary>
@@ -196,7 +199,7 @@ public sealed class PlanSimulation
         return actions;
     }
 
-    /// <summary>Merges two moves between the same shards into one action.</summary>
+    /// <summary>Merges two slot moves between the same two shards into one entry of the printed plan.</summary>
     static ForecastAction Join(ForecastAction earlier, ForecastMove later)
     {
         var move = earlier.Move! with

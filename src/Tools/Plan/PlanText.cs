@@ -2,7 +2,7 @@ using Slotwise.Reconcilers.Steps;
 
 namespace Slotwise.Tools.Plan;
 
-/// <summary>Formats a forecast as text.</summary>
+/// <summary>Formats the output of <c>slotwise plan</c> as text.</summary>
 static class PlanText
 {
     public static string Of(NamespacedName cluster, Forecast forecast)

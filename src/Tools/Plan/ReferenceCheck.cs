@@ -5,7 +5,10 @@ namespace Slotwise.Tools.Plan;
 /// <summary>Finds missing objects that a spec names. They are not refusals, as they may be applied later.</summary>
 static class ReferenceCheck
 {
-    /// <summary>Adds the missing objects to a forecast, and a remark about those that could not be read.</summary>
+    /// <summary>
+    /// Adds to a plan's forecast the objects that the spec refers to but that do not exist, and a remark about those
+    /// that could not be read.
+    /// </summary>
     /// <param name="file">The file with the change, whose objects count as applied; null if there is none.</param>
     public static async Task<Forecast> AddAsync(
         Forecast forecast,
@@ -37,7 +40,10 @@ static class ReferenceCheck
         return forecast with { Missing = missing, Remarks = [.. forecast.Remarks, .. remarks] };
     }
 
-    /// <summary>Checks the references to one object against its keys, which are null if it does not exist.</summary>
+    /// <summary>
+    /// Returns those of the spec's references to one object that are broken. <paramref name="keys"/> are the object's
+    /// data keys, or null if the object does not exist.
+    /// </summary>
     static IEnumerable<SpecReference> FindMissing(IEnumerable<SpecReference> references, IEnumerable<string>? keys) =>
         keys is null
             ? references.Select(reference => reference with { Key = null }).Distinct()
@@ -51,7 +57,7 @@ static class ReferenceCheck
         var (inNamespace, global) = (new NamespacedName(live.Name.Namespace, name), new NamespacedName("", name));
         return kind switch
         {
-            // No object has such a name, and the request's path would name something else.
+            // Such a name is invalid in Kubernetes, and in a URL it would address something else: treat as missing.
             _ when name is "." or ".." || name.AsSpan().ContainsAny('/', '%') => null,
             SpecReference.Secret => await live.Api.FindAsync<V1Secret>(inNamespace, token),
             SpecReference.ConfigMap => await live.Api.FindAsync<V1ConfigMap>(inNamespace, token),

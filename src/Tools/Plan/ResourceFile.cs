@@ -16,12 +16,12 @@ sealed record ResourceFile(string Name, string? Namespace, JsonObject Resource, 
 
     static readonly KubernetesKind Wanted = KubernetesKind.Of<RedisCluster>();
 
-    /// <summary>All objects in the file. The namespace is null where an object names none.</summary>
+    /// <summary>All objects in the user's manifest file. The namespace is null where an object names none.</summary>
     IReadOnlyList<(string? Kind, string? Name, string? Namespace)> Objects { get; init; } = [];
 
     /// <summary>
-    /// Returns the keys of a Secret in the file, an empty list for an object of another kind, or null if the file lacks
-    /// the object.
+    /// Looks up an object in the user's manifest file. Returns a Secret's data keys, an empty list for an object of
+    /// another kind, or null if the file lacks the object.
     /// </summary>
     public IEnumerable<string>? FindKeys(string kind, NamespacedName name) =>
         kind == SpecReference.Secret ? FindSecret(name)?.Data!.Keys : Has(kind, name) ? [] : null;

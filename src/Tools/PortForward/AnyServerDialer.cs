@@ -8,10 +8,10 @@ sealed class AnyServerDialer(NamespacedName cluster, PodWatcher pods, PodDialer 
 {
     const int MaxAttempts = 8;
 
-    /// <summary>The time without an answer after which the next pod is tried in parallel.</summary>
+    /// <summary>How long a connection attempt to one pod may take before the next pod is tried in parallel.</summary>
     static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
 
-    // This pod is the most likely to have a pooled tunnel.
+    // The pod that answered last. It is tried first, as it most likely has an idle port-forward tunnel to reuse.
     volatile string? _lastToAnswer;
 
     /// <exception cref="PodUnreachableException">No server answers.</exception>

@@ -49,13 +49,13 @@ sealed class ClusterForward(LiveApi api, NamespacedName cluster, RedisTls? tls, 
             catch (Exception error)
                 when ((error is PodUnreachableException ? error.Message : ErrorText.TryDescribe(error)) is { } line)
             {
-                // Closing, unlike an error reply, makes every client try again.
+                // Just close the client's connection: unlike an error reply, that makes every Redis client retry.
                 text.Warn(line);
             }
         }
     }
 
-    // Returns why no server answers yet. A cluster that is just starting is no error.
+    // Tries to connect to any server. Returns null on success, or else the reason, as a starting cluster is no error.
     static async Task<string?> ProbeAsync(AnyServerDialer anyServer, CancellationToken cancellationToken)
     {
         try

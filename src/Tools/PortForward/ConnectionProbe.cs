@@ -15,7 +15,7 @@ static class ConnectionProbe
     /// <exception cref="IOException">No server is there, or it takes no more clients.</exception>
     public static async Task VerifyAsync(Stream server, CancellationToken cancellationToken)
     {
-        // On a closed port, the write may or may not fail. The read reports the cause.
+        // Ignore a failed write: if the pod's port is closed, it may or may not fail, and the read reports the cause.
         try
         {
             await server.WriteAsync(Request, cancellationToken);

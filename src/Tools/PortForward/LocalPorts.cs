@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Slotwise.Tools.PortForward;
 
-/// <summary>Serves one connection, for a pod or, without one, for any member.</summary>
+/// <summary>Relays one local client's connection to the given pod or, if that is null, to any server.</summary>
 delegate Task ConnectionHandler(Stream client, string? pod, CancellationToken cancellationToken);
 
 /// <summary>
@@ -75,7 +75,6 @@ sealed class LocalPorts : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes all connections.</summary>
     public async ValueTask DisposeAsync()
     {
         await _shutdown.CancelAsync();
@@ -119,7 +118,7 @@ sealed class LocalPorts : IAsyncDisposable
         }
         catch (SocketException error) when (error.SocketErrorCode != SocketError.AddressAlreadyInUse || asked == 0)
         {
-            // This machine may have no IPv6.
+            // Listening on ::1 is optional, as this machine may have no IPv6.
         }
     }
 

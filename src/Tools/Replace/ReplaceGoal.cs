@@ -34,14 +34,20 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
         return objection is null ? new ReplaceGoal(key, pod, claim) : throw new UserErrorException(objection);
     }
 
-    /// <summary>Finds the pod that still awaits replacement. A drain may have recreated it on the old PVC.</summary>
+    /// <summary>
+    /// Returns the pod that the user asked to replace, or null once it is replaced. A pod that was merely recreated on
+    /// its old PVC, as by a drain, still counts as not replaced.
+    /// </summary>
     public PodObservation? FindPending(ClusterView view) =>
         view.Observation.Pod(Pod.Shard, Pod.Ordinal) is { } pod
         && (Claim is null ? pod.Uid == Pod.Uid : view.Observation.ClaimOf(Pod.Name)?.Metadata.Uid == Claim.Metadata.Uid)
             ? pod
             : null;
 
-    /// <summary>Returns the success message once the new server has the shard's keys, and null until then.</summary>
+    /// <summary>
+    /// Returns the success message of <c>slotwise replace</c> once the new pod has its shard's keys, and null until
+    /// then.
+    /// </summary>
     public string? FindSuccess(ClusterView view) =>
         FindPending(view) is null
         && view.MembersOf(Pod.Shard).FirstOrDefault(member => member.Ordinal == Pod.Ordinal) is { } successor

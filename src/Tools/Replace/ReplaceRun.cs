@@ -15,7 +15,7 @@ public sealed class ReplaceRun(
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>Long enough to provision a new node and copy a large shard.</summary>
+    /// <summary>How long <c>slotwise replace</c> waits: enough to provision a node and copy a large shard.</summary>
     static readonly TimeSpan CompletionTimeout = TimeSpan.FromMinutes(30);
 
     string PendingRequestAdvice =>

@@ -198,7 +198,7 @@ sealed class RedisRestoreRun(IKubernetesApi api, TextWriter progress, TimeProvid
 
         await progress.WriteAsync($"Clients of {restore.Spec.Cluster} are refused meanwhile. Type yes to go on: ");
 
-        // A console's reader ignores the token.
+        // Console.In ignores cancellation, so read on another thread to let Ctrl-C interrupt the prompt.
         var answer = await Task.Run(Input.ReadLine, token).WaitAsync(token);
         if (answer?.Trim() != "yes")
         {

@@ -25,7 +25,10 @@ static class ClusterList
         }
     }
 
-    /// <summary>Returns the state. In a terminal, a message that is too long is replaced by its reason.</summary>
+    /// <summary>
+    /// Returns a cluster's state for its row in the list of clusters: a condition's message or, if that is wider than
+    /// the terminal, the condition's reason.
+    /// </summary>
     static string State(ClusterSnapshot snapshot)
     {
         var state = ClusterText.State(snapshot).ReplaceLineEndings(" ");

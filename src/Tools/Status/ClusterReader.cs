@@ -20,7 +20,10 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
     /// <summary>The login, or null to read it from the cluster's Secrets.</summary>
     public RedisCredentials? Login { get; init; }
 
-    /// <summary>Limits the servers queried. If only addresses are needed, a few suffice to find the route.</summary>
+    /// <summary>
+    /// The maximum number of servers to query for a snapshot. A caller that only needs addresses sets it low, as a few
+    /// answers show whether pods are reachable directly or need port-forwarding.
+    /// </summary>
     public int MaxQueried { get; set; } = int.MaxValue;
 
     /// <summary>Reads one snapshot.</summary>
@@ -135,7 +138,7 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
         {
             _wasRefused |= error is RedisServerException or RedisAuthenticationException;
 
-            // Not up yet, gone already, or not reachable from this machine: all of it is shown as "no answer".
+            // The server may be starting, gone, or unreachable from this machine. All of these show as "no answer".
             return snapshot;
         }
     }
@@ -144,7 +147,7 @@ sealed class ClusterReader(LiveCluster live) : IAsyncDisposable
     {
         foreach (var container in pod.Status?.ContainerStatuses ?? [])
         {
-            // These two reasons are part of every normal pod start.
+            // ContainerCreating and PodInitializing are part of every normal pod start, so they are no problem.
             if (container.State?.Waiting is { Reason: { } reason } waiting && reason is not ("ContainerCreating" or "PodInitializing"))
             {
                 return string.IsNullOrEmpty(waiting.Message) ? reason : $"{reason}: {waiting.Message}";

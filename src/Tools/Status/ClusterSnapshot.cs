@@ -35,7 +35,7 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
     /// <summary>Whether pods are ready but no server answers, as from outside Kubernetes.</summary>
     public bool IsReadyButUnreachable => !IsRedisReachable && ReadyPods > 0;
 
-    /// <summary>The number of servers that know at least the desired number of members.</summary>
+    /// <summary>The number of servers that have joined: each knows at least as many members as the spec has.</summary>
     public int JoinedServers => Wanted.Count(pod => pod.Server?.KnownNodes >= WantedPods);
 
     public int Slots => IsRedisReachable
@@ -75,8 +75,8 @@ sealed record ClusterSnapshot(RedisCluster Resource, IReadOnlyList<PodSnapshot> 
             : announced;
 
     /// <summary>
-    /// Whether the pod announces this hostname or, when port-forwarding, this Service IP. The API server forwards only
-    /// to pods.
+    /// Whether clients are told to reach this pod at <paramref name="host"/>: its hostname or, when port-forwarding,
+    /// the IP of its Service. Such an IP must be mapped to its pod, as the API server forwards only to pods.
     /// </summary>
     bool Announces(PodSnapshot pod, string host) => HostOf(pod) == host
         || (Forward is not null && Pods.SelectMany(other => other.ClusterNodes).Any(node =>

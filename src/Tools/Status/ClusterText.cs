@@ -108,7 +108,7 @@ static class ClusterText
     public static string Table(ClusterSnapshot snapshot, int width) =>
         TextLayout.Table([ShardRow.Headings, .. ShardRow.BuildAll(snapshot).Select(row => row.Cells)], width);
 
-    /// <summary>Formats the complete state.</summary>
+    /// <summary>Formats the output of <c>slotwise status</c>: headline, progress, conditions and shard table.</summary>
     public static string Full(ClusterSnapshot snapshot, int? width = null)
     {
         var details = Conditions(snapshot).Select(condition => condition.Line).Concat(Problems(snapshot))
@@ -119,7 +119,7 @@ static class ClusterText
             + TextLayout.Wrap(notice, width);
     }
 
-    /// <summary>Explains why some table cells are empty.</summary>
+    /// <summary>The footnote of <c>slotwise status</c> that explains empty cells when no server answers.</summary>
     public const string NotReachable = "No server answers from here, so this is the operator's last report.";
 
     static string MessageOf(V1Condition condition) =>

@@ -27,7 +27,7 @@ static class LiveView
             rows.Add(new Markup($"[dim]{ClusterText.NotReachable}[/]"));
         }
 
-        // The message of Reconciling is already shown above.
+        // List all conditions except Reconciling, whose message is already shown above.
         rows.Add(Text.Empty);
         rows.AddRange(ClusterText.Conditions(snapshot).Where(item => item.Condition.Type != "Reconciling")
             .Select(item => new Markup($"[{Color(item.Condition)}]{Markup.Escape(TextLayout.Fit(item.Line))}[/]")));

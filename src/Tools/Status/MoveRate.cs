@@ -11,11 +11,12 @@ sealed record MoveProgress(int Moved, int Remaining, double? SlotsPerSecond, Tim
 sealed class MoveRate(TimeProvider time)
 {
     /// <summary>
-    /// The averaging window: long enough to smooth out a large slot, short enough to show a slowdown.
+    /// The time over which the slot move rate is averaged: long enough to smooth out a large slot, short enough to show
+    /// a slowdown.
     /// </summary>
     static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
 
-    /// <summary>The shortest time over which a rate is computed.</summary>
+    /// <summary>The minimum time between two polls from which slots moved per second are computed.</summary>
     static readonly TimeSpan ShortestSpan = TimeSpan.FromSeconds(1);
 
     readonly Queue<(long At, int Remaining)> _samples = new();
@@ -23,7 +24,7 @@ sealed class MoveRate(TimeProvider time)
     int _moved;
     int? _last;
 
-    /// <summary>Adds a sample. Returns null while no slots move.</summary>
+    /// <summary>Records how many slots remain to move, and returns the progress and rate. Null if none move.</summary>
     public MoveProgress? Observe(RedisClusterOperation? operation)
     {
         if (operation?.SlotsRemaining is not { } remaining)
@@ -33,7 +34,7 @@ sealed class MoveRate(TimeProvider time)
 
         if (operation.StartTime != _started || remaining > _last)
         {
-            // A new operation has started, or the spec changed during this one.
+            // Restart the rate measurement: a new operation has begun, or a spec change added slots to move.
             _started = operation.StartTime;
             _moved = 0;
             _last = null;

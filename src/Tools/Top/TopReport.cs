@@ -15,7 +15,10 @@ sealed record TopReport(
 {
     const int MaxRows = 20;
 
-    /// <summary>The cost from which housekeeping commands are listed, in microseconds per second.</summary>
+    /// <summary>
+    /// The server time, in microseconds per second, from which <c>slotwise top</c> also lists the routine commands of
+    /// probes, replicas and the operator.
+    /// </summary>
     const int NotableHousekeeping = 10_000;
 
     public static TopReport Of(string cluster, ClusterTraffic traffic, IReadOnlyList<string> gaps) => new(
@@ -58,7 +61,10 @@ sealed record TopReport(
             lags.Max());
     }
 
-    /// <summary>Sums up the commands. On replicas only reads count, as they replay their masters' writes.</summary>
+    /// <summary>
+    /// Sums each Redis command's call rate and time over all servers. On replicas only reads count, as they replay
+    /// their masters' writes.
+    /// </summary>
     static IEnumerable<CommandFigures> FindCommands(ClusterTraffic traffic) =>
         from server in traffic.Servers
         from name in server.Info.Commands

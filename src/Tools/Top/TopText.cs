@@ -6,8 +6,10 @@ static class TopText
 {
     const int DefaultRows = 5;
 
+    /// <summary>Formats the tables of <c>slotwise top</c> to fit the terminal.</summary>
     /// <param name="height">
-    /// The terminal's height, or null for no limit. The busiest shards and first rows stay.
+    /// The terminal's height, or null for no limit. To fit, the least busy shards and the tables' last rows are
+    /// dropped.
     /// </param>
     public static string Write(TopReport report, int width, int? height)
     {

@@ -13,7 +13,10 @@ sealed class ClientOwners(LiveApi api, string ns)
     readonly HashSet<string> _listed = new(StringComparer.Ordinal);
     string? _failure;
 
-    /// <summary>The owners by IP address. An address without a pod maps to itself, or is missing.</summary>
+    /// <summary>
+    /// The Deployment or pod name of each Redis client, by IP address. An address without a pod maps to itself, or is
+    /// missing.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Known => _owners;
 
     /// <summary>Returns the client's IP, or localhost for port-forwards, sidecars and the CLI prompt.</summary>
@@ -31,7 +34,7 @@ sealed class ClientOwners(LiveApi api, string ns)
             await (unknown.Any() ? ListAsync(ns, token) : Task.CompletedTask);
             foreach (var host in unknown.Take(_failure is null ? MaxLookups : 0))
             {
-                // The other clients are likely in the same namespace.
+                // Find this client's pod by its IP, then list its namespace, which likely has other clients too.
                 var pods = await ReadAsync(null, $"status.podIP={host}", token);
                 _owners.TryAdd(host, host);
                 await (pods is [var pod, ..] ? ListAsync(pod.Metadata.NamespaceProperty!, token) : Task.CompletedTask);

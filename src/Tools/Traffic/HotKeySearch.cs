@@ -9,7 +9,7 @@ sealed class HotKeySearch(ServerClient server)
     /// <summary>The approximate number of commands per second that HOTKEYS samples.</summary>
     const int Samples = 1000;
 
-    /// <summary>The keys per request. A request blocks clients for less than a millisecond.</summary>
+    /// <summary>The keys per request when searching for hot keys. A request blocks clients for under 1 ms.</summary>
     const int BatchSize = 1000;
     const int ScansPerPoll = 4;
 
@@ -136,14 +136,15 @@ sealed class HotKeySearch(ServerClient server)
     }
 }
 
+/// <summary>A key that gets a large part of one server's commands.</summary>
 /// <param name="Key">Null if only its slot is known.</param>
 /// <param name="Means">How it was found.</param>
 sealed record HotKey(string Pod, string? Key, string Means)
 {
-    /// <summary>Its share of the server's command time or, with MONITOR, of the number of commands.</summary>
+    /// <summary>The hot key's share of the server's command time or, with MONITOR, of the number of commands.</summary>
     public double? Share { get; init; }
 
-    /// <summary>The logarithmic LFU counter, up to 255.</summary>
+    /// <summary>The hot key's logarithmic LFU counter (OBJECT FREQ), up to 255.</summary>
     public long? Frequency { get; init; }
 
     public int? Slot { get; init; }

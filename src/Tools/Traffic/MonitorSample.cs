@@ -7,11 +7,11 @@ namespace Slotwise.Tools.Traffic;
 /// <summary>Counts the keys of the commands that MONITOR shows. MONITOR can halve a server's throughput.</summary>
 static partial class MonitorSample
 {
-    /// <summary>Stops the sample early on a busy server.</summary>
+    /// <summary>The number of commands after which MONITOR stops early, to limit its cost on a busy server.</summary>
     const int MaxCommands = 5000;
     const int MaxBytes = 4 << 20;
 
-    /// <summary>Common commands have their first key within this many arguments.</summary>
+    /// <summary>How many words of a MONITOR line are parsed: enough for the first key of common commands.</summary>
     const int MaxArguments = 12;
 
     public static async Task<List<HotKey>> TakeAsync(

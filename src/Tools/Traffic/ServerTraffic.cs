@@ -9,13 +9,13 @@ sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo 
 
     public IReadOnlyList<SlowLogEntry> SlowLog { get; init; } = [];
 
-    /// <summary>Its replication offset.</summary>
+    /// <summary>The server's replication offset, for computing replica lag.</summary>
     public long? Offset { get; init; }
 
     /// <summary>The read-only commands that the server has run, if it is a replica.</summary>
     public IReadOnlyList<string> Reads { get; init; } = [];
 
-    /// <summary>The hot keys, or null if the server is not idle and could not report them.</summary>
+    /// <summary>The server's hot keys: empty if it is idle, null if it is active but could not report them.</summary>
     public IReadOnlyList<HotKey>? HotKeys { get; init; } = [];
 
     /// <summary>The time of the reading, by the server's clock like the slow log's times.</summary>
@@ -25,16 +25,17 @@ sealed record ServerTraffic(string Pod, int Shard, RedisInfo Earlier, RedisInfo 
 
     public double Commands => Rate("total_commands_processed");
 
-    /// <summary>The CPU use of its main thread, in cores.</summary>
+    /// <summary>The CPU use of the server's main thread between the two INFO readings, in cores.</summary>
     public double CpuCores => Info.CpuSecondsSince(Earlier) / Seconds;
 
     public double Rate(string field) => Math.Max(0, Info.Number(field) - Earlier.Number(field)) / Seconds;
 
-    /// <param name="part">The field of the command's statistics: <c>calls</c> or <c>usec</c>.</param>
+    /// <summary>Returns by how much one command's INFO commandstats counter grows per second.</summary>
+    /// <param name="part">The counter: <c>calls</c> or <c>usec</c>.</param>
     public double Rate(string command, string part) =>
         Math.Max(0, Info.Number($"cmdstat_{command}", part) - Earlier.Number($"cmdstat_{command}", part)) / Seconds;
 
-    /// <summary>The connections of applications, each with its earlier reading if it had one.</summary>
+    /// <summary>The applications' CLIENT LIST entries, each with its entry in the previous list, if any.</summary>
     public IEnumerable<(ClientEntry Now, ClientEntry? Earlier)> Applications => Clients
         .Where(client => !client.IsOwn)
         .LeftJoin(EarlierClients, now => now.Id, earlier => earlier.Id, (now, earlier) => (now, earlier));

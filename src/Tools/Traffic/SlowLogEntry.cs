@@ -10,7 +10,10 @@ sealed record SlowLogEntry(DateTimeOffset At, TimeSpan Took, CommandCall Call, s
     /// <summary>Gets as many entries as a server keeps by default.</summary>
     static readonly RedisCommand Newest = new("SLOWLOG", "GET", 128);
 
-    /// <summary>Whether Slotwise sent it. The log has no user names, and some of our connections are unnamed.</summary>
+    /// <summary>
+    /// Whether Slotwise itself sent this slow command. It is judged by client name or command, as the slow log has no
+    /// user names, and some of our connections are unnamed.
+    /// </summary>
     public bool IsOwn =>
         ClientName.StartsWith("slotwise-", StringComparison.Ordinal) || CommandCall.IsHousekeeping(Call.Name);
 

@@ -88,7 +88,7 @@ sealed class TrafficWatch(LiveApi api, string ns)
             SlowLog = log.FindAll(entry => entry.Address != master),
             Reads = reads,
 
-            // A replica that serves no reads has the same hot keys as its master.
+            // Skip a replica that serves no reads: its hot keys only repeat those of its master.
             HotKeys = traffic.Info.IsMaster || reads.Count > 0
                 ? hot?.FindAll(key => key.Share is null or >= HotShare)
                 : [],

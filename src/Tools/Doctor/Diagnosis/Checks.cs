@@ -5,7 +5,7 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 /// <summary>The checks of <c>slotwise doctor</c>. They are pure functions, and no reconcile runs them.</summary>
 public static class Checks
 {
-    /// <summary>Among findings of the same urgency, those of an earlier check come first.</summary>
+    /// <summary>All checks of <c>slotwise doctor</c>. Findings of the same urgency are printed in this order.</summary>
     static readonly (Func<Examination, IEnumerable<Finding>> Find, bool NeedsServers)[] All =
     [
         (ScriptCheck.Find, false),

@@ -89,7 +89,10 @@ public sealed class Examination
 
     internal V1Condition? Condition(string type) => Conditions.FirstOrDefault(condition => condition.Type == type);
 
-    /// <summary>Builds a CLI command line with <c>KEY</c> replaced by the key, or null if that is truncated.</summary>
+    /// <summary>
+    /// Builds a <c>slotwise cli</c> command line for the doctor to suggest, with <c>KEY</c> replaced by the key name.
+    /// Returns null if that name is truncated, as the command would then address the wrong key.
+    /// </summary>
     internal string? CliCommandLine(string options, string command, string key = "") => KeyName.IsTruncated(key)
         ? null
         : $"slotwise cli {$"{Target} {options}".TrimEnd()}{(key.Contains('\\') ? " --escaped" : "")} -- "

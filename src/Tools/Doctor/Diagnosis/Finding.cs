@@ -3,13 +3,13 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 /// <summary>A current or imminent problem, with its remedy. docs/cli.md lists the check names.</summary>
 public sealed record Finding(Urgency Urgency, string Check, string Problem, string Remedy)
 {
-    /// <summary>A hash tag. It is part of a key name, so bundles omit it.</summary>
+    /// <summary>The hash tag that the finding is about. It is part of a key name, so support bundles omit it.</summary>
     public string? HashTag { get; init; }
 
-    /// <summary>An escaped key name or pattern. Bundles omit it.</summary>
+    /// <summary>The escaped key name or pattern that the finding is about. Support bundles omit it.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The command line of the remedy, which may repeat <see cref="Key"/>.</summary>
+    /// <summary>A command that the user can run to fix the problem. It may contain <see cref="Key"/>.</summary>
     public string? Command { get; init; }
 
     public Finding WithoutKeys() => this with { HashTag = null, Key = null, Command = Key is null ? Command : null };

@@ -4,10 +4,10 @@ namespace Slotwise.Tools.Doctor.Diagnosis;
 /// <param name="Info">INFO, with its statistics.</param>
 public sealed record ServerFacts(RedisInfo Info)
 {
-    /// <summary>INFO from at least a second earlier, to compute current rates. Null if there was no time.</summary>
+    /// <summary>The server's INFO from at least a second earlier, to compute rates. Null if read only once.</summary>
     public RedisInfo? Earlier { get; init; }
 
-    /// <summary>All its directives. Some hold passwords: see <see cref="DirectiveSecrets"/>.</summary>
+    /// <summary>The server's settings (CONFIG GET). Some hold passwords: see <see cref="DirectiveSecrets"/>.</summary>
     public IReadOnlyDictionary<string, string> Config { get; init; } =
         new SortedDictionary<string, string>(StringComparer.Ordinal);
 

@@ -13,7 +13,7 @@ public sealed record KnownBug(bool IsValkey, string Since, IReadOnlyList<string>
     /// </summary>
     public bool IsAdvisory => Source.StartsWith("CVE-", StringComparison.Ordinal);
 
-    /// <summary>Whether only servers with <c>io-threads</c> have it.</summary>
+    /// <summary>Whether the bug affects only servers that run with <c>io-threads</c>.</summary>
     public bool NeedsIoThreads { get; init; }
 
     /// <summary>Returns the nearest fixed release, or null if the version is not affected.</summary>

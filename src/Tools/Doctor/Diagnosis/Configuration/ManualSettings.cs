@@ -34,13 +34,14 @@ static class ManualSettings
         ["timeout"] = "0",
     };
 
+    /// <summary>Finds the settings that were changed with CONFIG SET, and that a restart would revert.</summary>
     /// <param name="view">The cluster with its present spec.</param>
     /// <param name="facts">The servers' answers, by pod.</param>
     /// <param name="planned">The settings that a change is about to put into the spec.</param>
     public static IEnumerable<ManualChange> Find(
         ClusterView view, IReadOnlyDictionary<string, ServerFacts> facts, IEnumerable<string> planned)
     {
-        // Pods that await replacement are expected to differ.
+        // During a rollout, the settings of old and new pods differ without anybody having changed them by hand.
         if (Progress.Describe(view) is not null || view.Spec.Update.Paused)
         {
             yield break;
@@ -50,7 +51,7 @@ static class ManualSettings
         var managed = config.Wanted.Keys.Concat(config.File?.Keys ?? []).Concat(planned).Select(CommonName).ToList();
         var answering = view.Members.Where(member => facts.ContainsKey(member.Pod.Name));
 
-        // Defaults differ between versions.
+        // Compare settings only among servers of the same version, as defaults differ between versions.
         foreach (var alike in answering.GroupBy(VersionCheck.Describe))
         {
             var names = alike.SelectMany(member => facts[member.Pod.Name].Config.Keys).Distinct().Except(managed)
@@ -83,7 +84,10 @@ static class ManualSettings
         _ => name,
     };
 
-    /// <summary>Whether a setting should be equal on all pods. Excludes per-pod settings and aliases.</summary>
+    /// <summary>
+    /// Whether a Redis setting should be equal on all pods, so that a difference reveals a manual change. Excludes
+    /// per-pod settings and aliases.
+    /// </summary>
     static bool ShouldMatchOnAllPods(string name) => !OwnedDirectives.Contains(name)
         && name != RedisConfig.Zone
         && name != SocketReport.PeersDirective

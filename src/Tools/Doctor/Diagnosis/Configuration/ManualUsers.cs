@@ -25,7 +25,7 @@ static class ManualUsers
             select Describe(pods.Key, [.. pods]);
     }
 
-    /// <summary>The users that the operator has created, is about to create, or is deleting.</summary>
+    /// <summary>The ACL users that the operator has created, is about to create, or is deleting.</summary>
     static List<string> KnownNames(ClusterView view)
     {
         var stored = ClientUsers.Read(view.Observation.CredentialsSecret) ?? ClientUsers.Unrestricted;

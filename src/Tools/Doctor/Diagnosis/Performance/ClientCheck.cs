@@ -13,7 +13,10 @@ static class ClientCheck
     const int MinRedirectPercent = 5;
     const int ManyClientsPercent = 90;
 
-    /// <summary>The doctor itself sends thousands of these commands, so they are not client traffic.</summary>
+    /// <summary>
+    /// The INFO counter of CLUSTER COUNTKEYSINSLOT. The doctor itself sends thousands of these commands, so they are
+    /// subtracted from the client traffic.
+    /// </summary>
     const string OwnCommandStat = "cmdstat_cluster|countkeysinslot";
 
     static readonly (string Code, string Meaning, string Remedy)[] Errors =

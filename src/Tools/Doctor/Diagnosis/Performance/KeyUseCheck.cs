@@ -13,13 +13,16 @@ static class KeyUseCheck
     const double Busy = 0.1;
     const double Saturated = 0.8;
 
-    /// <summary>Reading or freeing this much takes about as long as the slow log threshold.</summary>
+    /// <summary>
+    /// The size from which a key counts as large. Reading or freeing this much takes about as long as the slow log
+    /// threshold.
+    /// </summary>
     const long LargeBytes = 10 << 20;
 
     public static IEnumerable<Finding> Find(Examination exam) =>
         [.. FindHot(exam).Take(MaxKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MaxKeys), .. FindGrowth(exam)];
 
-    /// <summary>Warns only for a busy server. A queue is a hot key by design, and otherwise harmless.</summary>
+    /// <summary>Rates a hot key: a warning if its server is busy, else a note, as a queue is hot by design.</summary>
     static Urgency UrgencyOf(ServerTraffic server) => server.CpuCores >= 0.5 ? Urgency.Warning : Urgency.Note;
 
     static IEnumerable<Finding> FindHot(Examination exam) =>

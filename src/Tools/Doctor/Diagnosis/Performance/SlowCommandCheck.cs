@@ -11,8 +11,8 @@ static class SlowCommandCheck
     const int Repeats = 3;
 
     /// <summary>
-    /// The slow log entries that one key needs for a write or blocking command to be reported. It is higher because a
-    /// queue sends all its commands to one key, so more of them are slow by chance.
+    /// How often a write or blocking command must be in the slow log with the same key to be reported. Reads need fewer
+    /// entries: a queue sends all its commands to one key, so more of them are slow by chance.
     /// </summary>
     const int QueueRepeats = 20;
     const string UseScan = "KEYS reads every key of a server. Have the application use SCAN, as this command does";

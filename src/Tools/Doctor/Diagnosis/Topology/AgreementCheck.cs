@@ -18,7 +18,7 @@ static class AgreementCheck
             yield break;
         }
 
-        // Gossip lags briefly behind every step of a change.
+        // While the operator changes the cluster, servers briefly disagree until gossip catches up, so only note it.
         var urgency = exam.IsChanging ? Urgency.Note : Urgency.Warning;
         var gossip = $"gossip settles this within seconds; if it lasts, {BusAdvice(exam)}";
         if (Pairs(view, (_, known) => known is null) is [_, ..] unknown)
@@ -69,7 +69,7 @@ static class AgreementCheck
         }
     }
 
-    /// <summary>Returns the pairs of servers in which the first has a wrong view of the second.</summary>
+    /// <summary>Returns the pairs of servers where the witness's CLUSTER NODES entry for the other is wrong.</summary>
     static List<(Member Witness, Member Other)> Pairs(ClusterView view, Func<Member, ClusterNode?, bool> isWrong) =>
     [
         .. from witness in view.Members

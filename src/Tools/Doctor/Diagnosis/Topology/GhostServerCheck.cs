@@ -22,7 +22,10 @@ static class GhostServerCheck
                 "have it forgotten, once all pods answer and no slot or replica depends on it",
                 "see the other findings; do not send CLUSTER FORGET while it has slots or replicas"));
 
-    /// <summary>Whether the server's pod is merely unresponsive, which the pod check reports.</summary>
+    /// <summary>
+    /// Whether this node ID belongs to an existing pod that is merely unresponsive. Another check reports such pods, so
+    /// the ID is not reported as a leftover in CLUSTER NODES.
+    /// </summary>
     static bool IsInUnresponsivePod(ClusterView view, NodeId node) =>
         MissingServers.PodOf(view, node) is not null && MissingServers.MayReturn(view, node);
 }

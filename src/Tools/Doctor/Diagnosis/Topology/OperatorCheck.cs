@@ -9,14 +9,14 @@ static class OperatorCheck
 {
     const string Name = "operator";
 
-    /// <summary>Refusals that leave keys unavailable or at risk.</summary>
+    /// <summary>The reasons for a Stalled operator that are critical: keys are unavailable or at risk.</summary>
     static readonly string[] Critical =
         ["QuorumLost", "StaleReplica", "SlotsLost", "SlotConflict", "KeyConflict", "Intruder", "UnexpectedKeys"];
 
-    /// <summary>Wait reasons that mean a shard has no master.</summary>
+    /// <summary>The operator's reasons for waiting that mean a shard has no master, and so are critical.</summary>
     static readonly string[] MasterIsDown = ["Promoting", "AwaitingElection", "AwaitingProof", "AwaitingMaster"];
 
-    /// <summary>Wait reasons that another check reports in more detail.</summary>
+    /// <summary>The operator's reasons for waiting that other checks report in detail, and this one skips.</summary>
     static readonly string[] ReportedElsewhere = ["Uncovered", "Agreeing", "Starting", "Synchronizing"];
 
     public static IEnumerable<Finding> FindInactivity(Examination exam)
