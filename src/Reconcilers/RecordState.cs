@@ -106,13 +106,16 @@ public static class RecordState
         };
     }
 
-    /// <summary>Whether to keep an absent server's record: a peer still lists it, or its shard has no master.</summary>
+    /// <summary>
+    /// Whether to keep the StatefulSet annotation's entry for a server that is gone: a peer still lists it in CLUSTER
+    /// NODES, or its shard has no master.
+    /// </summary>
     static bool IsStillNeeded(ClusterView view, MemberAnnotation entry, Member? master) =>
         master is null || view.Members.Any(member => member.Server.NodeTable.Find(entry.Id) is not null);
 
     /// <summary>
-    /// Whether the recorded server has exited in a pod that is being deleted. No process will restart in that pod, and
-    /// the evidence of the exit disappears with the pod object a moment later.
+    /// Whether a server listed in the StatefulSet's annotation has exited in a pod that is being deleted. No process
+    /// will restart in that pod, and the evidence of the exit disappears with the pod object a moment later.
     /// </summary>
     static bool HasExited(ClusterView view, MemberAnnotation entry) =>
         view.Observation.TerminatedPods.Contains(entry.PodUid)

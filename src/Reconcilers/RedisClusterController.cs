@@ -68,7 +68,7 @@ public sealed partial class RedisClusterController(
     /// <summary>The store to which each reconcile writes its cluster's metrics; null if none are exported.</summary>
     public IMetricsStore? Metrics { get; init; }
 
-    /// <summary>The background watchers. The list is empty where only single reconciles run.</summary>
+    /// <summary>The watchers that monitor clusters between reconciles; empty if only single reconciles run.</summary>
     public ClusterWatchers Watchers { get; init; } = new([]);
 
     public async Task<ReconcileResult> ReconcileAsync(NamespacedName key, CancellationToken cancellationToken)
@@ -163,7 +163,10 @@ public sealed partial class RedisClusterController(
         return waits.Concat(steps).Append(Settled).Min();
     }
 
-    /// <summary>Records events for OOM kills and start gate decisions. The recorder drops duplicates.</summary>
+    /// <summary>
+    /// Records Kubernetes events for OOM kills, and for how masters that lost their data were restarted. The recorder
+    /// drops duplicates.
+    /// </summary>
     void ReportStarts(ClusterObservation observation)
     {
         foreach (var (type, reason, message) in StartReport.Of(observation))
@@ -240,7 +243,8 @@ public sealed partial class RedisClusterController(
         }
         catch (KubernetesApiException e) when (e.IsUndeclaredField && status.Binding is not null)
         {
-            // If only the image was upgraded, the older CRD lacks status.binding and rejects the whole status.
+            // If the operator was upgraded without its CRD, that CRD lacks status.binding, and the API server rejects
+            // the whole status. Retry without that field.
             LogOldDefinition(Interlocked.Exchange(ref _hasWarned, true) ? LogLevel.Debug : LogLevel.Warning);
             return await ReportAsync(view, plan, status with { Binding = null }, cancellationToken);
         }

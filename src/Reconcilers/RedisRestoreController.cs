@@ -53,7 +53,7 @@ public sealed class RedisRestoreController(
             }
             catch (KubernetesApiException e) when (e.IsNotFound || e.IsConflict)
             {
-                // The RedisRestore was deleted in the meantime.
+                // The RedisRestore was deleted in the meantime, so there is no status to write.
             }
         }
 

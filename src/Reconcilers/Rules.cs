@@ -116,10 +116,10 @@ public static class Rules
         MarkCatchUp.Plan,
         RemoveRestoreMarker.Plan,
 
-        // Late, because such a move can take long or be refused until the user decides.
+        // Late, because finishing an interrupted slot move can take long, or be refused until the user decides.
         OpenSlots.Finish,
 
-        // These rules only report refusals, and do so whatever else is wrong.
+        // The following rules change nothing. They report problems that the user must fix, whatever else is wrong.
         RefuseTemplate.Plan,
         RefuseUpdate.Plan,
         ReportStrayKeys.Plan,
@@ -147,7 +147,7 @@ public static class Rules
         // After ReplaceStuckPods, whose message takes precedence if an update introduced the failing sidecar.
         UnreadyPods.RefuseSidecars,
 
-        // Such a replica may be out of sync, so it cannot wait for a healthy cluster.
+        // A replica that uses the wrong port may be out of sync, so replacing it cannot wait for a healthy cluster.
         ReplaceWrongPortReplicas.Plan,
         RepairRoles.Plan,
         ReplacePodsWithoutModules.Plan,
@@ -171,7 +171,7 @@ public static class Rules
         // are tried last, as they may have to wait for a kubelet to update the files.
         view => RunCanaries.Plan(view, FindNewValues),
 
-        // Last, because these rules only record and report, and nothing waits for that.
+        // Last, because the following rules only write annotations and events, and no other rule waits for them.
         ReportFailedHandovers.Plan,
         TrackUnreadyCanaries.Plan,
         RecordState.Plan,
@@ -232,11 +232,12 @@ public static class Rules
     /// <summary>The rules that optimize an otherwise settled cluster. Only the first one with work runs.</summary>
     static readonly Rule[] Improving =
     [
-        // A StatefulSet cannot be annotated while it is being recreated, so nothing else may be in progress.
+        // This rule deletes and recreates StatefulSets. No other change may be in progress then, as changes record
+        // their state in StatefulSet annotations.
         RecreateStatefulSets.Plan,
         FinishVolumeChange.Plan,
 
-        // Before masters are spread, because a user is waiting for this handover.
+        // Before masters are spread over nodes, because a user is waiting for the replica promotion they requested.
         RequestedHandovers.Plan,
 
         // Before the optional placement rules below, as memory fragmentation reduces how many keys a shard can hold.
@@ -247,7 +248,7 @@ public static class Rules
         MoveReplicas.Plan,
     ];
 
-    /// <summary>The rules that run after all others, so that their refusals and waits block none of those.</summary>
+    /// <summary>The rules that a reconcile plans last, so that their errors and waits block no other rule.</summary>
     static readonly LateRule[] Finishing =
     [
         (view, _) => RestoreCluster.AnnotateClaims(view),
@@ -266,7 +267,7 @@ public static class Rules
         (view, _) => ReportMaxClients.Plan(view),
         (view, _) => RewriteAofs.Plan(view),
 
-        // Last, so that not even autoscaling waits for an archiver.
+        // Last, so that no rule, not even autoscaling, waits for the pod that archives writes to the backup store.
         (view, _) => EnsureArchiver.Plan(view),
     ];
 
@@ -300,7 +301,10 @@ public static class Rules
         return plan.Build() with { Healing = healing };
     }
 
-    /// <summary>Plans only slot moves, as <see cref="Plan"/> would if no other rule had work. For forecasts.</summary>
+    /// <summary>
+    /// Plans only slot moves, as <see cref="Plan"/> would if no other rule had work. <c>slotwise plan</c> uses this to
+    /// predict the moves faster.
+    /// </summary>
     public static Plan PlanMoves(ClusterView view)
     {
         var plan = NewPlan(view);

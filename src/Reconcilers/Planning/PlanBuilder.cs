@@ -3,9 +3,9 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Planning;
 
 /// <summary>
-/// Combines the results of the rules into one plan. Each server is reserved by the first step that needs it, with two
-/// exceptions. Several slot moves may share a target. And servers that finish an interrupted move may start new moves
-/// in a later stage, because finishing can be refused in every reconcile until the user decides.
+/// Combines the steps of all rules into one reconcile's plan. Each Redis server is reserved by the first step that
+/// needs it, with two exceptions. Several slot moves may share a target. And servers that finish an interrupted slot
+/// move may also start new ones later in that reconcile, as finishing can be refused until the user decides.
 /// </summary>
 /// <param name="maxMoves">How many slot moves may be finished, and how many started, at a time.</param>
 sealed class PlanBuilder(int maxMoves)

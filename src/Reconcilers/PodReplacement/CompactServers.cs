@@ -26,7 +26,8 @@ public static class CompactServers
             return RuleResult.Nothing;
         }
 
-        // The cluster keeps working meanwhile, so waits are not reported. A later reconcile checks again.
+        // The cluster keeps working while a fragmented server awaits replacement, so the status reports no wait. A
+        // later reconcile checks again.
         return RuleResult.Of([.. due.SelectMany(shard => FindSteps(view, shard)).Take(1)]);
     }
 

@@ -53,7 +53,7 @@ public static class MoveReplicas
             [new MoveReplica(Annotate(set, next), step, storageClass, IsClassNamed: named is not null)]);
     }
 
-    /// <summary>Whether the operator may move replicas without a request from the user.</summary>
+    /// <summary>Whether the operator may on its own reschedule replicas, to spread them over nodes and zones.</summary>
     public static bool IsAllowed(ClusterView view) => view.Spec is { Scheduling.Respread: true, Update.Paused: false }
         && VolumeReplacement.MayReplaceUnprompted(view);
 
@@ -127,7 +127,10 @@ public static class MoveReplicas
     static bool IsEligible(ClusterView view, V1Node node) =>
         view.StatefulSet(0)?.Spec?.Template.Spec is { } pod && NodeFit.CanSchedule(node, pod);
 
-    /// <summary>Returns the step for a move; null if the replica could end up with no node, volume or sync.</summary>
+    /// <summary>
+    /// Returns the step that replaces a replica's pod so that it lands on another node; null if the new pod might get
+    /// no node, no volume or no full sync.
+    /// </summary>
     static ReplacePod? Replace(ClusterView view, ReplicaMove move)
     {
         var (seen, pod) = (view.Observation, move.Replica.Pod);
@@ -153,7 +156,7 @@ public static class MoveReplicas
                 : null;
     }
 
-    /// <summary>Whether the new pod will get an equivalent volume provisioned on whichever node it runs.</summary>
+    /// <summary>Whether a moved replica would get an equivalent new volume on whichever node it lands.</summary>
     static bool CanBeReprovisioned(ShardRollout shard, V1PersistentVolumeClaim claim) =>
         VolumeClaims.HasSelectedNode(claim) && VolumeClaims.RequestOf(claim) <= VolumeClaims.SizeOf(shard.Set);
 
@@ -167,5 +170,8 @@ public static class MoveReplicas
         };
 }
 
-/// <summary>A proposed move of a replica to another node, with the placement risk before the move.</summary>
+/// <summary>
+/// A proposed move of a replica to another Kubernetes node. <c>Risk</c> scores how vulnerable the cluster is to the
+/// loss of a node or zone before the move.
+/// </summary>
 public sealed record ReplicaMove(Member Replica, V1Node Target, int Risk);

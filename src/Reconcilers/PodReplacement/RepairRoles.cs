@@ -76,7 +76,10 @@ public static class RepairRoles
     }
 }
 
-/// <summary>Replaces a pod if its roles still disagree on a recheck, as one poll can straddle a role change.</summary>
+/// <summary>
+/// Replaces a replica that CLUSTER NODES wrongly lists as a master. It first rechecks that INFO still disagrees, as one
+/// poll can straddle a role change.
+/// </summary>
 /// <param name="DetachedAt">The offset at which the server stopped replicating; null if it still does.</param>
 public sealed record RepairRole(ReplacePod Replacement, long? DetachedAt = null) : IStep
 {

@@ -39,7 +39,10 @@ public static class ReplaceCopiedPods
         PodOrigin.Of(pod, view.Observation.Key) is { } origin
         && origin != new PodOrigin(view.Observation.ServersUid, IsFromHere: true);
 
-    /// <summary>Whether the pod may have keys only in memory. A pod from another namespace has no slots.</summary>
+    /// <summary>
+    /// Whether deleting a pod that a Kubernetes backup tool restored could lose keys that are only in memory. A pod
+    /// copied from another namespace has no slots, and so no keys.
+    /// </summary>
     static bool MayHaveKeysInMemory(ClusterView view, PodObservation pod) =>
         pod.IsRunning
         && !(view.HasVolume(pod) && RedisConfig.IsAppendOnly(view.Spec))
@@ -51,10 +54,16 @@ public static class ReplaceCopiedPods
         + "may have keys in its memory alone: see PodOfEarlierCluster in docs/conditions.md");
 }
 
-/// <summary>Deletes a copied pod before its preStop hook can ask the original cluster to fail over.</summary>
+/// <summary>
+/// Deletes a pod that a Kubernetes backup tool copied from another cluster, before its preStop hook can ask that
+/// original cluster to fail over.
+/// </summary>
 public sealed record DeleteCopiedPod(ObjectReference Pod) : IObjectStep, IRepair
 {
-    /// <summary>Runs after the ConfigMap is updated, as the restored one has the original cluster's bus port.</summary>
+    /// <summary>
+    /// Deletes the pod only after the ConfigMap is updated: one restored from a Kubernetes backup still has the
+    /// original cluster's bus port.
+    /// </summary>
     public int Stage => Stages.Last;
 
     public StepLabel Label => new("delete-copied-pod", Pod.Name);

@@ -10,7 +10,10 @@ namespace Slotwise.Reconcilers.PodReplacement;
 /// </summary>
 public static class ReplaceHungStarts
 {
-    /// <summary>The time after which a liveness probe would have killed the server. A loading server replies.</summary>
+    /// <summary>
+    /// How long a restarted server may stay unresponsive before its pod is replaced. A liveness probe would have killed
+    /// it by then, and a server that is loading data does reply.
+    /// </summary>
     static readonly TimeSpan HangTimeout = TimeSpan.FromMinutes(2);
 
     public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(

@@ -18,7 +18,7 @@ public static class ReplacePodsAfterConfigFix
     /// <summary>The restarts from which the kubelet's crash backoff takes longer than creating a new pod.</summary>
     const int RestartThreshold = 3;
 
-    /// <summary>The time within which a server that has no keys to load must respond.</summary>
+    /// <summary>How soon the server of a new, empty cluster must respond, or else it counts as hung.</summary>
     static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     public static RuleResult Plan(ClusterView view) => view.Spec.Update.Paused ? RuleResult.Nothing : RuleResult.Of(
@@ -66,7 +66,7 @@ public static class ReplacePodsAfterConfigFix
             return [new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what))];
         }
 
-        // The new pod must not be created from a template that is still being canary-tested.
+        // Replace the pod only if it would get the same template again. A newer one is still on trial in one pod.
         var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
         var isCorrected = FailsToStart(view, shard, pod) && files != HashOfFiles(view);
         return isCorrected && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)
@@ -74,7 +74,10 @@ public static class ReplacePodsAfterConfigFix
             : [];
     }
 
-    /// <summary>Hashes redis.conf, tls.conf and the ACL rules. Passwords are left out: they crash no server.</summary>
+    /// <summary>
+    /// Hashes redis.conf, tls.conf and the ACL rules, to detect a correction after a server failed to start. Passwords
+    /// are left out: they crash no server.
+    /// </summary>
     static string HashOfFiles(ClusterView view)
     {
         var files = view.ConfigMap?.Data;

@@ -9,10 +9,13 @@ namespace Slotwise.Reconcilers.Projection;
 /// </param>
 public sealed record PodTimings(TimeSpan Start, TimeSpan Stop)
 {
-    /// <summary>Pods that were created further apart than this were not part of the same rolling update.</summary>
+    /// <summary>
+    /// The longest gap from one pod becoming ready to the creation of its shard's next pod that counts as the time to
+    /// stop a pod. A longer gap means that they were not part of the same rolling update.
+    /// </summary>
     static readonly TimeSpan LongestStop = TimeSpan.FromMinutes(2);
 
-    /// <summary>Returns null if no pod has usable timestamps.</summary>
+    /// <summary>Measures how long a cluster's pods take to start and stop; null without usable timestamps.</summary>
     public static PodTimings? Of(ClusterObservation observation)
     {
         var pods = (

@@ -12,14 +12,18 @@ public sealed class ProjectedCluster
 {
     readonly SortedDictionary<(int Shard, int Ordinal), ProjectedServer> _servers = [];
 
-    /// <summary>The server from which new servers inherit what neither the pod template nor redis.conf sets.</summary>
+    /// <summary>
+    /// The server from which <c>slotwise plan</c>'s new simulated servers copy what neither the pod template nor
+    /// redis.conf sets, if no other server is left.
+    /// </summary>
     readonly ProjectedServer _model;
 
-    /// <summary>Whether the kubelets report the resources of running containers in the pod status.</summary>
+    /// <summary>Whether the real pods' status reports container resources, so simulated pods do the same.</summary>
     readonly bool _reportsResources;
     int _serversStarted;
     int _changes;
 
+    /// <summary>Starts the simulation for <c>slotwise plan</c> from a real cluster's observed state.</summary>
     /// <param name="view">A cluster in which every slot has one owner.</param>
     public ProjectedCluster(ClusterView view)
     {
@@ -52,7 +56,8 @@ public sealed class ProjectedCluster
     }
 
     /// <summary>
-    /// The rest of the observation, besides objects and servers: the time, the RedisCluster and so on.
+    /// What a reconcile would observe of the simulated cluster besides its Kubernetes objects and servers: the time,
+    /// the RedisCluster and so on.
     /// </summary>
     public ClusterObservation Seen { get; private set; }
 
@@ -68,7 +73,7 @@ public sealed class ProjectedCluster
 
     public void Change(ClusterObservation seen) => (Seen, _changes) = (seen, _changes + 1);
 
-    /// <summary>Applies a change to the server in this pod. Does nothing if the pod has terminated.</summary>
+    /// <summary>Modifies the simulated server in the named pod. Does nothing if that pod has terminated.</summary>
     public void Change(string pod, Action<ProjectedServer> change)
     {
         if (Find(pod) is { } server)
@@ -158,7 +163,8 @@ public sealed class ProjectedCluster
     }
 
     /// <summary>
-    /// Makes the shard's other servers without slots replicas. Returns each server's master, or itself.
+    /// Makes a simulated shard's servers without slots replicate the one with the most slots. Returns each server's
+    /// master, or the server itself if it is one.
     /// </summary>
     static IEnumerable<ProjectedServer> FollowLeader(IEnumerable<ProjectedServer> shard)
     {
@@ -241,7 +247,7 @@ public sealed class ProjectedCluster
         var config = new SortedDictionary<string, string>(model.Config.ToDictionary(), StringComparer.Ordinal);
         if (twin is null)
         {
-            // A different image may support other directives.
+            // No simulated server runs this image yet, so assume that it supports every directive in the spec.
             foreach (var name in ConfigMaps.DirectiveNames(Seen.Cluster, maps: []))
             {
                 config.TryAdd(name, "");

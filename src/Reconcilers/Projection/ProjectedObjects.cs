@@ -48,7 +48,7 @@ public sealed class ProjectedObjects
         });
     }
 
-    /// <summary>Applies a change to an object. Does nothing if the object does not exist.</summary>
+    /// <summary>Modifies a simulated Kubernetes object. Does nothing if the object does not exist.</summary>
     public void Change<T>(string name, Func<T, T> change)
         where T : KubernetesObject<T>, IKubernetesObject<T>
     {

@@ -25,7 +25,7 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
 
     public SlotSet Slots { get; set; } = SlotSet.Empty;
 
-    /// <summary>The size of the dataset. A replica reports its master's values, except for the indexes.</summary>
+    /// <summary>A simulated server's dataset size. A replica reports its master's, except for the indexes.</summary>
     public (long Keys, long Bytes, int Functions, long Indexes) Data { get; set; }
 
     /// <summary>The bytes of <c>used_memory</c> that are not part of the dataset.</summary>
@@ -81,7 +81,10 @@ public sealed record ProjectedServer(int Shard, int Ordinal, V1Pod Pod, NodeId I
         Slots = Slots,
     };
 
-    /// <summary>Returns what a reconcile would observe. The pod's name serves as its IP, as nothing connects.</summary>
+    /// <summary>
+    /// Returns what a reconcile would observe of this simulated pod and its server. The pod's name serves as its IP, as
+    /// nothing connects to it.
+    /// </summary>
     public PodObservation Observe(
         ClusterObservation seen, ProjectedServer master, int replicas, ClusterNodesTable nodes, bool reportsResources)
     {

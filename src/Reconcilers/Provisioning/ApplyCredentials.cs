@@ -19,7 +19,7 @@ namespace Slotwise.Reconcilers.Provisioning;
 public sealed record ApplyCredentials(
     RedisCluster Cluster, bool HasServers, ClientUsers Clients, bool NeedsClientPassword, TlsFiles Certificates) : IStep
 {
-    /// <summary>The users whose password rotation advances to its next stage.</summary>
+    /// <summary>The operator's own ACL users whose password rotation this write advances to its next stage.</summary>
     public IReadOnlyList<string> DueRotations { get; init; } = [];
 
     /// <summary>
@@ -28,7 +28,7 @@ public sealed record ApplyCredentials(
     /// </summary>
     public string? ObservedVersion { get; init; }
 
-    /// <summary>The operator's own ACL users that the Secret should contain.</summary>
+    /// <summary>The operator's own ACL users whose passwords the credentials Secret should contain.</summary>
     public required IReadOnlyList<string> Users { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];
@@ -141,8 +141,8 @@ public sealed record ApplyCredentials(
     }
 
     /// <summary>
-    /// Chains the Secret's stamp to the previous one, so that content that is reverted gets a new stamp. Otherwise a
-    /// pod's annotation or report from the first time would count as proof that it has the current files.
+    /// Chains the credentials Secret's stamp (a content hash) to the previous one, so that reverted content gets a new
+    /// stamp. Otherwise a pod that reported the stamp the first time would seem to have the current files already.
     /// </summary>
     static V1Secret WithNewStamp(V1Secret desired, V1Secret? live)
     {
@@ -159,7 +159,8 @@ public sealed record ApplyCredentials(
     }
 
     /// <summary>
-    /// Removes retired users' passwords by a patch, as server-side apply keeps keys that someone else has edited.
+    /// Removes the passwords of the operator's ACL users that are no longer needed from the credentials Secret. It
+    /// takes a patch, as server-side apply keeps keys that someone else has edited.
     /// </summary>
     async Task<V1Secret> RemoveEditedLoginsAsync(V1Secret live, StepContext context, CancellationToken cancellation)
     {
@@ -198,7 +199,7 @@ public sealed record ApplyCredentials(
             string.Join(", ", logins.Select(login => login.PasswordKey));
     }
 
-    /// <summary>Whether the user has recreated the deleted Secret by hand, as the operator's refusal asks.</summary>
+    /// <summary>Whether the user has recreated a deleted credentials Secret by hand, as the status asks.</summary>
     bool IsRestored(V1Secret live) => HasServers
         && !live.Metadata.IsOrphanOf(Cluster.Metadata.Name!)
         && live.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) != true

@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Provisioning;
 /// <summary>Detects that a namespace is being deleted, and keeps a cluster's pods from delaying that.</summary>
 sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, TimeProvider time)
 {
-    /// <summary>The time that kubelets get to begin terminating the pods with their full grace period.</summary>
+    /// <summary>The delay before force-deleting pods, so that kubelets first begin a graceful termination.</summary>
     static readonly TimeSpan KubeletsBeginWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -56,7 +56,8 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
     }
 
     /// <summary>
-    /// Runs a request and returns its error, or null. A failure only delays the namespace's deletion.
+    /// Runs a Kubernetes request that speeds up a namespace's deletion, and returns its error or null. It does not
+    /// throw, as a failure only delays that deletion.
     /// </summary>
     static async Task<Exception?> TryAsync(Func<Task> request)
     {

@@ -134,11 +134,13 @@ sealed class DeletionNotifier(ClusterCaches caches, IKubernetesApi kubernetes, I
         && !caches.StatefulSets.OwnedBy(key).Any(set =>
             set.Metadata.DeletionTimestamp is null && pod.Metadata.IsControlledBy(set.Metadata.Uid));
 
+    /// <summary>Signals terminating servers' preStop hooks not to wait for replacement pods.</summary>
     /// <returns>Whether some server could not be notified.</returns>
     async Task<bool> NotifyAsync(
         NamespacedName key, IEnumerable<Contact> servers, CancellationToken cancellationToken) =>
         (await Task.WhenAll(servers.Select(server => TryNotifyAsync(key, server, cancellationToken)))).Contains(false);
 
+    /// <summary>Signals a terminating server's preStop hook not to wait for a replacement pod.</summary>
     /// <returns>False if the server may still be running and has not been notified.</returns>
     async Task<bool> TryNotifyAsync(NamespacedName key, Contact contact, CancellationToken cancellationToken)
     {

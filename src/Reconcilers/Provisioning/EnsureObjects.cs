@@ -49,7 +49,8 @@ public static class EnsureObjects
         AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsTlsOnly} {served}");
         if (!tls.MayCreateCluster && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
-            // EncryptServers reports what is wrong with the certificate. No server starts unencrypted meanwhile.
+            // Create no StatefulSet without a usable certificate, so that no server starts unencrypted. The
+            // EncryptServers rule reports what is wrong with the certificate.
             return new(
                 steps, [new Wait("CertificateMissing", "no server starts without a certificate", RequeueDelay)], []);
         }
@@ -143,7 +144,7 @@ public static class EnsureObjects
             return;
         }
 
-        // The operator itself is replacing the StatefulSet: RecreateStatefulSets creates it from what was saved.
+        // The operator deleted this StatefulSet itself. RecreateStatefulSets creates it again from a saved copy.
         if (SavedStatefulSet.Find(view.Observation, shard) is not null)
         {
             return;

@@ -38,7 +38,10 @@ public static class KeepServersInService
         return new RuleResult([.. steps.Take(MaxSteps)], [.. waits], []);
     }
 
-    /// <summary>Chooses the Service's endpoints. If no pod is labelled or ready, all are better than none.</summary>
+    /// <summary>
+    /// Chooses which pods the client Service routes to: the ready ones, or those labelled as serving while readiness is
+    /// misleading. If no pod is labelled or ready, all are better than none.
+    /// </summary>
     public static ServiceTargets ChooseEndpoints(ClusterView view) =>
         !IsNeeded(view) ? ServiceTargets.Ready
         : view.Observation.Pods.Any(pod => HasLabel(pod) && IsServing(view, pod)) ? ServiceTargets.Labelled
@@ -53,7 +56,10 @@ public static class KeepServersInService
             : IsHealthy(view, member) && (selectsByLabel || IsLeftOut(view, member, isEmpty)));
     }
 
-    /// <summary>Whether a healthy server's pod is unready for a lasting reason, and not just starting up.</summary>
+    /// <summary>
+    /// Whether a healthy server is left out of the client Service because its pod is unready for a lasting reason, such
+    /// as a failing sidecar, and not just starting up.
+    /// </summary>
     static bool IsLeftOut(ClusterView view, Member member, bool isServiceEmpty)
     {
         var since = member.Pod.Pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")

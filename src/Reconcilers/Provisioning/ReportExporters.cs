@@ -27,7 +27,7 @@ public static class ReportExporters
         return RuleResult.Of([.. refusals]);
     }
 
-    /// <summary>Returns a warning for a Pending pod, which Kubernetes evicts regardless of its budget.</summary>
+    /// <summary>Returns a message suffix warning that a drain evicts a Pending pod despite its PDB.</summary>
     static string Warn(PodObservation pod) =>
         pod.Pod.Status?.Phase == "Pending" ? "; until then no disruption budget protects the pod from a drain" : "";
 

@@ -53,7 +53,8 @@ public sealed record DryRunMissingPod(PodAdmissionCheck Pod, bool HasClaim, Date
         var set = await context.Kubernetes.GetAsync<V1StatefulSet>(Pod.Set.Namespace, Pod.Set.Name, cancellationToken);
         if (await Pod.ExplainMissingAsync(set, HasClaim, context, cancellationToken) is not { } refusal)
         {
-            // After rejections, Kubernetes backs off for up to 17 minutes. Any write to the StatefulSet ends that.
+            // The pod would be admitted now, but after rejected pod creations the StatefulSet controller backs off for
+            // up to 17 minutes. Any write to the StatefulSet ends that.
             return RefusedSince is null
                 ? StepOutcome.Skipped($"the API server would admit {Pod.Name}")
                 : await RecordRefusal(Pod.Set, since: null).ExecuteAsync(context.Kubernetes, cancellationToken);

@@ -47,10 +47,11 @@ public static class WaitForPods
             { Server: null } pod =>
                 new Wait(ReasonOf(pod), $"{name}: {Explain(view, pod)}", RequeueDelayFor(view, pod)),
 
-            // The readiness probe is waiting for the cluster to form, and other rules report what is missing.
+            // This pod cannot be ready until its server has joined the cluster. Other rules report what is missing.
             { Server: { } server, IsReady: false } when IsJoining(server) => null,
 
-            // The server responds, and its replies are more informative than the probe, so the wait blocks nothing.
+            // The pod is unready, but its server responds. Rules trust those replies over the readiness probe, so this
+            // wait is only reported, and blocks no change.
             { IsReady: false } pod =>
                 new Wait(WaitingForPods, $"{name} is not ready: {UnreadyPods.Explain(view, pod)}", RequeueDelay)
                 {

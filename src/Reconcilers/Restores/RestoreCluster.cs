@@ -14,7 +14,8 @@ public static class RestoreCluster
     static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
     static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(5);
 
-    /// <param name="isSettled">Whether the cluster has the shape that its spec asks for.</param>
+    /// <summary>Plans the Job that loads <c>spec.restoreFrom</c> into a new cluster.</summary>
+    /// <param name="isSettled">Whether the cluster has the shape that its spec asks for, which the Job awaits.</param>
     public static RuleResult Plan(ClusterView view, bool isSettled)
     {
         var state = RestoreState.Of(view);
@@ -95,7 +96,8 @@ public static class RestoreCluster
             : null;
 
     /// <summary>
-    /// Waits for a RedisBackup. One that was reapplied from Git has no result, so it starts a new backup.
+    /// Makes a restore wait until the RedisBackup that it names is complete. A RedisBackup that was reapplied from Git
+    /// has lost its result, so it takes a new backup.
     /// </summary>
     static RuleResult AwaitBackup(ClusterView view, RedisBackup backup)
     {

@@ -28,7 +28,10 @@ public static class RestoreInPlace
         return new(steps, [wait with { BlocksReady = isClosed }], refusals);
     }
 
-    /// <summary>Whether a restore blocks changes. Between failed attempts, memory or shards can be added.</summary>
+    /// <summary>
+    /// Whether a running RedisRestore blocks changes to the cluster, such as scaling. It does not between failed
+    /// attempts, so that memory or shards can be added.
+    /// </summary>
     public static bool BlocksChanges(ClusterView view) => WriteState.Of(view).Current.Restore switch
     {
         null or { Stage: RestoreStage.Ended } => false,
@@ -68,7 +71,7 @@ public static class RestoreInPlace
         return $"the restore neither ends nor times out while the cluster is paused{clients}: set spec.paused to false";
     }
 
-    /// <summary>Describes why a partial restore is stalled, with the remedies; null if none is stalled.</summary>
+    /// <summary>Returns the status message, with remedies, for a restore stuck half-applied; else null.</summary>
     public static string? DescribeStall(ClusterView view)
     {
         var seen = view.Observation;

@@ -11,7 +11,10 @@ public sealed class RestoreRunFinder(RedisCluster cluster, V1Secret secret, JobO
 {
     readonly RestoreRun? _current = WriteRecord.Read(secret)?.Restore;
 
-    /// <summary>Returns the cluster's current run, or one that finished without a Job; null while pending.</summary>
+    /// <summary>
+    /// Returns a RedisRestore's execution state: the one that its cluster has recorded, or a finished one if it needs
+    /// no Job, as when it is rejected; null while it is pending.
+    /// </summary>
     public RestoreRun? Find(RequestedRestore request) =>
         _current?.IsOf(request.Resource) == true ? _current
         : (request.FindEarlyResult(cluster, secret, jobs) ?? RefuseSecond(request)) is { } result

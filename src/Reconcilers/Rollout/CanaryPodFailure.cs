@@ -2,31 +2,46 @@ using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.Rollout;
 
-/// <summary>Decides when the first pod of a change counts as failed, and describes that failure.</summary>
+/// <summary>Decides when a rolling update's first replaced pod counts as failed, and describes that failure.</summary>
 static class CanaryPodFailure
 {
-    /// <summary>The default timeout. A registry may be down briefly, or a Secret may be applied late.</summary>
+    /// <summary>
+    /// How long a rolling update's first pod may fail to start before the update counts as failed. A registry may be
+    /// down briefly, or a Secret may be applied late.
+    /// </summary>
     static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>The timeout if the canary is its shard's only pod, so that the shard is down meanwhile.</summary>
+    /// <summary>How long an updated pod may fail to start if its shard has no other pod, and so is down.</summary>
     static readonly TimeSpan TimeoutWithoutReplica = TimeSpan.FromSeconds(30);
 
-    /// <summary>The timeout for a pod that reports no error. Pulls and volume attachments can take minutes.</summary>
+    /// <summary>
+    /// How long a rolling update's first pod may take to start its containers while it reports no error. Image pulls
+    /// and volume attachments can take minutes.
+    /// </summary>
     static readonly TimeSpan CreationTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>The timeout for a pod that reports no error, if its shard is losing another pod.</summary>
+    /// <summary>
+    /// How long a rolling update's first pod may take to start its containers while it reports no error, if another pod
+    /// of its shard is missing or terminating.
+    /// </summary>
     static readonly TimeSpan UrgentCreationTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The timeout for an unscheduled pod while a terminating master waits for a replica.</summary>
+    /// <summary>
+    /// How long a rolling update's first pod may stay unscheduled if another pod of its shard is missing or
+    /// terminating, as a terminating master waits for a replica.
+    /// </summary>
     static readonly TimeSpan UrgentSchedulingTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The timeout for a running pod that stays unready. It equals a Deployment's progress deadline.</summary>
     static readonly TimeSpan ReadinessTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>The restarts after which a canary has failed. Fewer crashes may have a transient cause.</summary>
+    /// <summary>The restarts after which a rolling update's first pod has failed. Fewer may be transient.</summary>
     const int RestartThreshold = 3;
 
-    /// <summary>Whether the canary has failed. Timeouts are shorter if another pod is missing or terminating.</summary>
+    /// <summary>
+    /// Whether a rolling update's first replaced pod has failed. Timeouts are shorter if another pod of its shard is
+    /// missing or terminating.
+    /// </summary>
     public static bool HasFailed(ClusterView view, ShardRollout shard, PodObservation canary) => HasFailed(
         view, shard, canary, isUrgent: shard.LacksPods || shard.Pods.Any(pod => pod != canary && pod.IsTerminating));
 
@@ -52,7 +67,7 @@ static class CanaryPodFailure
         };
     }
 
-    /// <summary>Whether the operator or the server's probe finds it in sync, so its master can hand over.</summary>
+    /// <summary>Whether the operator or the readiness probe finds a replica in sync, so it can be promoted.</summary>
     static bool MayTakeOver(PodObservation pod) => pod is { Server.IsInSync: true } or { Container.Ready: true };
 
     static bool HasDeadSidecar(PodObservation pod) => (pod.Pod.Status?.ContainerStatuses ?? []).Any(container =>

@@ -27,7 +27,7 @@ public sealed record ChangeTemplate(
     /// <summary>The annotation that <c>kubectl rollout restart</c> sets on a pod template.</summary>
     const string RolloutRestart = "kubectl.kubernetes.io/restartedAt";
 
-    /// <summary>The ephemeral storage to request for the pods, which is what they write to their node's disk.</summary>
+    /// <summary>The ephemeral storage that server pods request for what they write to the node's disk.</summary>
     public DiskRequest? Disk { get; init; }
 
     public IReadOnlyList<ServerReference> Servers => [];

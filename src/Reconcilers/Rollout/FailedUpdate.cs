@@ -21,11 +21,14 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
     static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMinutes(5);
     static readonly TimeSpan MaxRetryDelay = TimeSpan.FromDays(1);
 
-    /// <summary>Returns the retry backoff. It grows, as each retry costs the shard a replica and a full sync.</summary>
+    /// <summary>
+    /// Returns the delay before a failed rolling update is retried. It grows with the attempts, as each retry costs the
+    /// shard a replica and a full sync.
+    /// </summary>
     public static TimeSpan DelayAfter(int attempts) => TimeSpan.FromSeconds(
         Math.Min(FirstRetryDelay.TotalSeconds * Math.Pow(BackoffFactor, attempts - 1), MaxRetryDelay.TotalSeconds));
 
-    /// <summary>Whether failed updates are retried automatically. Without replicas, each retry is an outage.</summary>
+    /// <summary>Whether failed rolling updates retry automatically. Without replicas, a retry is an outage.</summary>
     public static bool IsRetriedAutomatically(ClusterView view) => view.Spec.ReplicasPerShard > 0;
 
     /// <summary>Returns the failures of the desired template that are recorded on any shard.</summary>
@@ -35,7 +38,7 @@ public sealed record FailedUpdate(string Stamp, long Generation, int Attempts, D
         where failure is not null && failure.Stamp == shard.Stamp
         select failure;
 
-    /// <summary>Returns the failure that currently keeps the desired template from all pods, or null.</summary>
+    /// <summary>Returns the failed rolling update that blocks the spec's pod template for now, or null.</summary>
     public static FailedUpdate? Of(ClusterView view) => view.GetOrCompute(nameof(FailedUpdate), view =>
         InvalidSpec.Of(view).Count > 0 ? null : AllOf(view).FirstOrDefault(one => one.IsInEffect(view)));
 

@@ -19,7 +19,7 @@ sealed record PodResize(
 
     static readonly string[] Resizable = ["cpu", "memory"];
 
-    /// <summary>The pod's annotation for this particular resize; null before the resize has begun.</summary>
+    /// <summary>The pod annotation that tracks this in-place resize; null if the resize has not begun.</summary>
     public ResizeAnnotation? Annotation =>
         ResizeAnnotation.Of(Pod) is { } annotation && annotation.TargetStamp == NewAnnotation.TargetStamp
             ? annotation
@@ -46,13 +46,13 @@ sealed record PodResize(
         || Amount(Wanted.Requests, name) > (Amount(ContainerOf(Pod)?.Resources?.Requests, name) ?? 0));
 
     /// <summary>
-    /// Whether a canary is resized first: the CPU limit is lowered, or the memory limit is lowered to less than twice
-    /// the server's resident memory, which a fork may need.
+    /// Whether this in-place resize is risky enough to try on one pod first: the CPU limit is lowered, or the memory
+    /// limit is lowered to less than twice the server's resident memory, which a fork may need.
     /// </summary>
     public bool NeedsCanary =>
         LoweredLimit("cpu") is not null || 2 * Pod.Server?.Info.ResidentMemory > LoweredLimit("memory");
 
-    /// <summary>Returns the new limit if it is lower than the current one or none is set yet; otherwise null.</summary>
+    /// <summary>Returns a resize's new CPU or memory limit if it is lower or the pod has none; else null.</summary>
     public decimal? LoweredLimit(string name) =>
         Amount(Wanted.Limits, name) is { } next && !(Amount(Pod.Container?.Resources?.Limits, name) <= next)
             ? next

@@ -16,7 +16,7 @@ public static class RefuseLessMemory
             ? RuleResult.Of([refusal])
             : RuleResult.Nothing;
 
-    /// <summary>Returns the refusal that blocks pod replacements if the keys would not fit the new limit.</summary>
+    /// <summary>Returns a refusal to replace pods if the keys would not fit the new memory limit, or null.</summary>
     public static Refusal? RefusePods(ClusterView view)
     {
         if (!IsUpdateDue(view))

@@ -51,8 +51,8 @@ public static class ReplaceOutdatedPods
             .Where(turn => turn is { WhyUnready: null, Full: not null, Rollout.IsRolling: false })
             .ToList();
 
-        // Unready shards come first, starting with those that only have to settle after their last pod was replaced. A
-        // shard whose update has begun is finished before the next one begins.
+        // Choose the shards to update now. Unready shards come first, starting with those that only have to settle
+        // after their last pod was replaced. A shard whose update has begun is finished before the next one begins.
         return RuleResult.Join(turns.Except(postponed)
             .OrderByDescending(turn => turn.WhyUnready is not null)
             .ThenBy(turn => turn.Rollout.NeedsUpdate)
@@ -83,7 +83,7 @@ public static class ReplaceOutdatedPods
     static bool HasBegun(ClusterView view, ShardRollout shard) =>
         shard.HasBegun || VolumeChange.HasBegun(view, shard.Shard);
 
-    /// <summary>Whether a pod of the template with this stamp is healthy and has run for the canary period.</summary>
+    /// <summary>Whether a pod of the template with this hash has run healthy long enough to trust it.</summary>
     static bool HasPassedCanary(ClusterView view, string? stamp) =>
         RolloutState.Of(view).MembersWithStamp(stamp).Any(member =>
             view.Observation.At - member.Pod.StartedAt >= CanaryPeriod
@@ -117,7 +117,8 @@ public static class ReplaceOutdatedPods
 
     static RuleResult PlanShard(ClusterView view, ShardRollout shard)
     {
-        // Change the template only in the shard's turn, so that until then lost pods return with a known-good one.
+        // Change a StatefulSet's template only when the rolling update reaches its shard, so that until then a lost pod
+        // is recreated from the old, working template.
         if (shard.RecreateReason is not null)
         {
             return ReplaceStatefulSet.Plan(view, shard);
@@ -162,8 +163,8 @@ public static class ReplaceOutdatedPods
             .ThenByDescending(member => member.Ordinal)
             .FirstOrDefault();
 
-        // The old template may be why the master is not ready, so do not wait for its readiness. It hands over, and is
-        // then the first replica to be replaced.
+        // The master's old pod template may be why it is not ready, so do not wait for its readiness. It hands its role
+        // over to a ready replica, and is then the first replica to be replaced.
         if (replica is { Pod.IsReady: true } && outdated.Contains(master) && !master.Pod.IsReady)
         {
             return HasNothingToHandOver(master)
@@ -243,7 +244,7 @@ public static class ReplaceOutdatedPods
             return RolloutSteps.HandOver(view, shard, master, isFirst ? members : current);
         }
 
-        // The spec wants no replicas, but one is left. RemoveReplicas must remove it first.
+        // The spec wants no replicas, but one is left. RemoveReplicas must remove it before the master is updated.
         if (members.Count > 1)
         {
             return RuleResult.Nothing;

@@ -78,7 +78,8 @@ public static class ReplaceStuckPods
             return false;
         }
 
-        // If another container is the one that fails, the server may be running unreachably with keys only in memory.
+        // A running server may be unreachable while a sidecar fails, and have keys only in memory. So its pod is safe
+        // to delete only if the shard never had slots.
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
         var failsToStart = pod.StartProblem is not null && isHarmless;
         var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > CreationTimeout;
@@ -119,8 +120,9 @@ public static class ReplaceStuckPods
         && (config.StartupValue("appendonly") != "no" || config.StartupValue("save") != "");
 
     /// <summary>
-    /// Whether the pod's template has started nowhere, while its master works with another one. The template is then
-    /// the likely cause even if no error says so: a mount may be missing, or the server may be unreachable.
+    /// Whether no server has started with this pod's template, while the shard's master works with another template.
+    /// The pod's template is then the likely reason why it is stuck, even if no error says so: a mount may be missing,
+    /// or the server may be unreachable.
     /// </summary>
     static bool IsFailedCanary(ClusterView view, ShardRollout shard, PodObservation pod)
     {
@@ -151,7 +153,8 @@ public static class ReplaceStuckPods
     }
 
     /// <summary>
-    /// Returns refusals for pods of the new template that cannot start until the user fixes something.
+    /// Returns the errors to report for pods that have the desired template, but cannot start until the user fixes
+    /// something.
     /// </summary>
     static List<Refusal> Explain(ClusterView view) => !view.Observation.WasFormed ? [] :
     [
@@ -206,8 +209,8 @@ public static class ReplaceStuckPods
         $"pods of shard {shard.Shard} do not run. They are replaced ({shard.Reason}) when spec.update.paused is false");
 
     /// <summary>
-    /// Returns the stuck shards that may get the desired template now: all if it has started somewhere, else one at a
-    /// time. A cluster that was never formed has nothing to lose, so all its shards may try.
+    /// Returns the shards with non-running pods that may get the desired pod template now: all if a server has started
+    /// with it, else one at a time. A cluster that was never formed has nothing to lose, so all its shards may try.
     /// </summary>
     static IEnumerable<ShardRollout> SelectEligible(ClusterView view, List<ShardRollout> stuck, bool hasCanary)
     {

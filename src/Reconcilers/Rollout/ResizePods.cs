@@ -11,13 +11,16 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 public static class ResizePods
 {
-    /// <summary>The timeout for a resize. A kubelet normally needs a second or two.</summary>
+    /// <summary>How long an in-place pod resize may take. A kubelet normally needs a second or two.</summary>
     static readonly TimeSpan ResizeTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>The timeout for a resize that the kubelet defers. Another pod on the node may be shrinking.</summary>
     static readonly TimeSpan DeferredResizeTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long after the canary's resize request its server must respond for the resize to pass.</summary>
+    /// <summary>
+    /// How long after an in-place resize of the first pod its server must still respond, for the new limits to count as
+    /// safe for the other pods.
+    /// </summary>
     static readonly TimeSpan CanaryPeriod = TimeSpan.FromSeconds(1.5);
 
     public static RuleResult Plan(ClusterView view) => RuleResult.Join(
@@ -28,7 +31,7 @@ public static class ResizePods
 
     public static bool AreUnderWay(ClusterView view) => FindPossible(view).Count > 0 || FindResized(view).Any();
 
-    /// <summary>Returns why a pod must be replaced although only its resources change; null if none must.</summary>
+    /// <summary>Explains why a CPU or memory change needs a new pod; null if all can be resized in place.</summary>
     public static string? ExplainFallback(ClusterView view) => (
         from resize in FindAll(view)
         let why = resize.FindObstacle()
@@ -36,8 +39,8 @@ public static class ResizePods
         select $"{resize.Pod.Name} cannot be resized in place: {why}").FirstOrDefault();
 
     /// <summary>
-    /// Returns the feasible resizes. Once any pod cannot be resized in place, no other begins to shrink: the rolling
-    /// update then tests the lower limits instead.
+    /// Returns the pod resizes that can be done in place. Once any pod cannot be resized that way, no other pod's
+    /// limits start to be lowered: the rolling update then tests the lower limits instead.
     /// </summary>
     static List<PodResize> FindPossible(ClusterView view) => view.GetOrCompute(nameof(FindPossible), view =>
     {

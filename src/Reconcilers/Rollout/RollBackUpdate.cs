@@ -73,7 +73,10 @@ public static class RollBackUpdate
     static bool MayBeCorrected(ClusterView view, FailedUpdate failure) =>
         failure.Generation < view.Observation.Cluster.Metadata.Generation;
 
-    /// <summary>Whether a pod created since the rollback has failed too, as when the old image was removed.</summary>
+    /// <summary>
+    /// Whether a pod recreated from the old template after a failed update was rolled back has failed too, as when the
+    /// old image is no longer available.
+    /// </summary>
     static bool HasRollbackFailed(ClusterView view, ShardRollout shard, DateTimeOffset since) => shard.Pods.Any(pod =>
         !shard.IsCurrent(pod)
         && pod.Pod.Metadata.CreationTimestamp >= since
@@ -116,8 +119,8 @@ public static class RollBackUpdate
         select pod).FirstOrDefault();
 
     /// <summary>
-    /// Returns the outdated template that a master runs, preferring the shard's own master; null if there is none. A
-    /// template without a volume is unusable once the StatefulSet has a claim template.
+    /// Returns a pod template to roll back to: the old one that a master still runs, preferably this shard's master;
+    /// null if there is none. A template without a volume is unusable once the StatefulSet has a claim template.
     /// </summary>
     static V1PodTemplateSpec? FindRunningTemplate(ClusterView view, ShardRollout shard) => (
         from master in view.Masters
@@ -157,7 +160,8 @@ public static class RollBackUpdate
         var master = view.MasterOf(shard.Shard);
         if (master?.Pod == canary)
         {
-            // Only a server of the same version can take over, and then be replicated by the rolled-back pod.
+            // The failed pod is the master, so promote a replica before rolling it back. Only a server of the same
+            // version can take over, and then be replicated by the rolled-back pod.
             var successors = view.MembersOf(shard.Shard).Where(member =>
                 member.Pod.IsReady && RequestedHandovers.FindObjection(master, member) is null);
             return RolloutSteps.HandOver(view, shard, master, successors).Steps;

@@ -32,10 +32,10 @@ public sealed class RolloutState
     /// <summary>Compares the templates of pods and StatefulSets.</summary>
     public TemplateStamps Stamps { get; }
 
-    /// <summary>The desired shards that have a StatefulSet, by index.</summary>
+    /// <summary>The rolling update's state for each shard that the spec asks for and that has a StatefulSet.</summary>
     public IReadOnlyList<ShardRollout> Shards { get; }
 
-    /// <summary>The shards that are being removed. Only their broken pods get new volumes.</summary>
+    /// <summary>The update state of shards that a scale-in removes. Only their broken pods get new volumes.</summary>
     public IEnumerable<ShardRollout> SurplusShards =>
         from shard in _view.SurplusShards
         let set = _view.StatefulSet(shard)
@@ -128,7 +128,10 @@ public sealed class RolloutState
         extras,
         () => PodTemplates.Build(view.Observation.Cluster, 0, extras));
 
-    /// <summary>Returns a cache key suffix for the template variants that one reconcile may need at once.</summary>
+    /// <summary>
+    /// Returns a suffix for a built pod template's cache key. One reconcile may need several variants at once, which
+    /// differ in their scripts or their restart annotation.
+    /// </summary>
     static string CacheKeyOf(ClusterView view, TemplateExtras extras) =>
         (extras.ScriptSet == 0 ? "first " : "later ")
         + (extras.Restart == RestartOf(view.Observation.Cluster.Metadata) ? "" : extras.Restart);
@@ -207,7 +210,8 @@ public sealed class RolloutState
             return wanted;
         }
 
-        // Prefer a template built from the spec. A cached live one lacks the fields that the API models do not know.
+        // Prefer to build the working pod template from the spec. The copy in a cached StatefulSet lacks the fields
+        // that the operator's Kubernetes model classes do not declare.
         return PodTemplates.ForShard(
             proven.IsTemplateCurrent ? proven.SharedTemplate : proven.Set.Spec!.Template, shard);
     }
@@ -231,8 +235,8 @@ public sealed class RolloutState
         };
 
     /// <summary>
-    /// Whether to omit runAsUser for OpenShift. A cluster that already runs as the operator's usual user keeps that
-    /// user, so that no pod restarts.
+    /// Whether pods omit runAsUser, so that OpenShift assigns the user ID. A cluster whose pods already run with the
+    /// operator's default user ID keeps it, so that no pod restarts.
     /// </summary>
     static bool OmitsRunAsUser(ClusterView view)
     {

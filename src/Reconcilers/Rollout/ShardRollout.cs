@@ -48,16 +48,22 @@ public sealed record ShardRollout(
     /// <summary>Whether the shard's StatefulSet, its template or any of its pods needs to be replaced.</summary>
     public bool NeedsUpdate => !IsTemplateCurrent || RecreateReason is not null || Outdated.Count > 0;
 
-    /// <summary>Whether the StatefulSet is up to date, and some of its pods are not yet.</summary>
+    /// <summary>Whether a shard is in mid-update: its StatefulSet has the new template, but not all pods.</summary>
     public bool IsRolling => IsTemplateCurrent && RecreateReason is null && Outdated.Count > 0;
 
-    /// <summary>Whether any pod differs from the StatefulSet's template, even if the spec has reverted that.</summary>
+    /// <summary>
+    /// Whether a shard's rolling update has begun: a pod differs from the StatefulSet's template, even if the spec has
+    /// since been reverted.
+    /// </summary>
     public bool HasBegun => Pods.Any(pod => Stamps.Of(pod.Pod.Metadata) != LiveStamp);
 
     /// <summary>Whether the StatefulSet controller has seen the template, and so no longer uses the old one.</summary>
     public bool IsTemplateObserved => Set.Status?.ObservedGeneration >= Set.Metadata.Generation;
 
-    /// <summary>Whether the pod is up to date by its own stamp. The StatefulSet describes only future pods.</summary>
+    /// <summary>
+    /// Whether a pod is up to date, by the template hash that it carries. Its StatefulSet's template describes only
+    /// future pods.
+    /// </summary>
     public bool IsCurrent(PodObservation pod) =>
         Stamps.Of(pod.Pod.Metadata) == Stamp && !WithLeftoverModules.Contains(pod)
         && (ResizeAnnotation.Of(pod)?.TargetStamp is null || PodResize.HasResourcesOf(pod, SharedTemplate));
@@ -80,7 +86,7 @@ public sealed record ShardRollout(
 /// <summary>Describes in a few words why pods are replaced, for events and the status.</summary>
 public static class RolloutReason
 {
-    /// <summary>The reason for a difference that has no better name, or that was not recorded.</summary>
+    /// <summary>The reason that the status gives for a rolling update if no more specific one is known.</summary>
     public const string Unknown = "pod template";
 
     /// <summary>Lists what differs between two templates, such as the image or the resources.</summary>

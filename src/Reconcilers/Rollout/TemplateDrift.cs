@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Rollout;
 /// </summary>
 public static class TemplateDrift
 {
-    /// <summary>Returns the annotation with the stamp and hash of the StatefulSet's current template.</summary>
+    /// <summary>Returns the annotation with a hash of a StatefulSet's pod template, to detect manual edits.</summary>
     public static AnnotationChange AnnotationFor(V1StatefulSet set) =>
         ShardAnnotations.SeenTemplate.To((StampOf(set) ?? "", HashOf(set)));
 

@@ -40,8 +40,8 @@ public sealed class TemplateStamps
     }
 
     /// <summary>
-    /// Returns the change to a StatefulSet's <c>former-stamp</c> annotation. The annotation is removed once neither the
-    /// template nor a pod has a release 1 stamp.
+    /// Returns the change to a StatefulSet's <c>former-stamp</c> annotation, which maps the hash that release 1 gave a
+    /// pod template to today's. The annotation is removed once neither the template nor a pod has the old hash.
     /// </summary>
     public AnnotationChange AnnotationFor(V1StatefulSet set, IEnumerable<V1Pod> pods)
     {

@@ -23,7 +23,7 @@ public static class TrackUnreadyCanaries
            select Annotate(pod, isStuck ? view.Observation.At : null),
     ]);
 
-    /// <summary>Returns how long its new template has kept a pod unready; null if it does not.</summary>
+    /// <summary>Returns how long its new template has kept an updated pod unready; null if it does not.</summary>
     public static TimeSpan? DurationOf(ClusterView view, ShardRollout shard, PodObservation pod) =>
         IsStuckWithNewTemplate(view, shard, pod)
             ? view.Observation.At - PodAnnotations.UnreadySince.Read(pod.Pod)
@@ -46,7 +46,10 @@ public static class TrackUnreadyCanaries
             || master?.Replicas.Any(replica => replica is { Port: not 0, State: not "online" }) == true;
     }
 
-    /// <summary>Whether only the updated pod is unready. An outside cause would affect the master too.</summary>
+    /// <summary>
+    /// Whether an updated pod is stuck unready while its master, still on the old template, is fine. That points to the
+    /// new template, as an outside cause would affect the master too.
+    /// </summary>
     static bool IsStuckWithNewTemplate(ClusterView view, ShardRollout shard, PodObservation pod) =>
         IsStuck(view, pod)
         && shard.IsCurrent(pod)

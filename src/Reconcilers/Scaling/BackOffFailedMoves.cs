@@ -45,7 +45,7 @@ public static class BackOffFailedMoves
         ? slots.Take(Math.Max(1, slots.Count >> Math.Min(retry.Attempt, 14)))
         : slots;
 
-    /// <summary>Returns the number of consecutive failed jobs, including one that is not recorded yet.</summary>
+    /// <summary>Returns how many slot migration jobs from this master failed in a row, recorded or not.</summary>
     public static int CountFailures(ClusterView view, Member source)
     {
         var last = FindLast(FindOutgoing(view, source).ConvertAll(report => report.Job));
@@ -57,15 +57,15 @@ public static class BackOffFailedMoves
         ?? jobs.MaxBy(job => job.UpdatedAt ?? DateTimeOffset.MinValue);
 
     /// <summary>
-    /// Whether the job is an unrecorded failure of this operation. Servers also list the failed jobs of earlier
-    /// operations, which MIGRATE has finished.
+    /// Whether a slot migration job failed during the current scaling or rebalance, and is not recorded yet. Servers
+    /// also list failed jobs from earlier ones, whose slots MIGRATE has since moved.
     /// </summary>
     static bool IsNewFailure(ClusterView view, SlotMoveJob? job, MoveRetry? recorded) =>
         job is { State: SlotMoveJobState.Failed }
         && job.Id != recorded?.JobId
         && !(job.UpdatedAt < (SlotPlan.Of(view)?.Operation?.Start ?? view.Observation.At));
 
-    /// <summary>Whether all of the source's remaining slots will move with MIGRATE rather than by a job.</summary>
+    /// <summary>Whether all slots still to leave this master will move by MIGRATE, not by a server-side job.</summary>
     static bool NeedsNoJob(ClusterView view, SlotPlan plan, Member source) => plan.Transfers
         .Where(transfer => plan.Holders[transfer.From].Master?.Id == source.Id)
         .All(transfer => plan.Holders[transfer.To].Master is { } target

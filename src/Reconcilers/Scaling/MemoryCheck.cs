@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </summary>
 public static class MemoryCheck
 {
-    /// <summary>Returns the transfers that must not run, and the refusals that explain why.</summary>
+    /// <summary>Returns the slot transfers whose targets lack memory for the keys, and the errors to report.</summary>
     public static (IReadOnlyList<SlotTransfer> Transfers, IReadOnlyList<Refusal> Refusals) Refuse(
         ClusterView view, SlotPlan plan)
     {
@@ -24,7 +24,7 @@ public static class MemoryCheck
         var shortages = FindShortages(view, plan.Holders, plan.Transfers);
         var refused = plan.Transfers.Where(IsShort).ToList();
 
-        // A surplus shard is drained completely or not at all: half a drain would fill the others for nothing.
+        // A shard being removed gives up all of its slots or none: half of them would fill the others for nothing.
         if (refused.Exists(IsDrain))
         {
             refused = [.. plan.Transfers.Where(transfer => IsShort(transfer) || IsDrain(transfer))];

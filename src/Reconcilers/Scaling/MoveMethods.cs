@@ -16,7 +16,7 @@ public static class MoveMethods
     {
         var job = ModuleMoves.MethodOf(source);
 
-        // Servers refuse every job while any of their slots is open.
+        // Servers refuse a server-side migration job while any of their slots is MIGRATING or IMPORTING.
         var isImpossible = job != ModuleMoves.MethodOf(target)
             || !source.Server.OpenSlots.IsEmpty
             || !target.Server.OpenSlots.IsEmpty;
@@ -28,7 +28,8 @@ public static class MoveMethods
     }
 
     /// <summary>
-    /// Whether memory rules out a job, which forks the source. Redis also cancels it if either side pauses.
+    /// Whether memory is too short for a server-side slot migration job, which forks the source. Redis also cancels
+    /// such a job if either side's writes are paused for lack of memory.
     /// </summary>
     static bool LacksMemoryForJob(ClusterView view, Member source, Member target, SlotMoveMethod job)
     {

@@ -12,7 +12,8 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
         new(ParsePace, pace => Write(pace.Size, (long)pace.Duration.TotalMilliseconds)));
 
     /// <summary>
-    /// The size of the current <see cref="SlotOperation"/>'s moves, and the shard count that they are for.
+    /// The annotation with the size of the slot moves of the running <see cref="SlotOperation"/>, and the shard count
+    /// that they are for. It is used to compute the pace of the moves when they finish.
     /// </summary>
     public static readonly Annotation<(MoveSize Size, long Shards)?> CurrentMoves = new(
         "slotwise.dev/moving",
@@ -20,7 +21,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
         Lasts.WhileNeeded,
         new(Parse, begun => begun is var (size, shards) ? Write(size, shards) : null));
 
-    /// <summary>Returns the recorded pace; null if no moves have been timed.</summary>
+    /// <summary>Returns the size and duration of the cluster's last slot moves; null if none have been timed.</summary>
     public static MovePace? Of(ClusterView view) => Annotation.Read(view.StatefulSet(0));
 
     /// <summary>Returns the annotation change that records how many slots, keys and bytes are about to move.</summary>
@@ -30,9 +31,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
             MoveSize.Sum(plan.Transfers.Select(move => MoveSize.Of(view, plan.Holders[move.From].Master, move.Slots))),
             view.Spec.Shards));
 
-    /// <summary>
-    /// Returns the annotation changes to write once the last slot has moved; empty at any other time.
-    /// </summary>
+    /// <summary>Returns the annotation changes that record how fast slots moved; empty until all have.</summary>
     public static List<AnnotationChange> Finish(ClusterView view, SlotPlan plan)
     {
         var first = view.StatefulSet(0);
@@ -57,7 +56,7 @@ public sealed record MovePace(MoveSize Size, TimeSpan Duration)
         return annotations;
     }
 
-    /// <summary>Estimates how long moves of this size would take.</summary>
+    /// <summary>Estimates how long slot moves of this size would take at the pace of the last measured ones.</summary>
     public TimeSpan Estimate(MoveSize size) =>
         TimeSpan.FromSeconds(Math.Min(Duration.TotalSeconds * CostOf(size) / CostOf(Size), int.MaxValue));
 

@@ -16,7 +16,7 @@ public static class MovePreconditions
         FindMissingSlotSizes,
     ];
 
-    /// <summary>Returns a wait for the first unmet precondition; null if slots may move.</summary>
+    /// <summary>Returns what slot moves must wait for, such as a missing pod or a lagging replica, or null.</summary>
     public static Wait? FindUnmet(ClusterView view, SlotPlan plan) =>
         Checks.Select(check => check(view)).FirstOrDefault(reason => reason is not null) is { } reason
             ? Explain(view, plan, reason, view.GossipInterval)
@@ -83,7 +83,8 @@ public static class MovePreconditions
             : null;
 
     /// <summary>
-    /// Reports a surplus shard not yet annotated as draining. The operator needs that annotation after a crash.
+    /// Reports a shard that a scale-in removes, but that is not yet annotated as draining. Its slots must not move
+    /// before that, as the operator needs the annotation after a crash.
     /// </summary>
     static string? FindUnmarkedShard(ClusterView view) => (
         from shard in view.SurplusShards

@@ -204,8 +204,8 @@ public static class RebalanceSlots
     });
 
     /// <summary>
-    /// Returns how many sources may send to the target at once. A target is idle for much of each MIGRATE, so several
-    /// fill it faster. Its first slot comes from one source, because owning a slot makes its replica electable.
+    /// Returns how many masters may migrate slots to the target at once. A target is idle for much of each MIGRATE, so
+    /// several fill it faster. Its first slot comes from one master, because owning a slot makes its replica electable.
     /// </summary>
     static int CountSenders(ClusterView view, Member target) =>
         target.Server is { Slots.IsEmpty: false, OpenSlots.IsEmpty: true } && SlotPlan.Of(view) is { } plan

@@ -122,7 +122,7 @@ public static class RemoveReplicas
         return [new ChangeStatefulSet(reference, [ShardAnnotations.RetiredClaims.Removal], purpose)];
     }
 
-    /// <summary>Whether a handover that was requested a moment ago may still succeed.</summary>
+    /// <summary>Whether a manual failover that the operator just requested in this shard may still succeed.</summary>
     static bool IsHandingOver(ClusterView view, V1StatefulSet set) =>
         Elections.UntilAttemptExpires(view, FailoverHistory.Of(set)) is not null;
 

@@ -91,7 +91,7 @@ public static class RemoveShards
                 + "save the keys that you need and flush it, or set spec.shards higher")]);
         }
 
-        // A replica deletes its last keys a moment after its master.
+        // Wait: a drained shard's replica deletes its last keys a moment after its master has given them away.
         if (holders.Count > 0)
         {
             return RuleResult.Of(

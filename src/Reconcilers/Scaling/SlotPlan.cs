@@ -51,7 +51,7 @@ public sealed class SlotPlan
     /// </summary>
     public SlotGoal? Goal { get; }
 
-    /// <summary>The operation recorded in the annotation; null if there is none.</summary>
+    /// <summary>Why slots are moving (scaling or rebalancing) and since when, as annotated; null if none.</summary>
     public SlotOperation? Operation { get; }
 
     /// <summary>Why slots have to move, even if no annotation records that yet; null if none have to.</summary>
@@ -69,13 +69,13 @@ public sealed class SlotPlan
     /// <summary>The running server-side migration jobs.</summary>
     public IReadOnlyList<RunningJob> Jobs { get; }
 
-    /// <summary>How many slots have not arrived yet, including those of jobs.</summary>
+    /// <summary>How many slots have yet to reach their target shard, including those being migrated now.</summary>
     public int Remaining { get; }
 
     /// <summary>Moves that wait for the user's approval; null when none do.</summary>
     public RebalanceProposal? Proposal { get; private set; }
 
-    /// <summary>The running jobs whose target should no longer receive these slots.</summary>
+    /// <summary>The running slot migration jobs to cancel, as their target should no longer get the slots.</summary>
     public IEnumerable<RunningJob> UnwantedJobs =>
         Jobs.Where(job => !Holders[job.To].Stays || Transfers.Any(transfer =>
             transfer.From == job.To && (Goal is null || transfer.Slots.Overlaps(job.Slots))));
@@ -101,7 +101,8 @@ public sealed class SlotPlan
             let slots = master?.Server.Slots ?? SlotSet.Empty
             select new SlotHolder(shard, master, slots, Stays: shard < view.Spec.Shards)).ToList();
 
-        // A user can move slots to a former replica. Such slots move back to the shards' masters.
+        // A user can move slots by hand to a former replica, which gives its shard a second master. Such slots move
+        // back to the shards' regular masters.
         var strays =
             from master in view.Masters
             where !master.Server.Slots.IsEmpty && holders.TrueForAll(holder => holder.Master?.Id != master.Id)
@@ -109,7 +110,7 @@ public sealed class SlotPlan
         return [.. holders, .. strays];
     }
 
-    /// <summary>Returns the running jobs, each once, although both ends of a migration may report it.</summary>
+    /// <summary>Returns the running slot migration jobs, each once, though source and target may report it.</summary>
     List<RunningJob> FindJobs() =>
     [
         .. from master in Holders.Select(holder => holder.Master).OfType<Member>()
@@ -127,7 +128,7 @@ public sealed class SlotPlan
     int IndexOf(NodeId? master) =>
         Holders.ToList().FindIndex(holder => master is not null && holder.Master?.Id == master);
 
-    /// <summary>Whether slots may leave any shard, and not only those that are being removed.</summary>
+    /// <summary>Whether slots may be rebalanced among all shards, not only moved off shards being removed.</summary>
     bool MayRebalance(ClusterView view, IReadOnlyList<ShardShare> shares)
     {
         var isBalanced = SlotBalancer.IsBalanced(shares, view.Spec.Rebalance.TolerancePercent);
@@ -225,7 +226,7 @@ public sealed class SlotPlan
     }
 }
 
-/// <summary>A running server-side migration job, between indexes of <see cref="SlotPlan.Holders"/>.</summary>
+/// <summary>A running server-side slot migration. From and To are indexes in <see cref="SlotPlan.Holders"/>.</summary>
 public sealed record RunningJob(int From, int To, SlotSet Slots, SlotMoveJob Job)
 {
     public bool Involves(int holder) => From == holder || To == holder;

@@ -15,8 +15,8 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
     public BackupsToKeep? Keep { get; init; }
 
     /// <summary>
-    /// The retention limits if some backups are pinned. <see cref="Keep"/> is then null, so that an image unaware of
-    /// pinned backups deletes nothing.
+    /// The limits for deleting old backups, used if some backups are pinned (exempt from deletion). <see cref="Keep"/>
+    /// is then null, so that an older Job image, which is unaware of pins, deletes nothing.
     /// </summary>
     [JsonPropertyName("keepBesidePins")]
     public BackupsToKeep? KeepUnpinned { get; init; }
@@ -26,7 +26,7 @@ public sealed record JobTask(string Namespace, string Cluster, BackupStore Store
 
     public bool IsPinned { get; init; }
 
-    /// <summary>A warning for the Job to include in its report.</summary>
+    /// <summary>A warning from the operator for a backup Job to report, such as that retention was suspended.</summary>
     public string? Remark { get; init; }
 
     public JobSource? Source { get; init; }
@@ -56,24 +56,27 @@ public sealed record ReplayTask(string Restore, long? Memory, int? Processors, s
     public long? RequestedScratch { get; init; }
 }
 
-/// <summary>The additional task fields for a RedisRestore, which restores into a running cluster.</summary>
-/// <param name="Run">The <see cref="RestoreRun.Id"/>.</param>
+/// <summary>The extra instructions for the Job of a RedisRestore, which restores into a running cluster.</summary>
+/// <param name="Run">The ID of this execution of the RedisRestore (<see cref="RestoreRun.Id"/>).</param>
 public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? Slots)
 {
-    /// <summary>The store for the pinned backup that can undo the restore; null if none is taken.</summary>
+    /// <summary>Where to back up the cluster before a restore, so that it can be undone; null for no backup.</summary>
     public BackupStore? UndoStore { get; init; }
 
-    /// <summary>Whether "latest" considers only backups from the cluster's own namespace.</summary>
+    /// <summary>Whether a restore of "latest" considers only backups taken in the cluster's own namespace.</summary>
     public bool IsOwnBackup { get; init; }
 
-    /// <summary>When keys were lost. If set, "latest" considers only backups from before that time.</summary>
+    /// <summary>When the cluster lost keys. If set, a restore of "latest" picks a backup from before then.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
     public IReadOnlyList<string>? Except { get; init; }
 
     public bool? IsDryRun { get; init; }
 
-    /// <summary>Whether the pod's settings are those of the cluster's <c>spec.backup.job</c>.</summary>
+    /// <summary>
+    /// Whether the restore Job's pod settings come from the RedisCluster's <c>spec.backup.job</c> rather than the
+    /// RedisRestore's <c>spec.from.job</c>, so that errors name the right field.
+    /// </summary>
     public bool UsesBackupJob { get; init; }
 }
 
@@ -87,7 +90,7 @@ public sealed record RetentionExemptions(
     IReadOnlyList<string> Released,
     DateTimeOffset? LostAt);
 
-/// <summary>What a Job restores from. The fields are those of <see cref="RedisClusterRestore"/>.</summary>
+/// <summary>The backup, time or files that a restore Job loads, as in <see cref="RedisClusterRestore"/>.</summary>
 public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string> Files)
 {
     public string? Time { get; init; }
@@ -107,7 +110,7 @@ public sealed record JobSource(string? Id, string? Cluster, IReadOnlyList<string
         : StartEmptyIfNoBackup == true ? "restoreFrom.startEmptyIfNoBackup"
         : null;
 
-    /// <param name="backup">The stored backup of the RedisBackup that the source refers to.</param>
+    /// <param name="backup">The stored backup of the RedisBackup that the restore's spec names; null if none.</param>
     public static JobSource Of(RedisClusterRestore source, StoredBackup? backup) =>
         new(source.Id ?? backup?.Id, source.Cluster, source.Files ?? [])
         {
@@ -133,26 +136,29 @@ public sealed record JobReport(string Reason, string Message)
     public static readonly Annotation<JobReport> Annotation =
         new("slotwise.dev/result", StoredOn.RedisBackup, Lasts.WithObject, Codec);
 
-    /// <summary>Whether the failure may be transient, so that the Job's next pod may succeed.</summary>
+    /// <summary>Whether a backup or restore Job's failure may be transient, so that its next pod may succeed.</summary>
     [JsonPropertyName("mayPass")]
     public bool IsTransient { get; init; }
 
     public StoredBackup? Backup { get; init; }
 
-    /// <summary>When the backup was taken that <c>slotwise backup delete</c> has deleted.</summary>
+    /// <summary>When the backup that <c>slotwise backup delete</c> deleted had been taken, for the status.</summary>
     public DateTimeOffset? DeletedBackupTime { get; init; }
 
-    /// <summary>The backups that retention kept. Set for a failed Job too, as retention runs first.</summary>
+    /// <summary>The backups left after a Job deleted expired ones. Set on failure too, as that runs first.</summary>
     public KeptBackups? Kept { get; init; }
 
-    /// <summary>For a restore: a warning that an earlier backup has many more keys.</summary>
+    /// <summary>A restore Job's warning that an earlier backup has many more keys than the restored one.</summary>
     [JsonPropertyName("fuller")]
     public string? LargerBackup { get; init; }
 
-    /// <summary>For a restore: a warning that the store has newer writes than the restored keys.</summary>
+    /// <summary>A restore Job's warning that the backup store has writes newer than what it restored.</summary>
     public string? NewerHistory { get; init; }
 
-    /// <summary>For a restore: whether an ID or time was specified. The spec may have changed since.</summary>
+    /// <summary>
+    /// Whether a finished restore was asked for a specific backup ID or time, rather than the latest. It is recorded,
+    /// as the spec may have changed since.
+    /// </summary>
     [JsonPropertyName("wasNamed")]
     public bool? WasExplicit { get; init; }
 
@@ -208,14 +214,17 @@ public sealed record StoredBackup(
     public string? Verified { get; init; }
 }
 
-/// <summary>The backups of one cluster in one store that retention kept: all since a time, plus older ones.</summary>
+/// <summary>
+/// Which of a cluster's backups are still in a store after expired ones were deleted: all taken from <c>Since</c> on,
+/// plus the listed older ones.
+/// </summary>
 public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyList<string> Older)
 {
     /// <summary>The most backups that are listed by ID, as a Job's report is limited to 4 KiB.</summary>
     const int MaxIds = 8;
     const int MaxHashes = 150;
 
-    /// <summary>Short hashes of the older backups whose IDs do not fit into the report.</summary>
+    /// <summary>Short hashes of older retained backups, whose full IDs do not fit into a Job's 4 KiB report.</summary>
     [JsonPropertyName("prints")]
     public string? OlderHashes { get; init; }
 
@@ -234,7 +243,7 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
     public static string SeriesIdOf(string identity, BackupStore store) =>
         ContentHash.Of($"{identity} {StoreFingerprint.TextOf(store)}");
 
-    /// <summary>Whether retention has deleted the backup: it is of this series, but is not among those kept.</summary>
+    /// <summary>Whether retention deleted a backup: it is of this cluster and store, but not listed as kept.</summary>
     public bool Excludes(StoredBackup backup) =>
         backup.TakenAt < Since && !Older.Contains(backup.Id) && IsInSeries(backup) && !IsListedByHash(backup);
 
@@ -246,7 +255,7 @@ public sealed record KeptBackups(string Series, DateTimeOffset Since, IReadOnlyL
     static string ShortHashOf(string id) => ContentHash.Of(id)[..6];
 }
 
-/// <summary>A backup that retention holds, as it is the last before a loss or a sharp drop in keys.</summary>
+/// <summary>A backup kept past its retention, as it is the last before keys were lost or fell sharply.</summary>
 public sealed record HeldBackup(string Id, long Keys);
 
 /// <summary>How a Job reaches the servers. Its pod has no Kubernetes permissions to look that up.</summary>

@@ -12,10 +12,13 @@ public static class JobObjects
     public const string StoreDirectory = "/store";
     public const string LoaderDirectory = "/loader";
 
-    /// <summary>An option that makes an older image fail, and name the field, instead of ignoring that field.</summary>
+    /// <summary>
+    /// A command-line option that older Job images reject. Its value names a spec field that they would silently
+    /// ignore, so the Job fails and its error quotes that field.
+    /// </summary>
     public const string NewerImageOption = "--needs-a-newer-job-image-for";
 
-    /// <summary>An option that makes an image without RedisRestore support fail.</summary>
+    /// <summary>The command-line option of a RedisRestore's Job. An image without that feature rejects it.</summary>
     public const string InPlaceOption = "--in-place";
 
     /// <summary>
@@ -84,7 +87,10 @@ public static class JobObjects
         return BuildCliPod(spec, task, settings, pod);
     }
 
-    /// <summary>Builds a pod for the CLI that replays exactly as a restore does, without Redis passwords.</summary>
+    /// <summary>
+    /// Builds the pod in which the CLI tests a point-in-time restore, by replaying the archived writes exactly as a
+    /// restore Job does. It gets no Redis passwords.
+    /// </summary>
     public static V1Pod BuildVerifyPod(
         RedisCluster cluster, string name, JobTask task, JobSettings settings, string[] arguments, bool isOpenShift)
     {

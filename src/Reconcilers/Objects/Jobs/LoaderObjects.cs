@@ -74,7 +74,8 @@ public static class LoaderObjects
     }
 
     /// <summary>
-    /// Raises the memory limit. The request stays that of one server, so that the pod can be scheduled.
+    /// Raises the memory limit of the temporary Redis server that loads a restore's files. Its request stays that of
+    /// one of the cluster's servers, so that the pod can be scheduled.
     /// </summary>
     static V1ResourceRequirements RaiseLimit(V1ResourceRequirements given, long memory)
     {

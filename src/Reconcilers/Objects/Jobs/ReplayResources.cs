@@ -33,7 +33,10 @@ static class ReplayResources
         };
     }
 
-    /// <summary>Backs the loader's volume with the scratch PVC, or else requests ephemeral storage for it.</summary>
+    /// <summary>
+    /// Gives disk space to the temporary Redis server in which a restore replays archived writes: the user's scratch
+    /// PVC, or else a request for ephemeral storage.
+    /// </summary>
     /// <param name="folder">The subPath on the PVC, which other pods may use too.</param>
     public static V1PodSpec AddScratch(V1PodSpec pod, RedisClusterSpec spec, JobSettings settings, string folder)
     {

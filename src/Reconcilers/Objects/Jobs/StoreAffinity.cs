@@ -42,7 +42,10 @@ public static class StoreAffinity
            select labels[RedisClusterLabels.Store],
     ];
 
-    /// <summary>Adds the preferred affinity. Call after hashing the Job, so archiver changes replace no Job.</summary>
+    /// <summary>
+    /// Makes a Job prefer the node of an archiver pod that mounts the same backup PVC. Call this after hashing the
+    /// Job's spec, so that a change of archivers does not get the Job replaced.
+    /// </summary>
     public static V1Job Prefer(V1Job job, BackupStore store, IReadOnlyList<string> mounted)
     {
         var template = job.Spec!.Template!;

@@ -59,7 +59,10 @@ public sealed record GatewaySettings(
     /// <summary>Returns a hash that identifies a route across all clusters without revealing any name.</summary>
     public string RouteIdOf(GatewayRoute route) => StampOf(Encoding.UTF8.GetBytes($"{ClusterUid}/{route.Pod}"));
 
-    /// <summary>Returns the reply to <see cref="ProbeRequest"/> from a gateway whose settings have this hash.</summary>
+    /// <summary>
+    /// Returns the gateway proxy's reply to the operator's <see cref="ProbeRequest"/>: the ID of the route that the
+    /// probe reached, and <c>stamp</c>, the hash of the settings that the gateway has loaded.
+    /// </summary>
     public string ProbeReplyOf(GatewayRoute route, string stamp) => $"+slotwise {RouteIdOf(route)} {stamp}\r\n";
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, GatewayJson.Default.GatewaySettings);

@@ -6,7 +6,10 @@ public static class PodServices
     /// <summary>StatefulSets give every pod this label.</summary>
     public const string PodNameLabel = "statefulset.kubernetes.io/pod-name";
 
-    /// <summary>Since when no server announces the Service, after <c>spec.announce</c> was reverted.</summary>
+    /// <summary>
+    /// Marks a per-pod Service with the time since which no server announces its address, after <c>spec.announce</c>
+    /// was reverted.
+    /// </summary>
     public static readonly Annotation<DateTimeOffset?> UnusedSince =
         new("slotwise.dev/unused-since", StoredOn.PodService, Lasts.WhileNeeded, Codecs.RoundedTime);
 

@@ -3,7 +3,7 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>The latest RedisRestores that a cluster completed, so that GitOps can reapply them harmlessly.</summary>
+/// <summary>The latest RedisRestores that a cluster completed, so that one reapplied from Git does not rerun.</summary>
 /// <param name="Hashes">Space-separated hashes of each restore's name and spec, the oldest first.</param>
 public sealed record CompletedRestores(string Hashes)
 {
@@ -11,7 +11,7 @@ public sealed record CompletedRestores(string Hashes)
 
     public static readonly CompletedRestores None = new("");
 
-    /// <summary>Whether the list is at capacity, so that an unlisted restore may have completed too.</summary>
+    /// <summary>Whether the list of completed restores is full, so that an older one may have dropped off it.</summary>
     [JsonIgnore]
     public bool IsFull => Entries.Length >= Capacity;
 

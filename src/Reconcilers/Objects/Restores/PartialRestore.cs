@@ -3,7 +3,10 @@ using Slotwise.Kubernetes.Apply;
 
 namespace Slotwise.Reconcilers.Objects;
 
-/// <summary>Records that an exact restore may be only partly applied, so that clients may not even read.</summary>
+/// <summary>
+/// Records that an <c>Exact</c> RedisRestore may be only partly applied. The keys may then be a mix of old and restored
+/// ones, so clients may not even read.
+/// </summary>
 /// <param name="AcceptToken">The value of the accept-half-restore annotation that accepts the keys as they are.</param>
 /// <param name="KeyOptions">
 /// The CLI options that select the restored keys (<see cref="RestoreCommands.KeyOptionsOf"/>).
@@ -32,6 +35,7 @@ public sealed record PartialRestore(
         spec.Mode == RestoreMode.Exact && RestoreCommands.KeyOptionsOf(spec) is var keyOptions
         && (keyOptions == "" || keyOptions == KeyOptions);
 
+    /// <summary>Returns the commands to recover from a half-applied restore: restore, or accept the keys.</summary>
     /// <param name="running">The name of a RedisRestore that is still retrying, and must be deleted first.</param>
     public string DescribeRemedies(NamespacedName cluster, string? running = null) =>
         $"To {(UndoBackup is null ? "restore a backup over it" : "go back to the keys from before")}, run "

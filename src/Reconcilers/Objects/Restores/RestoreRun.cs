@@ -38,7 +38,7 @@ public sealed record RestoreRun(
 
     public bool HasLoader { get; init; }
 
-    /// <summary>A counter that is incremented to invalidate the reports of earlier Jobs.</summary>
+    /// <summary>Counts the operator's restarts of a restore Job, so that earlier Jobs' results are ignored.</summary>
     public int Attempt { get; init; }
 
     public RestorePreview? Preview { get; init; }
@@ -110,7 +110,7 @@ public sealed record RestoreRun(
 
     public bool IsApprovedBy(RedisRestore? restore) => RedisRestore.Approve.Read(restore) == ApprovalToken;
 
-    /// <summary>A hash of the spec, without the settings of the pod, which may be corrected at any time.</summary>
+    /// <summary>Hashes a RedisRestore's spec without its Job's pod settings, which users may still correct.</summary>
     internal static string SpecHashOf(RedisRestore restore)
     {
         var spec = restore.Spec with { From = restore.Spec.From with { Job = null } };

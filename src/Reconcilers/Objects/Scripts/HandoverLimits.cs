@@ -40,7 +40,7 @@ public static class HandoverLimits
     /// <summary>Seconds of a pod's grace period that are kept for the handover itself and for the shutdown.</summary>
     public const int ReservedSeconds = ShutdownSeconds + 10;
 
-    /// <summary>The minimum seconds that the preStop hook waits for a reply from its own busy server.</summary>
+    /// <summary>The minimum seconds that the preStop hook waits for its pod's busy Redis server to reply.</summary>
     public const int BusySeconds = 15;
 
     /// <summary>

@@ -33,7 +33,10 @@ public sealed class PodScripts(SortedDictionary<string, string> files)
     public bool SupportsServices { get; } =
         files.GetValueOrDefault(ConfigMaps.GateScript, "").Contains("services_of", StringComparison.Ordinal);
 
-    /// <summary>Whether the probe gives new CA certificates to a server whose certificate has expired.</summary>
+    /// <summary>
+    /// Whether this probe.sh can make a server with an expired certificate trust new CAs, so that the operator can
+    /// connect and install the new certificate.
+    /// </summary>
     public bool SupportsNewRoots =>
         files.GetValueOrDefault(ConfigMaps.ProbeScript, "").Contains("trust_new_roots", StringComparison.Ordinal);
 

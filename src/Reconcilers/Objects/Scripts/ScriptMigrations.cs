@@ -14,8 +14,9 @@ public static class ScriptMigrations
     const string Announcement = $"echo \"{NodeNames.HostnameDirective} ";
 
     /// <summary>
-    /// The hash of the only gate.sh that may replace a stored one, as no canary tests it first. After changing gate.sh,
-    /// enter its new hash here: GateSituationTests then runs it with the released scripts.
+    /// The hash of the only gate.sh (the script that holds back a server's start) that may overwrite the one in an
+    /// existing cluster's ConfigMap, as no pod tries it first. After changing gate.sh, enter its new hash here:
+    /// GateSituationTests then runs it with the released scripts.
     /// </summary>
     const string TestedGateHash = "d71f888e407de53e";
 
@@ -26,8 +27,9 @@ public static class ScriptMigrations
     static readonly string[] ReplaceableGateHashes =
         ["7f4a9fe3bdafe0a5", "6cc73fdfd8ecb1cb", "1b497701c62da3d2", "300dfeda3c3d123c", "1e3f0f8ffa35ddc9"];
 
-    /// <param name="stored">The scripts that pods run.</param>
-    /// <param name="own">The operator's scripts.</param>
+    /// <summary>Returns a cluster's pod scripts with the fixes that cannot wait for a rolling update.</summary>
+    /// <param name="stored">The scripts in the cluster's ConfigMap, which its pods run.</param>
+    /// <param name="own">The scripts of this operator release.</param>
     public static PodScripts Apply(PodScripts stored, PodScripts own) => AddCopyGuard(ReplaceGate(stored, own));
 
     /// <summary>
@@ -48,8 +50,9 @@ public static class ScriptMigrations
     }
 
     /// <summary>
-    /// Replaces an old gate.sh. The very next pod must announce no hostname, or StackExchange.Redis loses it, so the
-    /// other pods' gates must recognize it by node ID. The new gate also allows Service addresses without a restart.
+    /// Upgrades an old gate.sh, the script that checks a server's peers before it starts. The very next pod must
+    /// announce no hostname, or StackExchange.Redis clients lose track of it, so the other pods' gate.sh must recognize
+    /// it by node ID. The new script also allows announcing Service addresses without a restart.
     /// </summary>
     static PodScripts ReplaceGate(PodScripts stored, PodScripts own)
     {
@@ -64,7 +67,7 @@ public static class ScriptMigrations
         return stored.With(ConfigMaps.StartScript, start).With(ConfigMaps.GateScript, own.Files[ConfigMaps.GateScript]);
     }
 
-    /// <summary>Returns the first 16 digits that sha256sum prints for gate.sh.</summary>
+    /// <summary>Identifies a version of the gate.sh script by the first 16 digits of its sha256sum.</summary>
     static string HashOfGate(PodScripts scripts) => Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes(scripts.Files.GetValueOrDefault(ConfigMaps.GateScript, ""))), 0, 8);
 }

@@ -16,12 +16,12 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
     /// </summary>
     public bool HasNewGate { get; init; }
 
-    /// <summary>When the new gate.sh was written to the ConfigMap; null until then.</summary>
+    /// <summary>When the operator upgraded gate.sh in the ConfigMap, which pods see later; null until then.</summary>
     public DateTimeOffset? NewGateSince { get; init; }
 
     public ScriptAnnotation Annotation => new(Number, Scripts.Hash, IsUntried, NewGateSince);
 
-    /// <summary>The entries of the ConfigMap.</summary>
+    /// <summary>The ConfigMap entries that store this version of the pod scripts, one for each script.</summary>
     public IEnumerable<KeyValuePair<string, string>> Entries =>
         Scripts.Files.Select(file => KeyValuePair.Create(KeyOf(Number, file.Key), file.Value));
 
@@ -29,10 +29,10 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
         number == 0 ? script : string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number}.{script}");
 
     /// <summary>
-    /// Reads a ConfigMap's script sets, ordered by number. Earlier releases wrote no annotation, so their scripts are
-    /// accepted as they are, and only get the <see cref="ScriptMigrations"/>.
+    /// Reads all versions of the pod scripts in a ConfigMap, ordered by number. Earlier releases recorded no hash of
+    /// them in an annotation, so their scripts count as unedited, and only get the <see cref="ScriptMigrations"/>.
     /// </summary>
-    /// <param name="own">The operator's scripts. They replace a set that was edited by hand.</param>
+    /// <param name="own">This release's scripts. They replace a version that was edited by hand.</param>
     public static IReadOnlyList<ScriptSet> ReadAll(V1ConfigMap map, PodScripts own)
     {
         var data = map.Data ?? new SortedDictionary<string, string>();
@@ -54,7 +54,7 @@ public sealed record ScriptSet(int Number, PodScripts Scripts, bool IsUntried = 
         ];
     }
 
-    /// <summary>The set that a key of the ConfigMap belongs to; null unless the key is a start script.</summary>
+    /// <summary>Returns the script version number in a ConfigMap key; null unless the key names a start.sh.</summary>
     static int? NumberOf(string key) => key == ConfigMaps.StartScript ? 0
         : key.Split('-', '.') is [_, var digits, _, _]
             && Codecs.Count.Parse(digits) is { } number

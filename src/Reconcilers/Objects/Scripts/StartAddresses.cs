@@ -3,7 +3,7 @@ using System.Net;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>The addresses of the <see cref="PodServices"/>, passed to starting servers as lines of shard.sh.</summary>
-/// <param name="ClusterUid">The addresses' cluster. A restored ConfigMap has those of the original cluster.</param>
+/// <param name="ClusterUid">The cluster that owns the Services. A restored ConfigMap names the original.</param>
 /// <param name="ByPod">Each pod's Service address. gate.sh checks it, as a replica may still replicate from it.</param>
 /// <param name="AreAnnounced">Whether a starting server announces its Service address.</param>
 public sealed record StartAddresses(string ClusterUid, IReadOnlyDictionary<string, string> ByPod, bool AreAnnounced)

@@ -17,9 +17,7 @@ sealed class CertificateReader(V1Secret secret, string? extraRoots)
     /// <summary>The size above which tls.crt is trimmed to the chain. Peers reject handshakes over 100 KiB.</summary>
     const int MaxChainLength = 64 << 10;
 
-    /// <summary>
-    /// Why a malformed PEM block was skipped. That is a better error than the resulting broken chain.
-    /// </summary>
+    /// <summary>Why a malformed PEM block was skipped. It is reported instead of the resulting chain error.</summary>
     string? _skipReason;
 
     /// <exception cref="FormatException">The Secret is unusable; the message gives the cause and the fix.</exception>
@@ -179,7 +177,8 @@ sealed class CertificateReader(V1Secret secret, string? extraRoots)
     }
 
     /// <summary>
-    /// Keeps the trailing newline of an otherwise unchanged file, so that the certificate keeps its ID.
+    /// Keeps the trailing newline of a PEM file that rewriting left otherwise unchanged, as the certificate's ID is a
+    /// hash of that text and must not change.
     /// </summary>
     static string KeepTrailingNewline(string? given, string written) => given == $"{written}\n" ? given : written;
 

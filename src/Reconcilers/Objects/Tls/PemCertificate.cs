@@ -52,7 +52,7 @@ sealed record PemCertificate(string Text, string Subject, string Issuer)
     /// <summary>Whether the other certificate's subject is this one's issuer. No signature is checked.</summary>
     public bool IsIssuedBy(PemCertificate other) => Issuer.Equals(other.Subject, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The candidates that can be in this certificate's chain by their names, the nearest first.</summary>
+    /// <summary>Returns this certificate's issuer, that one's issuer and so on, matched by name alone.</summary>
     public List<PemCertificate> FindIssuers(IReadOnlyList<PemCertificate> candidates)
     {
         var found = new List<PemCertificate>();

@@ -13,7 +13,10 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
     const string SincePrefix = "# Written by Slotwise. Since ";
     const string PlainUntilPrefix = "# In the clear until ";
 
-    /// <summary>When TLS was switched on; null where it is off, or was on from the beginning.</summary>
+    /// <summary>
+    /// When TLS was enabled on a running cluster, whose servers may need plaintext for a while longer; null if TLS is
+    /// off, or was on from the beginning.
+    /// </summary>
     public DateTimeOffset? PlainUntil { get; init; }
 
     /// <summary>Parses tls.conf from the ConfigMap; null if the file is missing or unreadable.</summary>
@@ -34,7 +37,7 @@ public sealed record TlsConfig(TlsSettings? Settings, DateTimeOffset Since)
         return new TlsConfig(TlsSettings.Read(directives), since) { PlainUntil = ReadTime(lines, PlainUntilPrefix) };
     }
 
-    /// <summary>The text of the file.</summary>
+    /// <summary>Formats tls.conf: its timestamps as comments, then the servers' TLS directives.</summary>
     public override string ToString() => string.Concat(
     [
         $"{SincePrefix}{Since.UtcDateTime:s}Z\n",
@@ -74,7 +77,7 @@ public sealed record TlsSettings(string Certificate, string Authorities, ClientC
     public static IReadOnlyList<KeyValuePair<string, string>> DisabledDirectives { get; } =
         [new(Port, "0"), new(LinkEncryption.AnnouncedPort, "0")];
 
-    /// <summary>The IDs of all certificates that these settings refer to.</summary>
+    /// <summary>The IDs of the certificate that a server presents, and of those whose CAs it trusts.</summary>
     public IEnumerable<string> Ids => Authorities.Split('-').Union([Certificate]);
 
     /// <summary>
@@ -134,7 +137,7 @@ public sealed record LinkEncryption(string Name, IReadOnlyList<KeyValuePair<stri
 
     public static readonly LinkEncryption Plain = New("in the clear", "no", "no", 0);
 
-    /// <summary>Only the bus is encrypted, and clients see no difference yet.</summary>
+    /// <summary>The midpoint of a TLS switch: the cluster bus is encrypted, but clients see no change yet.</summary>
     public static readonly LinkEncryption BusOnly = New("half encrypted", "yes", "no", ClusterPorts.Data);
 
     public static readonly LinkEncryption Encrypted = New("encrypted", "yes", "yes", ClusterPorts.Tls);

@@ -29,7 +29,10 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     readonly SortedDictionary<string, string> _byName = new(files.ToDictionary(), StringComparer.Ordinal);
 
-    /// <summary>The certificate in the user's Secret, which has all its CAs even if its CA file was trimmed.</summary>
+    /// <summary>
+    /// The certificate as read from the user's TLS Secret. It has its full CA bundle, even if the operator's stored
+    /// copy of that bundle was trimmed to save space.
+    /// </summary>
     ServerCertificate? _given;
 
     string? _allRoots;
@@ -42,7 +45,8 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
     public IEnumerable<string> Ids => _byName.Keys.Select(CredentialKeys.Certificate.MemberOf).OfType<string>();
 
     /// <summary>
-    /// The CAs that signed the stored certificates. During a rotation, a server may present any of these certificates.
+    /// The CAs for verifying servers: those that signed any server certificate in the credentials Secret. During a
+    /// rotation, a server may present any of these certificates.
     /// </summary>
     public string AllRoots => _allRoots ??= PemCertificate.Join(Ids.SelectMany(OwnRootsOf));
 
@@ -54,7 +58,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         where file.Key.StartsWith(Prefix, StringComparison.Ordinal)
         select KeyValuePair.Create(file.Key, Encoding.UTF8.GetString(file.Value))));
 
-    /// <summary>Returns the CA file of one certificate, or of several whose IDs are joined by hyphens.</summary>
+    /// <summary>Returns the stored CA bundle of a certificate ID, or the merged one of IDs joined by "-".</summary>
     public string? RootsOf(string ids) => Read(CredentialKeys.Roots.For(ids));
 
     /// <summary>
@@ -102,7 +106,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
         return files;
     }
 
-    /// <summary>Returns a copy with only the files that are still needed.</summary>
+    /// <summary>Returns a copy without the certificate, key and CA files that no server needs any more.</summary>
     /// <param name="ids">The IDs of the certificates in use.</param>
     /// <param name="wanted">The servers' desired settings; null if TLS is being disabled.</param>
     /// <param name="presented">The certificate that most servers present. The scripts try its root first.</param>
@@ -161,7 +165,7 @@ public sealed class TlsFiles(IEnumerable<KeyValuePair<string, string>> files)
 
     static string[] IdsIn(string file) => Path.GetFileNameWithoutExtension(file).Split('-')[1..];
 
-    /// <summary>Returns the few CAs in a certificate's bundle that can have signed it.</summary>
+    /// <summary>Returns the few CAs in a server certificate's bundle that can be in its own chain, by name.</summary>
     List<PemCertificate> OwnRootsOf(string id)
     {
         var presented = PemCertificate.ParseAll(Find(id)?.Certificate ?? "");

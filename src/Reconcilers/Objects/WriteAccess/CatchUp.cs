@@ -3,9 +3,10 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// The state of a standby that copies an exact restore from its source. Clients cannot read meanwhile.
+/// The state of a standby cluster while it copies the keys that an <c>Exact</c> restore rewrote on the Redis that it
+/// replicates. The standby's clients cannot read meanwhile.
 /// </summary>
-/// <param name="Since">When the follower requested the catch-up.</param>
+/// <param name="Since">When the follower, the pod that does the copying, asked to begin.</param>
 public sealed record CatchUp(DateTimeOffset Since, CatchUpStage Stage)
 {
     /// <summary>
@@ -19,7 +20,10 @@ public sealed record CatchUp(DateTimeOffset Since, CatchUpStage Stage)
 [JsonConverter(typeof(JsonStringEnumConverter<CatchUpStage>))]
 public enum CatchUpStage
 {
-    /// <summary>Clients can still read, while the pods receive an ACL file that locks them out at a restart.</summary>
+    /// <summary>
+    /// A standby is about to copy its source's restored keys. Clients can still read, while the pods receive an ACL
+    /// file that locks them out if a server restarts.
+    /// </summary>
     Preparing,
 
     /// <summary>

@@ -3,7 +3,10 @@ namespace Slotwise.Reconcilers.Objects;
 /// <summary>Revokes write permissions from client users. The operator's own users can still migrate keys.</summary>
 public static class ReadOnlyAcl
 {
-    /// <summary>An ACL selector that marks a user as read-only. These constants omit the closing bracket.</summary>
+    /// <summary>
+    /// An ACL selector that marks a user as made read-only by the operator. Like the other selector constants, it omits
+    /// the closing parenthesis.
+    /// </summary>
     const string ReadOnlySelector = ReadOnlyMarker.ReadOnlySelector;
 
     /// <summary>
@@ -38,9 +41,9 @@ public static class ReadOnlyAcl
         WriteRecord.Read(secret) is { } record && HasModules(record, ModuleStages.Read(secret));
 
     /// <summary>
-    /// Returns the user with the restrictions for a running server. Many read commands of modules require full key
-    /// access, so key patterns stay and modules' write commands are denied by name. Commands that define indexes stay
-    /// allowed, so that indexes can be built before a promotion.
+    /// Returns an ACL user with the rules that make it read-only on a running server. Many read commands of modules
+    /// require full key access, so key patterns stay and modules' write commands are denied by name. Commands that
+    /// define search indexes stay allowed, so that a standby cluster can build its indexes before it is promoted.
     /// </summary>
     /// <param name="moduleCommands">The commands of all modules on that server.</param>
     public static AclUser Apply(AclUser user, V1Secret? secret, IReadOnlyList<CommandInfo> moduleCommands)
@@ -77,8 +80,8 @@ public static class ReadOnlyAcl
                 : MakeReadOnly(user, clients.Writes, clients.Modules);
 
     /// <summary>
-    /// Returns the rules that start.sh gives the default user after loading. With older scripts, the user stays
-    /// disabled until the operator sets them.
+    /// Returns the ACL rules that start.sh gives a read-only cluster's default user once the server has loaded its
+    /// data. With an older start.sh, the user stays disabled until the operator sets them.
     /// </summary>
     public static string RulesAfterLoading(ClientUsers clients)
     {

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Slotwise.Reconcilers.Objects;
 
 /// <summary>
-/// Whether clients may write, and why not. It is stored in the same Secret as the ACL file, so both change atomically.
-/// Servers are made read-only or writable only after this record says so.
+/// Records whether a cluster's clients may write, or why it is read-only. It is stored in the same Secret as the ACL
+/// file, so both change atomically. Servers are made read-only or writable only after this record says so.
 /// </summary>
 public sealed record WriteRecord
 {
