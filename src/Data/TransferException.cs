@@ -9,7 +9,7 @@ public sealed class TransferException(Failure reason, string message, Exception?
     /// <summary>Whether the failure is transient, so that a retry may succeed.</summary>
     public bool IsTransient => reason is Failure.Interrupted or Failure.StoreUnavailable;
 
-    /// <summary>Whether the user can resolve the failure by giving approval.</summary>
+    /// <summary>Whether the follower only waits for the user's approval to replace the cluster's keys.</summary>
     public bool NeedsApproval { get; init; }
 
     /// <summary>Whether the file is in an archive tier, from which only the user can bring it back.</summary>

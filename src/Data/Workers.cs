@@ -62,7 +62,10 @@ static class Workers
     public static Task<T> RetryAsync<T>(Func<Task<T>> work, TransferProgress progress, CancellationToken token) =>
         CreateRetry(progress, TimeProvider.System).ExecuteAsync(_ => new ValueTask<T>(work()), token).AsTask();
 
-    /// <summary>The pipeline waits 1, 4 and 9 seconds, and shows each failure as the phase of the transfer.</summary>
+    /// <summary>
+    /// Creates the retry policy for transient failures of a transfer. It waits 1, 4 and 9 seconds, and shows each
+    /// failure in the progress text.
+    /// </summary>
     public static ResiliencePipeline CreateRetry(TransferProgress progress, TimeProvider time) =>
         new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions

@@ -12,7 +12,7 @@ sealed class ClientConnection(GatewayRoute route)
     volatile bool _isPlain;
     int _isDraining;
 
-    /// <summary>The route as it was when the client connected.</summary>
+    /// <summary>The gateway port that the client connected to and the pod behind it, as configured then.</summary>
     public GatewayRoute Route => route;
 
     public CancellationToken Draining => _drain.Token;
@@ -21,7 +21,7 @@ sealed class ClientConnection(GatewayRoute route)
 
     public void MarkAsPlaintext() => _isPlain = true;
 
-    /// <summary>Whether these settings would admit the client, and route it to the same pod.</summary>
+    /// <summary>Whether reloaded settings would still admit this client, and route it to the same pod.</summary>
     public bool IsAllowedBy(LoadedSettings settings) =>
         settings.RouteAt(route.ListenPort) is { } now && now.Pod == route.Pod && !(_isPlain && settings.RequiresTls);
 

@@ -8,7 +8,10 @@ namespace Slotwise.Gateway;
 /// </summary>
 sealed class ClientList(GatewayOptions options, SettingsFile settings)
 {
-    /// <summary>Headroom above the limit, for health checks and the operator's route probe.</summary>
+    /// <summary>
+    /// Extra connections allowed above the client limit, so that health checks and the operator's probe of the
+    /// gateway's ports still get through.
+    /// </summary>
     public const int Headroom = 100;
 
     readonly Dictionary<ClientConnection, LinkedListNode<ClientConnection>> _all = [];

@@ -21,7 +21,10 @@ sealed class ConnectionClassifier(GatewayOptions options, SettingsFile settings,
 
     static readonly byte[] RouteProbe = Encoding.ASCII.GetBytes(GatewaySettings.ProbeRequest);
 
-    /// <summary>Returns the client's stream once a command begins; null if it needs no server or is refused.</summary>
+    /// <summary>
+    /// Waits for a new connection's first command, after any TLS handshake, and returns its stream. Null if the
+    /// connection is refused, or is a health check or probe that needs no Redis server.
+    /// </summary>
     public async Task<ClientStream?> ReceiveAsync(NetworkStream network, ClientConnection client)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(client.Draining, client.Aborted);
@@ -56,7 +59,7 @@ sealed class ConnectionClassifier(GatewayOptions options, SettingsFile settings,
             return null;
         }
 
-        // Set the flag before the check, so that a concurrent settings reload sees it.
+        // Mark the client before checking RequiresTls, so that a concurrent reload that requires TLS disconnects it.
         client.MarkAsPlaintext();
         if (settings.Current.RequiresTls)
         {

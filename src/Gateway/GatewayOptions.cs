@@ -7,7 +7,7 @@ sealed record GatewayOptions
 {
     public string SettingsFile { get; init; } = Path.Combine(GatewaySettings.Directory, GatewaySettings.Key);
 
-    /// <summary>The hosts at which discovery starts; empty means the cluster's Services.</summary>
+    /// <summary>The hosts that the gateway first asks for CLUSTER NODES; empty means the cluster's Services.</summary>
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
     /// <summary>The connection limit. Each client takes 10 kB, plus a 64 kB buffer while a write is pending.</summary>

@@ -94,7 +94,7 @@ sealed class GatewayServer : IDisposable
                 isReady = ReportReadiness(areOpen);
             }
 
-            // The finder completes only with an exception, which terminates the gateway.
+            // Wait for the next reload. Server discovery ends only by throwing, which terminates the gateway.
             await await Task.WhenAny(finding, Task.Delay(SettingsFile.Interval, CancellationToken.None));
         }
     }

@@ -12,8 +12,8 @@ sealed class Listeners(Action<Socket, int> serve, GatewayLog log) : IDisposable
 
     readonly Dictionary<int, Socket> _open = [];
 
-    /// <summary>Opens these ports and closes all others.</summary>
-    /// <returns>Whether all are open.</returns>
+    /// <summary>Listens on the given TCP ports, and stops listening on all others.</summary>
+    /// <returns>Whether all given ports could be opened.</returns>
     public bool Open(IReadOnlyCollection<int> ports)
     {
         foreach (var port in _open.Keys.Except(ports).ToList())

@@ -56,7 +56,7 @@ sealed class LoadedTls
         RemoteCertificateValidationCallback = IsTrustedServer,
     };
 
-    /// <summary>Returns the options for the gateway's own connection to a server.</summary>
+    /// <summary>Returns the TLS options for connecting to a Redis server as the gateway's own user.</summary>
     public RedisTls ForLogin(string hostname, Identity? identity) =>
         new(_texts.Authorities) { ServerName = hostname, Certificate = identity?.Texts, Pinned = _pinnedText };
 

@@ -3,13 +3,17 @@ namespace Slotwise.Gateway;
 /// <summary>Chooses the server for a route, and connects to it.</summary>
 sealed class ServerDialer(SettingsFile settings, ServerFinder finder, GatewayLog log, CancellationToken stopping)
 {
-    /// <summary>How many members are tried for one client, before and again after a refresh.</summary>
+    /// <summary>
+    /// How many Redis servers are tried for a client that may use any, before and again after the server addresses are
+    /// refreshed.
+    /// </summary>
     const int MaxMembers = 5;
 
     readonly Dictionary<(string Pod, string Ip), ServerLink> _links = [];
     int _turn = Random.Shared.Next();
 
-    /// <param name="pod">The pod to connect to; null for any live member.</param>
+    /// <summary>Connects to a Redis server on behalf of a gateway client.</summary>
+    /// <param name="pod">The pod to connect to; null for any healthy server of the cluster.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Null if the server is down.</returns>
     public async Task<(ServerLink Link, Stream Stream)?> ConnectAsync(string? pod, CancellationToken cancellationToken)

@@ -6,7 +6,7 @@ namespace Slotwise.Gateway;
 /// <summary>Keeps the server map current by polling known servers, and resolving Services for missing ones.</summary>
 sealed class ServerFinder
 {
-    /// <summary>How many servers are tried in one round.</summary>
+    /// <summary>The most Redis servers that one attempt to discover pod addresses asks for CLUSTER NODES.</summary>
     const int MaxServersPerRound = 4;
 
     static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
@@ -56,7 +56,7 @@ sealed class ServerFinder
         }
     }
 
-    /// <summary>Refreshes a map that seems stale. The wait is short, even if no server responds.</summary>
+    /// <summary>Looks up the pods' IPs again, as one seems stale. Returns soon, even if no server responds.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         _switchesServer = _missesServer = true;
@@ -64,7 +64,7 @@ sealed class ServerFinder
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Sends CLUSTER NODES, and merges the reply into the map.</summary>
+    /// <summary>Sends CLUSTER NODES, and merges the reply into the gateway's map of pods and IPs.</summary>
     public async Task<ClusterNodesTable> QueryAsync(RedisConnection connection)
     {
         var table = await connection.ExecuteAsync(ClusterCommands.Nodes, _stopping);

@@ -17,7 +17,10 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
     static readonly TimeSpan NodeProbeTimeout = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>How long a busy server on a live node may be unresponsive, unless the cluster fails it first.</summary>
+    /// <summary>
+    /// How long a Redis server on a reachable node may be unresponsive before the gateway disconnects its clients. It
+    /// does so sooner if the cluster marks the server as failed.
+    /// </summary>
     static readonly TimeSpan MaxUnresponsive = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
@@ -81,7 +84,10 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
         }
     }
 
-    /// <summary>Probes the server, and aborts its clients if it is lost. Returns once the link is idle.</summary>
+    /// <summary>
+    /// Probes the pod's Redis server periodically, and disconnects its clients if it is lost. Returns once no client
+    /// has used it for a while.
+    /// </summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
         var respondedAt = TimeProvider.System.GetTimestamp();
@@ -107,7 +113,8 @@ sealed class ServerLink(string pod, string ip, SettingsFile settings, ServerFind
     }
 
     /// <summary>
-    /// Probes the server and its node. A live node resets a dead server's connections; a lost one cannot.
+    /// Probes the Redis server, and whether its Kubernetes node is up. A live node resets the connections of a dead
+    /// server; a lost node cannot.
     /// </summary>
     async Task<(bool IsUnresponsive, bool IsNodeUp)> ProbeAsync(CancellationToken cancellationToken)
     {

@@ -7,12 +7,13 @@ sealed record ServerLogin(RedisConnection Connection, LoadedTls.Identity? Identi
 {
     public static readonly RedisConnectionOptions Timeouts = new()
     {
-        // Long enough for one lost packet.
+        // Long enough for TCP to resend one lost SYN, which takes a second.
         ConnectTimeout = TimeSpan.FromSeconds(1.5),
         CommandTimeout = TimeSpan.FromSeconds(3),
         IsEvictionExempt = true,
     };
 
+    /// <summary>Logs in to a pod's server as the gateway's own user, trying each client certificate in turn.</summary>
     /// <exception cref="RedisConnectionException">The first certificate's error, if all have failed.</exception>
     public static async Task<ServerLogin> OpenAsync(LoadedSettings settings, string pod, string ip, CancellationToken cancellationToken)
     {

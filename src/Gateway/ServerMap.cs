@@ -54,7 +54,8 @@ sealed class ServerMap
         var byPod = new Dictionary<string, ServerLocation>();
         var podByIp = new Dictionary<string, string>();
 
-        // Precedence: the server's live links, then the existing map, then the server's stale entries.
+        // A pod's IP comes first from the live entries of this CLUSTER NODES reply, then from the existing map, and
+        // last from the reply's stale entries.
         foreach (var (pod, node) in nodes.Where(entry => IsLive(entry.Node)))
         {
             Add(new ServerLocation(pod, node.Ip, hasJoined && IsMember(node) ? node.Id : null, node.HasFailed));
@@ -72,7 +73,7 @@ sealed class ServerMap
         {
             Add(new ServerLocation(pod, node.Ip, HasFailed: node.HasFailed));
 
-            // A server redirects to a new address before its link to it is up.
+            // Also map IPs that are not live yet: MOVED may name a pod's new IP before the bus link to it is up.
             podByIp.TryAdd(node.Ip, pod);
         }
 

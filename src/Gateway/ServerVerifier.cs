@@ -12,8 +12,8 @@ namespace Slotwise.Gateway;
 sealed class ServerVerifier : IAsyncDisposable
 {
     /// <summary>
-    /// How long an accepted client certificate is cached. Servers change what they accept without notice, and a TLS 1.3
-    /// handshake does not reveal a rejection.
+    /// How long the gateway remembers which of its client certificates a Redis server accepted. Servers change what
+    /// they accept without notice, and a TLS 1.3 handshake does not reveal a rejection.
     /// </summary>
     static readonly TimeSpan IdentityTtl = TimeSpan.FromSeconds(5);
 
@@ -36,7 +36,7 @@ sealed class ServerVerifier : IAsyncDisposable
         _tryIdentities = new SharedCall<Accepted>(TryIdentitiesAsync);
     }
 
-    /// <summary>Completes when the pod's server has responded.</summary>
+    /// <summary>Checks, over the gateway's own connection, that the pod's Redis server responds.</summary>
     /// <exception cref="RedisException">The server did not respond.</exception>
     public Task CheckAsync() => _check.NextAsync();
 
@@ -162,7 +162,7 @@ sealed class ServerVerifier : IAsyncDisposable
         }
         catch (RedisAuthenticationException) when (_accepted is not null)
         {
-            // The servers have a newer password. The existing connection is still logged in.
+            // The servers have a newer password than the gateway. Keep the certificate that was last accepted.
         }
 
         return _accepted!;

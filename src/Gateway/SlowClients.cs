@@ -10,7 +10,7 @@ sealed class SlowClients(ClientList clients, GatewayLog log)
 
     int _count;
 
-    /// <summary>Awaits a pending write. The client is disconnected if too many are slow already.</summary>
+    /// <summary>Awaits a write that a client is slow to receive. Disconnects it if too many are slow already.</summary>
     public async ValueTask WaitAsync(ValueTask write, ClientConnection client)
     {
         var limit = clients.Limit / Share;

@@ -37,7 +37,7 @@ static class RdbStreams
             Repeat(input, () => input.Take(IdLength));
         }
 
-        // Other servers would crash on a pending entry that has no consumer.
+        // A pending entry that XNACK has released has no consumer, which would crash servers before Redis 8.8.
         void ReadReleasedEntry() => input.Take(echoed == type ? IdLength : throw new TransferException(
             Failure.UnsupportedData,
             "a stream has entries that XNACK has released: restore into Redis 8.8 or later, or claim them first"));

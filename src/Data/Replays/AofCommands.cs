@@ -9,7 +9,7 @@ static class AofCommands
         BeginsTransaction,
         EndsTransaction,
 
-        /// <summary>Changes no key.</summary>
+        /// <summary>A command that changes no key, so a replay does not need it.</summary>
         NoOp,
         DefinesIndex,
 

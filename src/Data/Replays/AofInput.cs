@@ -113,7 +113,8 @@ sealed class AofInput(RdbInput input)
         return buffer[..written];
     }
 
-    /// <returns>The length of the first command, or 0 unless it is complete, valid and ordinary.</returns>
+    /// <summary>Measures the first command in the buffer, if a replay can forward it without rewriting it.</summary>
+    /// <returns>Its length in bytes, or 0 if it is incomplete, invalid or needs special handling.</returns>
     static int MeasureOrdinary(ReadOnlySpan<byte> bytes, Span<char> buffer)
     {
         if (!RespLine.TryRead(bytes, RespLine.MaxHeaderLength, out var head)

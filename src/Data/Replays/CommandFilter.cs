@@ -12,7 +12,10 @@ sealed class CommandFilter(Stream to)
     /// <summary>The latest expiry time that Redis accepts for a hash field.</summary>
     const string MaxFieldExpiry = "70368744177663";
 
-    /// <summary>The limit on the arguments of a traced command, because Lua cannot pass on more.</summary>
+    /// <summary>
+    /// A command with this many arguments is not wrapped in the script that logs the keys of failed commands, because
+    /// Lua cannot pass on so many.
+    /// </summary>
     const int MaxTracedArguments = 7000;
 
     static readonly byte[] Tracer = ReadTracer();
@@ -26,7 +29,10 @@ sealed class CommandFilter(Stream to)
     /// </summary>
     public bool IsReplicationStream { get; init; }
 
-    /// <summary>The commands to wrap in a script that logs the key of each failure.</summary>
+    /// <summary>
+    /// The names of commands to wrap in a Lua script that logs the key of each failed call, to find out which keys a
+    /// replay got wrong.
+    /// </summary>
     public IReadOnlyCollection<string> Traced { get; init; } = [];
 
     /// <summary>Called before a command that deletes the keys of slots, which only works in cluster mode.</summary>
@@ -38,7 +44,7 @@ sealed class CommandFilter(Stream to)
     /// <summary>The modules whose non-key data was skipped.</summary>
     public SortedSet<string> ModuleData { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Filters and forwards all remaining commands of the input.</summary>
+    /// <summary>Validates and rewrites the remaining commands of an AOF or stream, and sends them for replay.</summary>
     /// <returns>The number of commands read.</returns>
     public long Add(RdbInput input)
     {
@@ -140,8 +146,9 @@ sealed class CommandFilter(Stream to)
     }
 
     /// <summary>
-    /// Removes the IDMP options from XADD. A server ignores a producer's duplicate entry until it has forgotten the
-    /// first, which a replay is too fast for. Instead, only entries to which the master assigned an ID are added.
+    /// Forwards an XADD without its IDMP (deduplication) options. With them, the fast replay would drop entries as
+    /// duplicates that the master accepted after its deduplication window. If the ID is still <c>*</c>, the master
+    /// itself dropped the entry as a duplicate, so the command is skipped.
     /// </summary>
     void AddEntry(AofInput commands, int arguments)
     {

@@ -7,8 +7,8 @@ public abstract class FolderHost : IReplayHost
 
     public string Folder { get; private set; } = "";
 
-    /// <summary>Returns a host of the same kind whose server can run in parallel with those of other lanes.</summary>
-    /// <param name="lane">The zero-based lane. Hosts with the same lane share a folder.</param>
+    /// <summary>Returns a host of the same kind with its own folder, so that replays can run in parallel.</summary>
+    /// <param name="lane">The zero-based number of the parallel worker. Equal numbers share a folder.</param>
     public abstract FolderHost ForLane(int lane);
 
     public void CreateDirectory(CancellationToken token) => Folder = CreateFolder().FullName;
@@ -24,7 +24,10 @@ public abstract class FolderHost : IReplayHost
     public FileStream OpenFile(string name, CancellationToken token) =>
         new(Path.Combine(Folder, name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
 
-    /// <summary>Deletes the folder. It is renamed first, because loader.sh may be creating a file in it.</summary>
+    /// <summary>
+    /// Deletes the temporary server's working directory. It is renamed first, because the sidecar's script (loader.sh)
+    /// may be creating a file in it.
+    /// </summary>
     public void ReleaseDirectory()
     {
         var away = Path.Combine(Path.GetDirectoryName(Folder)!, $"left-{Guid.NewGuid():N}");

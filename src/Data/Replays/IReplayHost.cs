@@ -12,7 +12,7 @@ public interface IReplayHost
     /// <summary>The file that receives the server's output. loader.sh has the same name hardcoded.</summary>
     const string Log = "log";
 
-    /// <summary>The host's name in messages.</summary>
+    /// <summary>Describes for error messages which Redis server this host runs: "a server of spec.image".</summary>
     string Name { get; }
 
     /// <summary>Creates an empty working directory.</summary>
@@ -20,7 +20,7 @@ public interface IReplayHost
 
     void Write(string name, Action<Stream> write, CancellationToken token);
 
-    /// <returns>The server's exit code.</returns>
+    /// <summary>Runs the temporary Redis server until it exits, and returns its exit code.</summary>
     int Run(CancellationToken token);
 
     /// <summary>
@@ -28,6 +28,6 @@ public interface IReplayHost
     /// </summary>
     FileStream OpenFile(string name, CancellationToken token);
 
-    /// <summary>Releases the working directory.</summary>
+    /// <summary>Deletes the temporary server's working directory.</summary>
     void ReleaseDirectory();
 }

@@ -10,7 +10,7 @@ sealed class ReplayFile
     readonly CommandFilter _commands;
     bool _hasParts;
 
-    /// <param name="version">The server's RDB version.</param>
+    /// <param name="version">The RDB version of the temporary server that will load this file.</param>
     public ReplayFile(Stream to, RdbVersion version)
     {
         _to = to;
@@ -29,10 +29,10 @@ sealed class ReplayFile
 
     public UncertainKeys Uncertain { get; } = new(KeyChoice.None);
 
-    /// <summary>The combined checksum of all parts that were added.</summary>
+    /// <summary>The combined checksum of all input files (the parts of an AOF) that were appended so far.</summary>
     public ulong Checksum { get; private set; }
 
-    /// <summary>Appends a part, whose commands start in database 0. The first may have an RDB preamble.</summary>
+    /// <summary>Appends one file of an AOF, which starts in database 0. The first may have an RDB preamble.</summary>
     /// <returns>The number of commands in the part.</returns>
     public long Add(Stream part)
     {
@@ -51,7 +51,10 @@ sealed class ReplayFile
         return count;
     }
 
-    /// <summary>Makes the server save and exit while still loading, so it expires no key and never serves.</summary>
+    /// <summary>
+    /// Appends SAVE and SHUTDOWN, so that the server that loads this AOF writes an RDB file and exits while still
+    /// loading. It thus expires no key and never serves clients.
+    /// </summary>
     public void SaveAndExit()
     {
         _to.WriteCommand("SAVE");

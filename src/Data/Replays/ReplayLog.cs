@@ -59,6 +59,7 @@ sealed class ReplayLog
         }
     }
 
+    /// <summary>Checks the commands that failed in a replay, and throws unless all are harmless.</summary>
     /// <param name="isModuleCommand">Identifies module commands, which may be replicated even if they failed.</param>
     /// <returns>A warning for each command that was skipped.</returns>
     /// <exception cref="IOException">Writes may be missing from the server's keys.</exception>
@@ -105,5 +106,6 @@ sealed class ReplayLog
     }
 }
 
-/// <param name="FirstFatal">The first error that may not have occurred on the original server.</param>
+/// <summary>The failures of one command name during a replay.</summary>
+/// <param name="FirstFatal">The first error that the original server may not have had, so a write may be lost.</param>
 sealed record FailedCommand(long Count, string First, string? FirstFatal);

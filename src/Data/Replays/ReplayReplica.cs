@@ -12,6 +12,7 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
 {
     static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>Sets the original server's settings on the temporary replay server with CONFIG SET.</summary>
     /// <returns>The module settings that this server knows, but refused to change.</returns>
     public List<string> Apply(string settings)
     {
@@ -37,7 +38,10 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         Await(info => info.IsMasterLinkUp);
     }
 
-    /// <summary>Opens a writer for replicated commands. Call <see cref="CatchUp"/> after writing them.</summary>
+    /// <summary>
+    /// Opens a writer that sends commands to the temporary replay server over its replication link. Call
+    /// <see cref="CatchUp"/> afterwards to wait until it has applied them.
+    /// </summary>
     public ChunkWriter OpenStream() => new(256 << 10, chunk => master.Send(chunk));
 
     public void CatchUp(ChunkWriter stream)
@@ -50,7 +54,10 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         Run(new("COMMAND", "INFO", command)).Items is [{ Items: [_, _, var flags, ..] }]
         && flags.Items.ToArray().Any(flag => flag.AsText() == "module");
 
-    /// <summary>Deletes the keys that are not selected. Expired keys remain, as a replica's SCAN skips them.</summary>
+    /// <summary>
+    /// Deletes from the temporary replay server the keys that the restore's patterns do not select. Expired keys
+    /// remain, as a replica's SCAN skips them.
+    /// </summary>
     /// <returns>The number of deleted keys that are in the given slots.</returns>
     public long DeleteUnchosen(KeyChoice choice, SlotSet slots)
     {
@@ -80,7 +87,7 @@ sealed class ReplayReplica(StandInMaster master, Server control, CancellationTok
         return count;
     }
 
-    /// <summary>Starts a snapshot of the server's keys, including expired ones.</summary>
+    /// <summary>Makes the temporary replay server fork and send an RDB snapshot, including expired keys.</summary>
     public Snapshot Copy()
     {
         var snapshot = Snapshot.PrepareAsync(control.ConnectAgainAsync(token).Await(), token).Await();

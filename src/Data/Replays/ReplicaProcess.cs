@@ -38,6 +38,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     /// <summary>The memory limit. Exceeding it stops the server with a <see cref="MemoryLimitException"/>.</summary>
     public long? MemoryLimit { get; init; }
 
+    /// <summary>Starts the temporary server, passes it to <paramref name="use"/>, and stops it afterwards.</summary>
     /// <exception cref="IOException">The server has failed.</exception>
     public T Run<T>(Func<ReplayReplica, CancellationToken, T> use, CancellationToken token)
     {
@@ -72,7 +73,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
         }
     }
 
-    /// <summary>Reads what the server has logged so far.</summary>
+    /// <summary>Scans what the temporary replay server has logged so far for failed commands.</summary>
     public void ReadLog()
     {
         RotateLog();
@@ -82,7 +83,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
     T Use<T>(
         StandInMaster master, int port, Func<ReplayReplica, CancellationToken, T> use, CancellationTokenSource stop)
     {
-        // Only after the server has connected is it certain that the port belongs to it.
+        // Log in only after the server has connected as a replica. Until then, another process may have its port.
         master.Accept(stop.Token);
         _address = new("the temporary server", new("127.0.0.1", port), new("default", master.Password), null);
         using var control = SystemPlatform.Instance.Connect(_address, stop.Token);
@@ -174,7 +175,7 @@ sealed class ReplicaProcess(FolderHost host, ReplayLog log)
 
     IOException Explain(Exception error, Task running)
     {
-        // The link closes shortly before the exit code is available.
+        // A dying server's connection closes shortly before its exit code is available, so wait for that.
         Task.WaitAny([running], TimeSpan.FromSeconds(2));
         if (running.Exception?.InnerException is IOException ofHost)
         {

@@ -12,7 +12,10 @@ public sealed class SidecarHost(string volume) : FolderHost
 
     public const string ExitCode = "exit-code";
 
-    /// <summary>The file that the script creates several times a second, in the volume and each extra folder.</summary>
+    /// <summary>
+    /// The file that the sidecar's script (loader.sh) creates several times a second to show that it is running. It is
+    /// in the shared volume, and in the folder of each additional parallel replay.
+    /// </summary>
     const string Heartbeat = "alive";
 
     /// <summary>The start timeout. It is long because the container's image may still be being pulled.</summary>

@@ -17,7 +17,9 @@ sealed class StandInMaster : IDisposable
 
     readonly TcpListener _listener = Listen();
 
-    /// <summary>A dummy cluster bus port. A replica in cluster mode connects to it, but needs no reply.</summary>
+    /// <summary>
+    /// A dummy cluster bus port for this fake master. A replica in cluster mode connects to it, but needs no reply.
+    /// </summary>
     readonly TcpListener _bus = Listen();
 
     Socket? _link;

@@ -34,8 +34,9 @@ sealed class TemporaryServer(IReadOnlyList<IReplayHost> hosts)
 
     readonly Dictionary<IReplayHost, RdbVersion> _versions = [];
 
+    /// <summary>Converts an append-only file to an RDB file, on the first host whose server can load it.</summary>
     /// <param name="name">The file's name in messages.</param>
-    /// <param name="fill">Adds the parts. It is called again for each host that is tried.</param>
+    /// <param name="fill">Appends the AOF's files. It is called again for each host that is tried.</param>
     public ReplayResult Replay(string name, Action<ReplayFile> fill, CancellationToken token)
     {
         if (hosts is [])

@@ -3,7 +3,7 @@ namespace Slotwise.Data.Replays;
 /// <summary>Collects the selected keys whose replayed value may differ from the original.</summary>
 sealed class UncertainKeys(KeyChoice choice)
 {
-    /// <summary>The maximum number of keys that are recorded per cause.</summary>
+    /// <summary>The most key names that are listed for each reason why a replayed value may be wrong.</summary>
     const int MaxKeys = 10_000;
 
     const int MaxNameLength = 200;
@@ -15,7 +15,7 @@ sealed class UncertainKeys(KeyChoice choice)
 
     public static string DescribeUntimed(string command) => $"{command} is replicated without its time";
 
-    /// <summary>Merges the lists of several shards by cause.</summary>
+    /// <summary>Merges the shards' lists of keys whose replayed value may be wrong into one list per cause.</summary>
     public static IReadOnlyList<UncertainKeyGroup> Join(IEnumerable<UncertainKeyGroup> groups) =>
     [
         .. from uncertain in groups
@@ -52,5 +52,6 @@ sealed class UncertainKeys(KeyChoice choice)
     }
 }
 
+/// <summary>Keys whose replayed value may differ from the original, all for the same reason.</summary>
 /// <param name="Keys">The quoted key names, at most 10,000.</param>
 public sealed record UncertainKeyGroup(string Cause, IReadOnlyList<string> Keys);

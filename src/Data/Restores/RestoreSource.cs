@@ -11,7 +11,7 @@ namespace Slotwise.Data.Restores;
 /// <summary>The source that <c>spec.restoreFrom</c> or a RedisRestore specifies.</summary>
 public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
 {
-    /// <summary>The backup ID, or <c>latest</c>. Null for plain files and for a <see cref="Time"/>.</summary>
+    /// <summary>The backup ID, or <c>latest</c>. Null for plain RDB or AOF files, or a point in time.</summary>
     public string? Id { get; init; }
 
     public DateTimeOffset? Time { get; init; }
@@ -19,7 +19,7 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
     /// <summary>Whether <c>latest</c> may resolve to a point in time from the continuous archive.</summary>
     public bool WantsNewestSecond { get; init; }
 
-    /// <summary>The cluster whose latest backup is restored.</summary>
+    /// <summary>The name of the cluster whose data is looked up in the store, which may hold that of several.</summary>
     public string? Cluster { get; init; }
 
     public IReadOnlyList<string> Files { get; init; } = [];
@@ -56,6 +56,7 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
             : replay.Run(token);
     }
 
+    /// <summary>Opens the files to restore: those of the backup, or the plain files that the user listed.</summary>
     /// <param name="input">Owns the files, which are readable until it is disposed.</param>
     /// <param name="backup">The backup that <see cref="Id"/> resolved to.</param>
     internal IReadOnlyList<RdbFile> Open(InputFiles input, Manifest? backup, CancellationToken token)

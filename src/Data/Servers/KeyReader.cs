@@ -9,7 +9,10 @@ sealed class KeyReader : IDisposable
     const int MaxBatchBytes = 1 << 20;
     const int MaxTextLength = 1 << 20;
 
-    /// <summary>The key limit between offset checks. A server runs a short pipeline without interruption.</summary>
+    /// <summary>
+    /// The most keys that are read between two checks of the replication offset. A server runs a pipeline this short
+    /// without another client's write in between.
+    /// </summary>
     const int MaxKeysPerPosition = 20;
 
     readonly BulkConnection _connection;
@@ -19,10 +22,10 @@ sealed class KeyReader : IDisposable
     readonly CancellationToken _token;
     long _left;
 
-    /// <summary>Whether the server allows transactions; null until a read with offsets needs to know.</summary>
+    /// <summary>Whether the server allows INFO inside MULTI, to get a read's exact offset. Null until tested.</summary>
     bool? _hasTransactions;
 
-    /// <summary>The assumed size if MEMORY USAGE is refused: close to the largest recent value.</summary>
+    /// <summary>A value's assumed size, for batching, if MEMORY USAGE is refused: about the recent maximum.</summary>
     long _assumedSize = MaxBatchBytes;
 
     public KeyReader(Server server, CancellationToken token)
@@ -40,7 +43,7 @@ sealed class KeyReader : IDisposable
         _types = TypesOf(server.Info);
     }
 
-    /// <summary>Whether the server evicts by LRU or LFU, and counts these reads as accesses.</summary>
+    /// <summary>Whether reading keys with DUMP skews the server's LRU or LFU eviction, for lack of NO-TOUCH.</summary>
     public bool AffectsEviction { get; }
 
     public static bool IsRedis6(RedisInfo info) => info.RedisVersion.StartsWith("6.", StringComparison.Ordinal);
@@ -51,7 +54,7 @@ sealed class KeyReader : IDisposable
     /// </summary>
     public static RdbVersion TypesOf(RedisInfo info) => new(info.IsValkey ? 80 : 0);
 
-    /// <summary>Reads keys, omitting those whose slots are migrating or have moved.</summary>
+    /// <summary>Reads the keys' values with DUMP, omitting keys whose slots are migrating or have moved.</summary>
     public void Read(IEnumerable<byte[]> keys, Action<DumpedKey> take)
     {
         foreach (var batch in SplitIntoBatches(keys))
@@ -63,7 +66,10 @@ sealed class KeyReader : IDisposable
         }
     }
 
-    /// <summary>Reads each key with its replication offset. Small keys of one slot share an offset.</summary>
+    /// <summary>
+    /// Reads keys with DUMP, each with the server's replication offset at that moment, so that it is known which
+    /// replicated writes the value includes. Small keys of one slot share an offset.
+    /// </summary>
     /// <param name="confirm">
     /// Receives whether the offset is exact for the keys since its last call; false if a write intervened.
     /// </param>
@@ -114,7 +120,8 @@ sealed class KeyReader : IDisposable
         return probe.Send([new("MULTI"), Shard.Replication, new("EXEC")], _token)[^1].Items is [{ IsError: false }];
     }
 
-    /// <returns>The groups that were refused.</returns>
+    /// <summary>Reads each group of same-slot keys in one MULTI, together with the replication offset.</summary>
+    /// <returns>The groups whose transaction the server refused.</returns>
     List<byte[][]> ReadInTransactions(List<byte[][]> groups, Action<DumpedKey> take, Action<bool> confirm)
     {
         foreach (var group in groups)
@@ -232,7 +239,7 @@ sealed class KeyReader : IDisposable
         take?.Invoke(key with { Value = new RdbValue(_input, type), Length = length });
         while (!_input.TakeUpTo(4096).IsEmpty)
         {
-            // Discard the footer, and whatever the caller did not read.
+            // Discard the DUMP payload's footer, and whatever part of the value the caller did not read.
         }
 
         _connection.ReadBlob(_left, target: []);
@@ -241,7 +248,10 @@ sealed class KeyReader : IDisposable
     bool HasRun(int commands) =>
         Enumerable.Range(0, commands).Count(_ => ReadNumberOrRedirect(isQueued: true) is not null) == commands;
 
-    /// <summary>Returns the number in the next line; -1 if it has none, and null if the key was redirected.</summary>
+    /// <summary>
+    /// Reads the first line of a reply, and returns its integer or length: -1 if it has none, and null if the server
+    /// redirected the command because the key's slot is migrating or has moved.
+    /// </summary>
     long? ReadNumberOrRedirect(bool isQueued = false)
     {
         var reply = _connection.ReadReply();
@@ -290,10 +300,11 @@ sealed class KeyReader : IDisposable
     }
 }
 
+/// <summary>A key that was read with DUMP.</summary>
 /// <param name="Expiry">The expiry time, in Unix milliseconds.</param>
 sealed record DumpedKey(byte[] Name, long? Expiry, RedisInfo? Position)
 {
-    /// <summary>Null if there is no such key.</summary>
+    /// <summary>The key's dumped value, or null if the key does not exist.</summary>
     public RdbValue? Value { get; init; }
 
     public long Length { get; init; }

@@ -22,7 +22,8 @@ sealed class LuaScript
         (SlotHash.Of(key), new([.. _head, 1, key, .. arguments]));
 
     /// <summary>
-    /// Builds a call on a slot. Its second key never exists, so servers refuse the call while the slot is migrating.
+    /// Builds a call of this script on a hash slot. It declares a second key that never exists, so that servers refuse
+    /// the call while the slot is migrating.
     /// </summary>
     public (int Slot, RedisCommand Command) OnSlot(int slot, params ReadOnlySpan<RedisArgument> arguments)
     {

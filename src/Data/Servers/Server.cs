@@ -7,10 +7,10 @@ namespace Slotwise.Data.Servers;
 /// <param name="MemoryLimit">Its container's memory limit; null if there is none.</param>
 public sealed record ServerAddress(string Name, RedisEndpoint Endpoint, RedisCredentials? Login, long? MemoryLimit)
 {
-    /// <summary>Whether the server belongs to a follower's source, whose errors name different remedies.</summary>
+    /// <summary>Whether the server is in the Redis that a standby copies. Its errors suggest different fixes.</summary>
     public bool IsSource { get; init; }
 
-    /// <summary>The key selection. Every connection selects its database.</summary>
+    /// <summary>The database and key patterns to copy from this server. Connections select that database.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 }
 

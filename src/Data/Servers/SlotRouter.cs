@@ -19,7 +19,10 @@ sealed class SlotRouter(
 
     public IReadOnlyList<Server> Masters => [.. _owners.Masters.Select(master => master.Server)];
 
-    /// <summary>Identifies the masters. It changes with every failover and restart, which may lose writes.</summary>
+    /// <summary>
+    /// Identifies the cluster's current master processes. It changes with every failover and restart, so a caller can
+    /// tell that its earlier writes may be lost.
+    /// </summary>
     public string MastersId => _owners.MastersId;
 
     /// <summary>Opens dedicated connections to all servers, which no other thread can block.</summary>
@@ -28,7 +31,8 @@ sealed class SlotRouter(
 
     public Server? OwnerOf(int slot) => _owners.BySlot[slot];
 
-    /// <param name="mastersId">The required <see cref="MastersId"/>; null to accept any masters.</param>
+    /// <summary>Sends each command to the master of its slot, with retries, and returns the replies in order.</summary>
+    /// <param name="mastersId">Throws once <see cref="MastersId"/> differs from this, unless it is null.</param>
     public RespValue[] Run(
         IEnumerable<(int Slot, RedisCommand Command)> commands, CancellationToken token, string? mastersId = null)
     {
@@ -91,14 +95,14 @@ sealed class SlotRouter(
 
     public void Dispose() => _owners.Masters.ForEach(master => master.Server.Dispose());
 
-    /// <returns>The calls that must be retried.</returns>
+    /// <summary>Sends commands to one master, stores the replies, and returns the commands to retry.</summary>
     async Task<List<Call>> SendAsync(Server? owner, List<Call> calls, RespValue[] replies, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         var again = new List<Call>();
         try
         {
-            // Not cancellable by the caller, because cancelling would close a connection that others share.
+            // Do not pass the caller's token: cancelling would close this connection, which other threads share.
             var answers = owner is null
                 ? []
                 : await owner.SendAsync([.. calls.Select(call => call.Command)], Blocking.ReplyTimeout, lifetime);

@@ -3,7 +3,10 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Sources;
 
-/// <summary>Finds the keys of commands. It asks the source for their positions, which also covers modules.</summary>
+/// <summary>
+/// Finds which arguments of a replicated command are keys. It asks the source Redis with COMMAND, which also covers the
+/// commands of modules.
+/// </summary>
 /// <param name="queryOther">Queries another server with the same commands, if the source forbids COMMAND.</param>
 sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther, CancellationToken token)
 {
@@ -86,6 +89,7 @@ sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther
         return reply.IsForbidden() ? queryOther(query) : reply;
     }
 
-    /// <param name="Positions">The key positions, or null if they depend on the arguments.</param>
+    /// <summary>What COMMAND reports about a Redis command.</summary>
+    /// <param name="Positions">Which arguments are keys, or null if that depends on the arguments.</param>
     sealed record Description((long First, long Last, long Step)? Positions, bool IsOnHash);
 }

@@ -18,7 +18,10 @@ static class ConfigRewrite
         _ => null,
     };
 
-    /// <summary>Formats the message for a failed rewrite. Returns null if no cause is given.</summary>
+    /// <summary>
+    /// Formats the warning that CONFIG REWRITE did not save a source server's write block, so a restart would lift it.
+    /// Returns null if no cause is given.
+    /// </summary>
     public static string? DescribeFailure(Server server, string? why) => why is [_, ..]
         ? $"{server} would take writes again after a restart ({why}): let CONFIG REWRITE work there"
         : null;

@@ -11,12 +11,18 @@ namespace Slotwise.Data.Sources;
 /// <param name="Follower">A number that increases with each follower process.</param>
 sealed record GateClientName(string Run, long Follower)
 {
-    /// <summary>Sets the name. It is sent before min-replicas-to-write is read. A source may reject it.</summary>
+    /// <summary>
+    /// Names a connection to the source, so that a later attempt to block or unblock writes can find and kill it. It is
+    /// sent before min-replicas-to-write is read. A source may reject it.
+    /// </summary>
     public RedisCommand Command => new("CLIENT", "SETNAME", $"{Prefix}{Follower}");
 
     string Prefix => $"slotwise-gate-{Run}-";
 
-    /// <summary>Kills this follower's other connections, and those of earlier followers.</summary>
+    /// <summary>
+    /// Kills the other write-blocking connections of this and earlier follower processes to a source server, so that a
+    /// delayed CONFIG SET of theirs cannot take effect.
+    /// </summary>
     /// <returns>False if the server does not allow that.</returns>
     public async Task<bool> TryKillEarlierAsync(Server server, CancellationToken token)
     {

@@ -10,10 +10,12 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
 
     public long Chosen { get; private set; }
 
-    /// <summary>The number of keys that are not migrated, or null if the user made no selection.</summary>
+    /// <summary>
+    /// How many source keys are outside the database and patterns to migrate; null if neither is set.
+    /// </summary>
     public long? LeftBehind { get; private set; } = choice.IsSet ? 0 : null;
 
-    /// <summary>The memory of the selected keys. If others stay behind, this is a low estimate.</summary>
+    /// <summary>The source's memory for the keys to migrate; a low estimate if other keys are left out.</summary>
     public long Bytes { get; private set; }
 
     public static KeyCensus Take(IReadOnlyList<SourceShard> shards, IPlatform platform, CancellationToken token)
@@ -86,7 +88,10 @@ sealed class KeyCensus(KeyChoice choice, CancellationToken token)
         return (chosen, all - chosen);
     }
 
-    /// <summary>Extrapolates from the median, so that one large sampled key does not fail the memory check.</summary>
+    /// <summary>
+    /// Estimates the memory of the keys to migrate from a sample. It extrapolates from the median, so that one large
+    /// key does not make them seem too big for the target cluster.
+    /// </summary>
     long Estimate(SourceMaster master, List<byte[]> sample, long chosen)
     {
         var sizes = master.Server.Send([.. sample.Select(ServerCommands.MemoryUsage)], token)

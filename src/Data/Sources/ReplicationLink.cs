@@ -26,7 +26,7 @@ sealed class ReplicationLink : IDisposable
 
     public string ReplicationId => _snapshot.Position.ReplicationId!;
 
-    /// <summary>The offset after which the stream begins.</summary>
+    /// <summary>The replication offset of the initial snapshot, after which the streamed commands begin.</summary>
     public long Start => _snapshot.Position.Offset;
 
     /// <summary>The offset up to which the stream has arrived.</summary>
@@ -95,7 +95,10 @@ sealed class ReplicationLink : IDisposable
 
     TransferException Interrupted(string why) => new(Failure.Interrupted, $"{_watched} {why}");
 
-    /// <summary>Diagnoses a broken link. A server drops a replica without notice, so it seems to be down.</summary>
+    /// <summary>
+    /// Refines the error of a broken replication link. A server drops a replica without notice, as when its output
+    /// buffer overflows, so this reconnects to tell that from a server that is down.
+    /// </summary>
     TransferException? Explain(Exception error)
     {
         if (CloseReason is not null || error is not TransferException { Reason: Failure.SourceUnreachable } lost)
@@ -143,7 +146,10 @@ sealed class ReplicationLink : IDisposable
         }
     }
 
-    /// <summary>Keeps the link alive, but closes it if it would delay a shutdown or a real replica's sync.</summary>
+    /// <summary>
+    /// Keeps this fake replica's link to the source alive, but closes it if it would delay the server's shutdown or a
+    /// real replica's sync.
+    /// </summary>
     async Task WatchAsync(CancellationToken token)
     {
         try

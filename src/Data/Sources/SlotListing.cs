@@ -5,12 +5,12 @@ namespace Slotwise.Data.Sources;
 /// <summary>The names of all selected keys in some slots of a master, at one replication offset.</summary>
 sealed record SlotListing(long Offset, IReadOnlyDictionary<int, byte[][]> Keys)
 {
-    /// <summary>A slot with this many keys is not listed, because that would block the server.</summary>
+    /// <summary>The limit for CLUSTER GETKEYSINSLOT. Slots this large are not listed, as that blocks Redis.</summary>
     public const int MaxKeys = 20_000;
 
     const int MaxSlots = 512;
 
-    /// <summary>Lists the keys of the first batch of these slots, skipping slots that are migrating.</summary>
+    /// <summary>Lists the key names in as many of the slots as fit in one MULTI, except migrating slots.</summary>
     /// <returns>Null if a slot has too many keys.</returns>
     public static SlotListing? Read(SourceMaster master, SlotSet slots, CancellationToken token)
     {

@@ -9,7 +9,7 @@ public sealed record SourceFacts(string Description, long Bytes, IReadOnlyList<s
     /// <summary>The source's configuration and usage. Null if the check ran in an image of commit f3a98a99.</summary>
     public SourceTraits? Traits { get; init; }
 
-    /// <summary>Whether the source's writes cannot be blocked, and it was written to during the check.</summary>
+    /// <summary>Whether clients wrote to the source during the check, and a switchover could not block them.</summary>
     public bool HasWriters { get; init; }
 
     /// <summary>Whether other applications may use the source: only some of its keys are to be migrated.</summary>
@@ -145,7 +145,10 @@ public static class SourceCheck
         !server.Send([ServerCommands.ConfigGet(ReadOnlyMarker.Directive)], token)[0].Items.IsEmpty
         && Allows(server, ServerCommands.ConfigSet(ReadOnlyMarker.Directive, "0"), token);
 
-    /// <summary>Probes PSYNC without starting a sync. Redis 7+ cannot queue it, so it gets an invalid offset.</summary>
+    /// <summary>
+    /// Tests whether the server allows PSYNC, without starting a sync. Redis 7+ refuses PSYNC inside MULTI, so there it
+    /// is sent with an invalid offset instead.
+    /// </summary>
     internal static bool AllowsStream(Server server, CancellationToken token) =>
         !server.Send([new("REPLCONF", "capa", "eof")], token)[0].IsError && (KeyReader.IsRedis6(server.Info)
             ? Allows(server, new("PSYNC", "?", -1), token)

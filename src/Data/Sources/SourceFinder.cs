@@ -38,7 +38,10 @@ sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, Cancella
     /// <summary>The UID of the RedisCluster whose server last replied, or null for any other source.</summary>
     public string? Uid => _server is { } server ? SourceGate.UidOf(server.Info) : null;
 
-    /// <summary>Whether to stay with the known cluster while it runs, if the address now leads to another.</summary>
+    /// <summary>
+    /// Whether to keep using the source cluster found earlier, while it runs, if the source's address now leads to
+    /// another. Users repoint that address to the promoted standby.
+    /// </summary>
     public bool KeepsToKnownCluster { get; init; }
 
     public bool IsSentinel => Mode == "sentinel";
@@ -73,7 +76,7 @@ sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, Cancella
         }
     }
 
-    /// <summary>Closes the connection. The next lookup connects to the user's address again.</summary>
+    /// <summary>Closes the connection to the source. The next discovery reconnects to the user's address.</summary>
     public void Dispose() => Interlocked.Exchange(ref _server, null)?.Dispose();
 
     /// <summary>
@@ -102,7 +105,8 @@ sealed class SourceFinder(Func<SourceAddress> read, IPlatform platform, Cancella
         }
         catch (TransferException error)
         {
-            // A Sentinel often requires no login even if its servers do.
+            // If the login was refused, try without one: a Sentinel often needs none even if its servers do. After
+            // other errors, try masters that were discovered earlier.
             var other = error.Reason == Failure.SourceRefused
                 ? TryConnect(named with { Login = null }, server => server.Info["sentinel_masters"] is not null)
                 : TryMasters(_known.Shuffle().Take(2));

@@ -20,10 +20,10 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
     /// <summary>The replication offset at the end of the last command that was read.</summary>
     public long Offset => _reader.Offset;
 
-    /// <summary>The number of bytes that were received but not read yet.</summary>
+    /// <summary>The bytes of the master's replication stream that were received, but not parsed yet.</summary>
     public long WaitingBytes => link.Received - Offset;
 
-    /// <summary>Why the master was lost, or null. Data that was already received can still be read.</summary>
+    /// <summary>Why the source's master can no longer be followed, or null. Received data stays readable.</summary>
     public TransferException? LossError { get; private set; }
 
     /// <summary>Why no more data will arrive, or null while the stream is live.</summary>
@@ -31,7 +31,7 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
 
     public bool IsOver => CloseReason is not null && !_reader.HasMore;
 
-    /// <summary>All writes from before this time have been read.</summary>
+    /// <summary>All writes on the source's master before this time have been read from its stream.</summary>
     public DateTimeOffset ReadUntil { get; private set; }
 
     /// <summary>Reads a batch of received commands. It only blocks for the rest of a transaction.</summary>
@@ -53,8 +53,8 @@ sealed class SourceLog(SourceMaster master, ReplicationLink link, long start, Co
         return entries;
     }
 
-    /// <summary>Polls the master for its offset and its slots.</summary>
-    /// <returns>False if the master is lost.</returns>
+    /// <summary>Polls the source's master for its replication offset and its slots.</summary>
+    /// <returns>False if it can no longer be followed, as after a failover.</returns>
     public bool TryPoll()
     {
         LossError ??= FindLoss();

@@ -16,7 +16,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
 
     public KeyChoice Choice => server.Address.Choice;
 
-    /// <summary>The first unselected database that has keys, or null if there is none.</summary>
+    /// <summary>The first database on this source master that has keys but is not being copied, or null.</summary>
     public int? OtherDatabase { get; private set; }
 
     /// <summary>The error if other databases have keys and the user has not selected one, or else null.</summary>
@@ -32,13 +32,13 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
 
     public RedisInfo Info { get; private set; } = server.Info;
 
-    /// <summary>The time of the last poll. The offset in <see cref="Info"/> covers all writes before it.</summary>
+    /// <summary>When this master was last polled. The offset in <see cref="Info"/> covers all earlier writes.</summary>
     public DateTimeOffset PolledAt { get; private set; }
 
-    /// <summary>The slots that it owns, except those that are migrating.</summary>
+    /// <summary>The hash slots that this source master owns, except those that are migrating away.</summary>
     public SlotSet Slots { get; private set; } = SlotSet.Full;
 
-    /// <summary>The first slot that is migrating away, or null if there is none.</summary>
+    /// <summary>The first hash slot that this source master is migrating to another, or null.</summary>
     public int? OpenSlot { get; private set; }
 
     public bool IsInCluster { get; } = server.Info["cluster_enabled"] == "1";
@@ -46,7 +46,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     /// <summary>The replication ID. Only offsets with the same ID can be compared.</summary>
     public string ReplicationId => Info.ReplicationId ?? Info.RunId;
 
-    /// <summary>The memory used by its keys and their tables, excluding buffers.</summary>
+    /// <summary>The memory that this source master uses for its keys and their tables, excluding buffers.</summary>
     public long KeyMemory => Math.Max(0, Info.UsedMemory - Overheads.Sum(name => Info.Number(name)));
 
     public static SlotSet SettledSlots(ClusterNode node) =>
@@ -96,17 +96,20 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
         : replicationId == Info["master_replid2"] ? Info.Number("second_repl_offset") - 1
         : null;
 
-    /// <summary>Returns the offset in an INFO reply of this server. Throws if it has failed over.</summary>
+    /// <summary>Returns the replication offset in an INFO reply of this master. Throws if it has failed over.</summary>
     public long OffsetOf(RedisInfo info) =>
         info.IsMaster && info.ReplicationId == ReplicationId ? info.MasterOffset : throw FailedOver();
 
     public TransferException FailedOver() => new(Failure.Interrupted, $"{server} has failed over");
 
-    /// <summary>Connects to a replica that has caught up with the master. Returns null if there is none.</summary>
+    /// <summary>Connects to a replica that has caught up with this source master. Null if there is none.</summary>
     public Server? FindReplica(IEnumerable<ServerAddress> replicas) =>
         replicas.Select(TryReplica).FirstOrDefault(replica => replica is not null);
 
-    /// <summary>Whether it uses min-replicas-to-write, for which it would count a follower as a replica.</summary>
+    /// <summary>
+    /// Whether this source master uses min-replicas-to-write. It would count the follower's replication link as a real
+    /// replica, which weakens that guarantee.
+    /// </summary>
     public bool RequiresReplicas() =>
         Info["min_slaves_good_slaves"] is not null
         && !(server.Send([ServerCommands.ConfigGet(ReadOnlyMarker.Directive)], token)[0].Items is [_, var value]
@@ -116,7 +119,7 @@ sealed class SourceMaster(Server server, SourceShard shard, CancellationToken to
     public IEnumerable<byte[][]> ScanChosen() =>
         server.ScanKeys(1000, token).Select(keys => Array.FindAll(keys, key => Choice.Matches(key)));
 
-    /// <summary>Counts the selected keys in the given slots.</summary>
+    /// <summary>Counts this master's keys in the given slots that are in the database and patterns to copy.</summary>
     public long CountKeys(SlotSet slots)
     {
         if (Choice.HasPatterns

@@ -6,8 +6,9 @@ static class SourceSurvey
     const int MaxUsers = 100;
 
     /// <summary>
-    /// Multi-key commands to find in commandstats. The replication stream shows neither keys that are only read, even
-    /// in scripts, nor writes from before it started.
+    /// The multi-key commands to look for in the source's INFO commandstats, as they may fail across slots in a
+    /// cluster. The replication stream shows neither keys that are only read, even in scripts, nor writes from before
+    /// it started.
     /// </summary>
     static readonly string[] WithSeveralKeys =
     [
@@ -64,7 +65,7 @@ static class SourceSurvey
             is { } stats
         && !stats.StartsWith("calls=0,", StringComparison.Ordinal);
 
-    /// <summary>Sanitizes text from the source, because it is written to the status and into YAML.</summary>
+    /// <summary>Truncates and masks text from the source Redis, as it is written to the status and into YAML.</summary>
     static string Sanitize(string text) =>
         string.Concat(text.Take(64).Select(one => one is > ' ' and <= '~' and not ('"' or '\\') ? one : '?'));
 }

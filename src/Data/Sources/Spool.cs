@@ -13,7 +13,7 @@ sealed class Spool(long capacity) : IDisposable
 
     public long Written { get; private set; }
 
-    /// <summary>Whether the writer is waiting for the reader.</summary>
+    /// <summary>Whether the ring buffer is full, so that its writer is waiting for the reader.</summary>
     public bool IsFull { get; private set; }
 
     /// <summary>Why no more data will be written, or null while the spool is open.</summary>
@@ -32,7 +32,7 @@ sealed class Spool(long capacity) : IDisposable
     {
         lock (_gate)
         {
-            // An eighth of the capacity is reserved for seeking back.
+            // Wait while the ring buffer is 7/8 full. The rest keeps data already read, so the reader can seek back.
             while (CloseReason is null && Written + bytes.Length - _read > capacity * 7 / 8)
             {
                 IsFull = true;
@@ -54,7 +54,7 @@ sealed class Spool(long capacity) : IDisposable
         }
     }
 
-    /// <summary>Waits for at least one byte, unless the limit is reached.</summary>
+    /// <summary>Reads from the ring buffer. Waits for at least one byte, unless the limit is reached.</summary>
     /// <param name="limit">The position to stop at. After lowering it, call Write, even with no bytes.</param>
     public int Read(Span<byte> buffer, Func<long> limit)
     {

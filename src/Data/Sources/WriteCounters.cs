@@ -9,8 +9,8 @@ namespace Slotwise.Data.Sources;
 sealed class WriteCounters(IPlatform platform, CancellationToken token)
 {
     /// <summary>
-    /// How long to watch for writes. It is short, as neither side is writable meanwhile, so a less frequent writer is
-    /// only detected later.
+    /// How long to watch the source for client writes, as in a switchover. It is short, because neither the source nor
+    /// the standby is writable meanwhile, so a less frequent writer is only detected later.
     /// </summary>
     public static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(2);
 
@@ -18,10 +18,13 @@ sealed class WriteCounters(IPlatform platform, CancellationToken token)
 
     List<Reading> _last = [];
 
-    /// <summary>Whether the last poll found keys in a database that is not selected.</summary>
+    /// <summary>Whether the last poll of the source found keys in a database other than the one being copied.</summary>
     public bool HasSeenOtherDatabase => _last.Exists(one => one.OtherDatabase is not null);
 
-    /// <summary>Checks for writes since the last poll. Returns null if a save or restart reset a counter.</summary>
+    /// <summary>
+    /// Checks the source masters' INFO counters for client writes since the last call. Returns null if a save or
+    /// restart has reset a counter.
+    /// </summary>
     public SourceWrites? Poll(IEnumerable<SourceShard> shards)
     {
         var before = _last;
@@ -33,7 +36,10 @@ sealed class WriteCounters(IPlatform platform, CancellationToken token)
             : SourceWrites.None;
     }
 
-    /// <summary>Whether the last poll reached a server with one of these run IDs.</summary>
+    /// <summary>
+    /// Whether the last poll of the source reached a server with one of these run IDs. That reveals a source address
+    /// that now leads to the promoted standby.
+    /// </summary>
     public bool HasSeenAny(IEnumerable<string> runIds) => _last.Select(one => one.Info.RunId).Intersect(runIds).Any();
 
     static SourceWrites? Compare(Reading? before, Reading now)

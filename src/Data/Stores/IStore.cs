@@ -14,7 +14,10 @@ public interface IStore : IDisposable
     /// <summary>Whether a deletion has shown that the store keeps deleted files as versions.</summary>
     bool KeepsDeletedVersions => false;
 
-    /// <summary>Whether listings are sorted by folder, and files outside the prefix add no cost.</summary>
+    /// <summary>
+    /// Whether the store lists files in folder name order, and as fast however many lie outside the prefix. A caller
+    /// can then stop a listing early.
+    /// </summary>
     bool ListsByName => false;
 
     /// <summary>Lists the files with a name prefix. An unreadable store throws, and never appears empty.</summary>

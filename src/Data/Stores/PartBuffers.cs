@@ -39,6 +39,7 @@ sealed class PartBuffers(long budget)
         }
     }
 
+    /// <summary>Takes a buffer for one part of a multipart upload from the shared pool.</summary>
     /// <param name="held">How many buffers the upload has already.</param>
     /// <returns>A buffer; null if the upload must return one first.</returns>
     public byte[]? TryTake(int size, int held)

@@ -18,7 +18,8 @@ sealed class PartUpload : OneWayStream
     const int MaxBytesInFlight = 40 << 20;
 
     /// <summary>
-    /// The target time for the parts in flight. A slow link gets fewer at once, so each stays well within its timeout.
+    /// Sets an upload's parallelism: this time divided by the duration of the last part. A slow link thus gets fewer
+    /// parts at once, so each stays well within its timeout.
     /// </summary>
     static readonly TimeSpan TargetDuration = TimeSpan.FromSeconds(5);
 
@@ -162,7 +163,7 @@ sealed class PartUpload : OneWayStream
 
     void ThrowIfStopped()
     {
-        // The failure is stored before the cancellation, so it must be read after checking for that.
+        // A failed part stores its exception and then cancels, so check the cancellation before reading it.
         if (_stop.IsCancellationRequested)
         {
             _failure?.Throw();

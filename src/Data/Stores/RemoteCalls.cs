@@ -19,7 +19,10 @@ sealed class RemoteCalls(string location, Func<Exception, (int Status, string? C
     /// <summary>The request timeout. A Redis server drops a snapshot reader that stalls for a minute.</summary>
     static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(50);
 
-    /// <summary>The first attempt's timeout: short, to leave time for a retry. It grows if the store is slow.</summary>
+    /// <summary>
+    /// The timeout for a store request's first attempt: short, to leave time for a retry. It grows if the store is
+    /// slow.
+    /// </summary>
     double _firstTimeoutSeconds = 15;
 
     public StoreLogin? Login { get; init; }
@@ -43,7 +46,10 @@ sealed class RemoteCalls(string location, Func<Exception, (int Status, string? C
     public T Call<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
         Retry(what, call, TimeSpan.FromSeconds(_firstTimeoutSeconds), RequestTimeout, token);
 
-    /// <summary>Runs a request that may take minutes, and that no Redis server is waiting for.</summary>
+    /// <summary>
+    /// Runs a store request with a timeout of minutes. Use it only if no Redis server is waiting to send its snapshot,
+    /// as that would time out.
+    /// </summary>
     public T CallLongRunning<T>(string what, Func<CancellationToken, Task<T>> call, CancellationToken token) =>
         Retry(what, call, RequestTimeout, TimeSpan.FromMinutes(10), token);
 
@@ -170,6 +176,6 @@ sealed class RemoteCalls(string location, Func<Exception, (int Status, string? C
 /// <summary>The provider of a store's credentials.</summary>
 sealed record StoreLogin(string Source, string Remedy, Func<CancellationToken, Task> Fetch)
 {
-    /// <summary>Whether the provider is an external program. It may prompt the user, so it is not retried.</summary>
+    /// <summary>Whether an external program supplies the credentials. It may prompt, so it is not retried.</summary>
     public bool IsProgram { get; init; }
 }

@@ -151,7 +151,8 @@ sealed class S3Store : IRangeStore
             catch (AmazonS3Exception error) when (error.ErrorCode == "NoSuchUpload"
                 || (prefix is null && error.StatusCode == HttpStatusCode.Forbidden))
             {
-                // NoSuchUpload: rclone, if the bucket never had an upload. Forbidden: a policy limited to one prefix.
+                // Not errors: rclone answers NoSuchUpload if the bucket never had an upload, and a policy that is
+                // limited to one prefix forbids listing the uploads of the whole bucket.
                 return null;
             }
         }
@@ -179,7 +180,8 @@ sealed class S3Store : IRangeStore
         _prefix + (IsDirectoryBucket(_bucket) ? start[..(start.LastIndexOf('/') + 1)] : start);
 
     /// <summary>
-    /// Chooses the client by probing. Consoles show URLs that include the bucket, but a hostname may match by chance.
+    /// Returns the S3 client, testing once whether the endpoint is the bucket's own URL or the service's. Providers'
+    /// consoles show URLs that include the bucket, but a hostname may also match its name by chance.
     /// </summary>
     AmazonS3Client Connect(CancellationToken token) => _chosen ??=
         _forBucketUrl is not null && _calls.Call("list", IsBucketUrlAsync, token) ? _forBucketUrl : _forStoreUrl;

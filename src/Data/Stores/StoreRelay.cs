@@ -3,7 +3,10 @@ using System.Security.Cryptography;
 
 namespace Slotwise.Data.Stores;
 
-/// <summary>Proxies a store that only a pod can reach to the CLI process that knows the password.</summary>
+/// <summary>
+/// Runs in a pod, and lets the CLI read a backup store that only pods can reach, such as a PVC. It serves only the CLI
+/// process that knows the password.
+/// </summary>
 public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDisposable
 {
     const int MaxRequestBytes = 16 << 10;
@@ -13,7 +16,7 @@ public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDis
 
     readonly CancellationTokenSource _idle = new(IdleTimeout);
 
-    /// <summary>The store. It is opened at the first request, so that the CLI receives any failure.</summary>
+    /// <summary>The served store. It is opened at the first request, so the CLI receives any failure.</summary>
     readonly Lazy<IRangeStore> _store = new(address.OpenForRanges);
 
     public static string HashOf(string password) =>

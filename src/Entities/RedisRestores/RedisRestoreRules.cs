@@ -3,7 +3,7 @@ namespace Slotwise.Entities.Validation;
 /// <summary>Validates a RedisRestore. Its source follows the rules of <c>spec.restoreFrom</c>.</summary>
 public static class RedisRestoreRules
 {
-    /// <param name="own">The cluster's store.</param>
+    /// <param name="own">The target cluster's <c>spec.backup.store</c>, or null if it has none.</param>
     public static IEnumerable<FieldError> Check(RedisRestoreSpec spec, BackupStore? own)
     {
         var noStore = $"RedisCluster {spec.Cluster} has no spec.backup.store";

@@ -14,7 +14,7 @@ public sealed record ChosenSource
 
     public SkippedPoints Skipped { get; private init; } = SkippedPoints.None;
 
-    /// <summary>The restore point, or null for plain files.</summary>
+    /// <summary>The time and owner of the chosen backup or archived second; null for plain RDB or AOF files.</summary>
     internal RestorePoint? Point { get; private init; }
 
     internal static ChosenSource Of(Manifest backup) => new() { Backup = backup, Point = RestorePoint.Of(backup) };

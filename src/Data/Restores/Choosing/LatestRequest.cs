@@ -9,22 +9,28 @@ public sealed record LatestRequest
     /// <summary>Whether the result may be a point in time from the continuous archive, and not only a backup.</summary>
     public bool AcceptsSeconds { get; init; }
 
-    /// <summary>A cluster name or history ID, or null if the store has only one cluster.</summary>
+    /// <summary>Whose data to restore: a cluster name or history ID. Null if the store has only one cluster.</summary>
     public string? Cluster { get; init; }
 
-    /// <summary>The cluster's namespace, or null for any.</summary>
+    /// <summary>The namespace of the cluster whose data is restored, or null for any.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>The running cluster. If it has a history, same-named clusters that overlapped it are ignored.</summary>
+    /// <summary>
+    /// The running cluster that is restored into. If it has archived writes, the data of other clusters that had the
+    /// same name at the same time is ignored.
+    /// </summary>
     public BackupOwner? Owner { get; init; }
 
-    /// <summary>When data was lost. If set, only older data counts, and only <see cref="Owner"/>'s history.</summary>
+    /// <summary>
+    /// For <c>before-loss</c>: when the cluster lost keys. Only older data is then considered, and among archived
+    /// writes only those of <see cref="Owner"/>.
+    /// </summary>
     public DateTimeOffset? LostAt { get; init; }
 
     /// <summary>The keys that are to be restored.</summary>
     public KeyChoice Choice { get; init; } = KeyChoice.None;
 
-    /// <summary>Whether a source without keys is acceptable, as it is for commands that change no cluster.</summary>
+    /// <summary>Whether an empty backup or archived second is acceptable, as for read-only commands.</summary>
     public bool AcceptsEmpty { get; init; }
 
     /// <summary>How to request a point-in-time restore, for a store with archived writes but no backup.</summary>

@@ -6,7 +6,8 @@ namespace Slotwise.Data.Restores.Choosing;
 /// </summary>
 static class RestoreAdvice
 {
-    /// <param name="skipped">The newest point that a restore has undone.</param>
+    /// <summary>Tells the user why <c>latest</c> skipped newer data: an earlier restore has replaced it.</summary>
+    /// <param name="skipped">The newest backup or archived second whose writes were replaced.</param>
     public static string DescribeSkipped(RestorePoint skipped, Timeline timeline)
     {
         var writes = $"{skipped} has writes until {HistoryTime.Format(skipped.WrittenAt)}";
@@ -20,7 +21,10 @@ static class RestoreAdvice
         };
     }
 
-    /// <summary>Returns a warning if the chosen data is what an earlier restore was meant to replace.</summary>
+    /// <summary>
+    /// Returns a warning if <c>latest</c> has resolved to the data from just before an earlier restore, which that
+    /// restore was meant to replace. Otherwise null.
+    /// </summary>
     public static string? DescribeChosen(RestorePoint chosen, Timeline timeline, StoreContents store)
     {
         if (timeline.FindPinned(chosen) is not { } pinned || timeline.IsUndone(pinned.TakenAt) || WasRolledBack())

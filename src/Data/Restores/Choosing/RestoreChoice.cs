@@ -1,15 +1,18 @@
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Resolves <c>latest</c> for all commands and resources, and records what it skipped.</summary>
+/// <summary>
+/// The backup or archived second that <c>latest</c> resolves to, and the alternatives that were skipped. The CLI and
+/// the operator's Jobs share this logic.
+/// </summary>
 sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
 {
     /// <summary>The precision of the time of a loss, which is derived from a server's uptime in seconds.</summary>
     public static readonly TimeSpan LossTimePrecision = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Chooses the point with the newest client write that no restore has undone, without any I/O. It throws rather
-    /// than choose older data because newer data is damaged, a concurrent cluster's data, or an empty point after a
-    /// full one.
+    /// Resolves <c>latest</c>, without any I/O, to the backup or archived second with the newest client write that no
+    /// restore has undone. It throws rather than choose older data because newer data is damaged, the data of a
+    /// same-named cluster that ran concurrently, or an empty state that follows one with keys.
     /// </summary>
     public static RestoreChoice Choose(LatestRequest request, StoreContents contents)
     {
@@ -71,8 +74,8 @@ sealed record RestoreChoice(RestorePoint Point, SkippedPoints Skipped)
     }
 
     /// <summary>
-    /// Lists the alternatives to a point that is already fixed: named by the user, used by an interrupted restore, or
-    /// chosen before its key count was known.
+    /// Lists, for warnings, the alternatives to a backup or archived second that is already chosen: named by the user,
+    /// used by an interrupted restore, or picked before its key count was known.
     /// </summary>
     public static RestoreChoice Review(RestorePoint point, LatestRequest request, StoreContents contents)
     {

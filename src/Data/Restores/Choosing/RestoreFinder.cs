@@ -4,7 +4,7 @@ using Slotwise.Data.Stores;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>Reads a store for <see cref="RestoreChoice"/>, and opens the chosen or explicitly named source.</summary>
+/// <summary>Finds in a store the backup or archived second to restore: the latest, or the one named.</summary>
 public sealed class RestoreFinder(IStore store, CancellationToken token)
 {
     readonly BackupCatalogue _backups = new(store, token);

@@ -4,8 +4,8 @@ using Slotwise.Data.History.Reading;
 
 namespace Slotwise.Data.Restores.Choosing;
 
-/// <summary>The facts about a backup or an archived second that are needed to choose between them.</summary>
-/// <param name="At">When the cluster had these keys.</param>
+/// <summary>A backup or an archived second, reduced to the facts that decide what <c>latest</c> restores.</summary>
+/// <param name="At">The time whose state of the keys it holds.</param>
 sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset At)
 {
     /// <summary>The ID, or null for a point in time until the archive file that covers it has been read.</summary>
@@ -13,13 +13,16 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
 
     public bool IsSecond { get; init; }
 
-    /// <summary>The number of keys, or null if unknown.</summary>
+    /// <summary>The number of keys in this backup or archived second, or null if unknown.</summary>
     public long? Keys { get; init; }
 
     /// <summary>A digest of the masters' write counters, which client writes change. Null if unknown.</summary>
     public string? Writes { get; init; }
 
-    /// <summary>What its cluster was restored from. Null if unknown, or if the cluster was not restored.</summary>
+    /// <summary>
+    /// The data that the cluster behind this backup or archived second was itself restored from. Null if unknown, or if
+    /// it was not restored.
+    /// </summary>
     public DataOrigin? Origin { get; init; }
 
     /// <summary>Set if this point combines shards archived up to different times, as while one was down.</summary>
@@ -28,7 +31,10 @@ sealed record RestorePoint(BackupOwner Owner, string Namespace, DateTimeOffset A
     /// <summary>The backups exempt from retention when this one was made, as they precede a loss of keys.</summary>
     public IReadOnlyList<string> Held { get; init; } = [];
 
-    /// <summary>The time of its last client write. An unmodified restored cluster is as old as its source.</summary>
+    /// <summary>
+    /// The time of the last client write in this data. If the cluster was restored and not written to since, that is
+    /// the time of the data that it was restored from.
+    /// </summary>
     public DateTimeOffset WrittenAt => IsUnmodifiedCopy ? Origin!.WrittenAt : At;
 
     /// <summary>The time of the last write. If the shards are from different times, the mean over all slots.</summary>

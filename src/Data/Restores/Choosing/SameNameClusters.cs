@@ -4,8 +4,8 @@ using Slotwise.Data.History.Reading;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
-/// Handles clusters that share a store. A cluster is the successor of earlier ones with its name and namespace.
-/// If clusters ran concurrently, only the user can choose between them.
+/// Tells apart clusters of the same name that back up to one store. A cluster counts as the successor of earlier ones
+/// with its name and namespace. If they ran concurrently, only the user can choose whose data to restore.
 /// </summary>
 static class SameNameClusters
 {
@@ -20,7 +20,8 @@ static class SameNameClusters
             : store;
 
     /// <summary>
-    /// Whether both are the same cluster. It ignores the lineage, which the CLI does not know for a restored cluster.
+    /// Whether two backups' owners are the same cluster, by name and creation time. Their lineage IDs are ignored,
+    /// because the CLI does not know the ID of a restored cluster.
     /// </summary>
     public static bool AreSame(BackupOwner one, BackupOwner other) =>
         one.Name == other.Name && one.CreatedAt == other.CreatedAt;

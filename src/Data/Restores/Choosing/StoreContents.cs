@@ -15,7 +15,10 @@ sealed record StoreContents(
 
     public IEnumerable<Manifest> Manifests => Backups.Select(backup => backup.Manifest).OfType<Manifest>();
 
-    /// <summary>Filters by cluster and namespace. An unreadable backup matches any namespace.</summary>
+    /// <summary>
+    /// Keeps only the backups and archived histories of the matching clusters in a namespace. A backup with an
+    /// unreadable manifest matches any namespace.
+    /// </summary>
     public StoreContents Filter(Func<BackupOwner, bool> matches, string? ns) => this with
     {
         Backups =

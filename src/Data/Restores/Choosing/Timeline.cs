@@ -17,6 +17,7 @@ sealed class Timeline
     /// <summary>What each restored cluster was restored from, by the cluster's creation time.</summary>
     readonly Dictionary<long, DataOrigin> _origins;
 
+    /// <summary>Works out, from a cluster's backups and archive, which periods its restores have undone.</summary>
     /// <param name="store">The store's contents, filtered to one cluster name and namespace.</param>
     /// <param name="wanted">The keys that are to be restored now.</param>
     public Timeline(StoreContents store, KeyChoice wanted)
@@ -55,11 +56,17 @@ sealed class Timeline
 
     public bool IsUndone(DateTimeOffset time) => _undos.Exists(undo => time > undo.BackTo && time <= undo.Until);
 
-    /// <summary>Returns the last pre-restore (pinned) backup that has the same data as the point, if any.</summary>
+    /// <summary>
+    /// Returns the last backup that was taken automatically before a restore and has the same data as the given backup
+    /// or archived second, if any.
+    /// </summary>
     public Manifest? FindPinned(RestorePoint point) => Pinned.LastOrDefault(pinned =>
         pinned.TakenAt == point.WrittenAt || (pinned.Writes is not null && pinned.Writes == point.Writes));
 
-    /// <summary>Fills in a missing origin from the cluster's other points. CLI backups do not record it.</summary>
+    /// <summary>
+    /// Fills in what a backup's cluster was restored from, using that cluster's other backups and archives. Backups
+    /// made by the CLI do not record it.
+    /// </summary>
     public RestorePoint WithOrigin(RestorePoint point) =>
         point with { Origin = point.Origin ?? _origins.GetValueOrDefault(point.Owner.CreatedAt) };
 
@@ -115,6 +122,9 @@ sealed class Timeline
         return same.Select(point => point.At).Append(pinned.TakenAt).Max();
     }
 
-    /// <summary>A period whose writes a restore replaced with the data from <paramref name="BackTo"/>.</summary>
+    /// <summary>
+    /// A period whose client writes a restore has discarded, by reverting the cluster to the data of
+    /// <paramref name="BackTo"/>.
+    /// </summary>
     sealed record Undo(DateTimeOffset BackTo, DateTimeOffset Until);
 }

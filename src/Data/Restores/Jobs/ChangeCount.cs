@@ -11,11 +11,11 @@ sealed class ChangeCount
     /// <summary>The number of keys in both the source and the cluster that were compared and are equal.</summary>
     public long Equal { get; set; }
 
-    /// <summary>The number of keys that have expired in the source, but still exist in the cluster.</summary>
+    /// <summary>The number of keys that have expired in the backup, but still exist in the running cluster.</summary>
     public long TtlRenewed { get; set; }
 
     public void AddMissingMemory(int slot, double bytes) => _missingMemory[slot] += bytes;
 
-    /// <summary>Estimates the memory that the missing keys of these slots will need.</summary>
+    /// <summary>Estimates the memory for the keys in these slots that the backup has and the cluster lacks.</summary>
     public double MissingMemoryOf(SlotSet slots) => slots.Sum(slot => _missingMemory[slot]);
 }

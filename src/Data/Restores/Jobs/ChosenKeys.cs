@@ -30,8 +30,8 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
     public long Count() =>
         choice.HasPatterns ? Scan().Sum(keys => (long)keys.Length) : shard.Master.CountKeys(Slots, token);
 
-    /// <summary>Throws unless the files fit into memory once the selected keys are deleted.</summary>
-    /// <returns>The memory that the master needs for the files.</returns>
+    /// <summary>Throws unless this master can hold the restored keys, once those they replace are deleted.</summary>
+    /// <returns>The memory that the restored keys need on this master.</returns>
     public long AssertFits(CheckedFiles files)
     {
         var needed = files.MemoryOf(shard.Node.Slots);
@@ -43,7 +43,8 @@ sealed class ChosenKeys(Shard shard, KeyChoice choice, CancellationToken token)
     /// <summary>Deletes key by key, as FLUSHALL would also drop search indexes. Waits until memory is freed.</summary>
     public long Delete()
     {
-        // Also delete partial large values from earlier attempts. They match no pattern, but use needed memory.
+        // Also delete the temporary keys in which an interrupted attempt was building large values. They match no
+        // pattern, but take memory that the restore needs.
         var deleted = SumReplies(Scan(withDrafts: true), key => new("UNLINK", key));
         var platform = shard.Master.Platform;
         var deadline = platform.Now + LazyFreeTimeout;

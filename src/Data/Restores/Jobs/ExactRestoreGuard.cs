@@ -36,8 +36,9 @@ sealed class ExactRestoreGuard(ConnectedCluster cluster, CancellationToken token
     }
 
     /// <summary>
-    /// Kills blocked clients (flag b) and standbys (flag S). ACLs are only checked when a command starts, so a blocked
-    /// client would still pop restored elements, and a standby would replicate a partial restore.
+    /// Before an Exact restore, kills blocked clients (flag b) and replicating standby clusters (flag S). The ACLs that
+    /// lock clients out are only checked when a command starts, so a blocked client would still pop restored elements,
+    /// and a standby would replicate a partial restore.
     /// </summary>
     async Task KillWaitingClientsAsync(Server server)
     {

@@ -17,7 +17,7 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         await using var cluster = await link.ConnectAsync(token);
         foreach (var shard in needsBackup ? cluster.Shards : [])
         {
-            // Throws if no server has enough memory to fork.
+            // Throws if no server of the shard has the memory to fork for the backup that precedes the restore.
             SnapshotSources.Choose(shard);
         }
 
@@ -33,7 +33,10 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
         };
     }
 
-    /// <summary>Checks the memory again before the first change, as clients have written since the preview.</summary>
+    /// <summary>
+    /// Checks again that the restored keys fit in memory, just before the restore writes. Clients may have added data
+    /// since its preview.
+    /// </summary>
     public async Task AssertFitsAsync()
     {
         await using var cluster = await link.ConnectAsync(token);
@@ -41,8 +44,8 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
     }
 
     /// <summary>
-    /// Checks that the keys fit. Only if not all of them fit does it count the missing ones. It checks every key,
-    /// because a sample could miss the one large value that makes a master evict.
+    /// Checks that each master has memory for the restored keys. If it could not take all of them, only those that it
+    /// lacks count. They are looked up one by one, as a sample could miss the one large value that causes eviction.
     /// </summary>
     async Task AssertFitsAsync(ConnectedCluster cluster, ChangeCount? count)
     {

@@ -17,10 +17,12 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
 
     public bool IsExact { get; init; }
 
-    /// <summary>The backup to take before an exact restore changes a key. Null for a dry run.</summary>
+    /// <summary>
+    /// The safety backup taken before an Exact restore replaces the cluster's keys. Null for a dry run.
+    /// </summary>
     public Backup? Undo { get; init; }
 
-    /// <summary>Whether the operator stops the Job after the check.</summary>
+    /// <summary>Whether the restore only previews its changes. The operator stops the Job after that.</summary>
     public bool IsDryRun { get; init; }
 
     public KeyChoice Choice { get; init; } = KeyChoice.None;
@@ -32,19 +34,20 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
     /// <summary>The namespace that the latest backup must be from, or null for any.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>This cluster, if the restore refers to its own history.</summary>
+    /// <summary>The cluster that is restored into, if the data comes from its own backups or archive.</summary>
     public BackupOwner? Owner { get; init; }
 
-    /// <summary>The time that the latest backup must precede, or null for no limit.</summary>
+    /// <summary>For <c>before-loss</c>: when the cluster lost keys, so only older data is restored.</summary>
     public DateTimeOffset? LostAt { get; init; }
 
-    /// <summary>Logs the source's warnings, including the key names that the preview omits.</summary>
+    /// <summary>Logs warnings about the data to restore, with key names that the status omits.</summary>
     public Func<IEnumerable<string>, Task> LogAsync { get; init; } = _ => Task.CompletedTask;
 
     public TransferProgress Progress { get; } = new();
 
     bool RevertsAllKeys => IsExact && ChosenKeys.AreAllButExcluded(Choice);
 
+    /// <summary>Finds the data, previews the changes, and writes the keys once the operator permits it.</summary>
     /// <param name="describe">Formats the progress for the status.</param>
     public async Task<ImportResult> RunAsync(Func<TransferProgress, string> describe, CancellationToken token)
     {
@@ -148,7 +151,10 @@ public sealed class InPlaceRestore(ServerList servers, RestoreSource source, str
         return await writer.AddAsync();
     }
 
-    /// <summary>Creates an import for each attempt, because evictions are counted from its first write.</summary>
+    /// <summary>
+    /// Creates a new key importer for each attempt to write, because an importer counts the masters' evictions from its
+    /// first write.
+    /// </summary>
     Import NewImport() => new(servers)
     {
         Choice = Choice,

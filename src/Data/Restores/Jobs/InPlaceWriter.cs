@@ -3,7 +3,9 @@ using Slotwise.Data.Servers;
 
 namespace Slotwise.Data.Restores.Jobs;
 
-/// <summary>One attempt to write the keys to the running cluster. It is safe after any interrupted attempt.</summary>
+/// <summary>
+/// One attempt of a RedisRestore to write its keys to the running cluster. It can safely follow an interrupted attempt.
+/// </summary>
 sealed class InPlaceWriter(OperatorLink link, Import import, CheckedSource source, CancellationToken token)
 {
     public async Task<ImportResult> AddAsync()

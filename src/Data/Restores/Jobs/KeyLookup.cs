@@ -12,7 +12,10 @@ sealed class KeyLookup(
 {
     const int BatchSize = 1000;
 
-    /// <summary>A larger value counts as different, because its DUMP would block the server's clients.</summary>
+    /// <summary>
+    /// The largest value that a restore's preview compares with the cluster's. A larger one counts as changed, because
+    /// its DUMP would block the server's clients.
+    /// </summary>
     const int MaxComparedBytes = 8 << 20;
 
     readonly List<(byte[] Name, int Slot, long Size, KeyState? State)> _pending = [];
@@ -29,7 +32,7 @@ sealed class KeyLookup(
               select (shard.Master.Address, shard.Node.Slots),
         token);
 
-    /// <summary>Whether values and expiry times are compared.</summary>
+    /// <summary>Whether to compare each key's value and expiry with the cluster's, not just its existence.</summary>
     public bool Compares { get; init; }
 
     public void Run(Loader? loader, TransferProgress progress)

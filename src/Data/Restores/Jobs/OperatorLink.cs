@@ -23,11 +23,11 @@ sealed class OperatorLink(ServerList servers, string run, IPlatform platform)
         var pipeline = new ResiliencePipelineBuilder()
             .AddRetry(new RetryStrategyOptions
             {
-                // Errors are ignored here, because the restore itself reports problems with the cluster.
+                // Retry forever if the progress cannot be reported. The restore itself reports cluster failures.
                 ShouldHandle = new PredicateBuilder().Handle<TransferException>(),
                 MaxRetryAttempts = int.MaxValue,
 
-                // The delay goes through IPlatform, so that a simulation controls the clock.
+                // OnRetry waits on IPlatform instead of Polly's timer, so that simulated tests control the clock.
                 Delay = TimeSpan.Zero,
                 OnRetry = _ => new(platform.DelayAsync(PollInterval, token)),
             })

@@ -33,10 +33,10 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     /// <summary>A digest of the masters' write counters after the restore, to detect later client writes.</summary>
     string? _writes;
 
-    /// <summary>The source that the ID or time resolved to.</summary>
+    /// <summary>The backup or archived second that <c>spec.restoreFrom</c> resolved to, or plain files.</summary>
     public ChosenSource Chosen { get; private set; } = ChosenSource.Files;
 
-    /// <summary>The cluster's name, if it may start empty when the store has no backup.</summary>
+    /// <summary>The new cluster's name, if it may start without data when the store has no backup; else null.</summary>
     public string? MayStartEmptyAs { get; init; }
 
     public bool HasStartedEmpty { get; private set; }
@@ -55,7 +55,10 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
     /// </summary>
     bool DiscardsLaterWrites => IsExplicit && Chosen.Skipped.Successor is not { WasNamedBefore: true };
 
-    /// <summary>Returns the data's origin if that is an earlier cluster of this name and namespace, or null.</summary>
+    /// <summary>
+    /// Describes the restored backup or archived second, so that the new cluster can record where its data came from.
+    /// Null unless the data is from an earlier cluster with this name and namespace.
+    /// </summary>
     public DataOrigin? FindOrigin(string ns, string name) =>
         Chosen.FindWrittenAt(ns, name) is { } writtenAt && _writes is not null
             ? new DataOrigin(Chosen.Moment?.Id ?? Chosen.Backup!.Id, writtenAt, DiscardsLaterWrites, _writes)
@@ -64,7 +67,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
             }
             : null;
 
-    /// <returns>Null if the cluster was left alone: it has keys of its own, or starts empty.</returns>
+    /// <summary>Restores the keys into the new cluster, and retries after transient failures.</summary>
+    /// <returns>Null if nothing was restored: the cluster has keys of its own, or may start empty.</returns>
     public Task<ImportResult?> RunAsync(CancellationToken token) =>
         Workers.RetryAsync(() => TryAsync(token), import.Progress, token);
 
@@ -91,7 +95,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         var files = await import.CheckAsync(opened, isNewCluster: true, token);
         var source = (moment?.Id ?? RestoreSource.NameOf(backup, files)) + DescribeChoice();
 
-        // Read the state again, because checking the files may have taken an hour.
+        // Check again whether the cluster has keys, because validating the files may have taken an hour.
         (hasKeys, begun) = await ReadStateAsync(token);
         var resumesSameSource = begun == source || begun == ExplicitIdPrefix + source;
         if (hasKeys && !resumesSameSource)
@@ -116,7 +120,10 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         return result with { Warnings = [.. result.Warnings, .. warnings.OfType<string>()] };
     }
 
-    /// <summary>Hashes the database and patterns, so that an interrupted restore cannot resume with others.</summary>
+    /// <summary>
+    /// Hashes the database number and key patterns to restore, so that an interrupted restore cannot resume with a
+    /// different selection. Empty if all of database 0 is restored.
+    /// </summary>
     string DescribeChoice()
     {
         var choice = import.Choice;
@@ -124,8 +131,11 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         return text == "0" ? "" : $"{ChoiceSeparator}{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
     }
 
-    /// <summary>Chooses the source. An interrupted restore keeps its own, unless the user asks for another.</summary>
-    /// <param name="interrupted">The source of an interrupted restore that has written keys, or null.</param>
+    /// <summary>
+    /// Chooses the backup or archived second to restore. An interrupted restore continues with the same one, unless the
+    /// user asks for another.
+    /// </summary>
+    /// <param name="interrupted">The ID of the data that an interrupted restore has partly written, or null.</param>
     /// <param name="isUntouched">Whether no restore has started on this cluster.</param>
     /// <returns>Null if the cluster starts empty.</returns>
     ChosenSource? Choose(string? interrupted, bool isUntouched, CancellationToken token)
@@ -181,7 +191,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
             return hint is null ? null : throw new TransferException(error.Reason, error.Message + hint, error);
         }
 
-        // Without this check, a first install would get the keys of another cluster that shares the store.
+        // Refuse a latest backup of another cluster name, unless the user named that cluster. Otherwise a first install
+        // would get the keys of another cluster that shares the store.
         var name = latest.Point!.Owner.Name;
         return Cluster is not null || name == (MayStartEmptyAs ?? name) ? latest : throw new TransferException(
             Failure.NoSuchBackup,
@@ -189,7 +200,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
             + $"spec.restoreFrom.cluster to {name} to restore its keys, or to {MayStartEmptyAs} to start empty");
     }
 
-    /// <summary>Returns whether the cluster has keys, and the source of any restore that has started.</summary>
+    /// <summary>Returns whether the cluster has keys, and the ID of the data that a started restore writes.</summary>
     async Task<(bool HasKeys, string? Source)> ReadStateAsync(CancellationToken token)
     {
         await using var cluster =
@@ -210,7 +221,7 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
         var progress = import.Progress;
         while (await Task.WhenAny(writing, Task.Delay(1000, CancellationToken.None)) != writing)
         {
-            // This only reports progress, so errors are ignored. If the master fails, the import fails too.
+            // Store the progress on the first master. Errors are ignored: if the master fails, so does the import.
             var left = (long)(progress.TimeLeft?.TotalSeconds ?? 0);
             var now = mark with { Keys = progress.Keys, Bytes = progress.Bytes, SecondsLeft = left };
             await Task.WhenAny(cluster.Shards[0].Master.RunAsync(now.Write, token));

@@ -8,7 +8,10 @@ namespace Slotwise.Data.Restores.Jobs;
 /// <param name="deletesOthers">Whether all other libraries are deleted from the cluster.</param>
 sealed class RestoredFunctions(IReadOnlyList<string> codes, bool deletesOthers)
 {
-    /// <summary>Takes the libraries from the files, so the import loads none. With key patterns, drops them.</summary>
+    /// <summary>
+    /// Moves the function libraries out of the files to restore, so that the key import does not load them. A restore
+    /// that is limited to key patterns restores no libraries.
+    /// </summary>
     public static RestoredFunctions TakeFrom(CheckedFiles files, bool deletesOthers)
     {
         var found = files.Surveys.SelectMany(survey => survey.Functions)
@@ -20,7 +23,7 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool deletesOthers)
         return new(files.Target.Choice.Patterns.Count > 0 ? [] : found, deletesOthers);
     }
 
-    /// <summary>Loads the libraries whose names do not exist on the master.</summary>
+    /// <summary>Loads the backup's function libraries on a master, except those whose names exist there.</summary>
     /// <returns>A warning for each library that was not loaded.</returns>
     public List<string> AddTo(Server master, CancellationToken token) =>
     [
@@ -30,7 +33,7 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool deletesOthers)
            select Warn(master, reply.ErrorText),
     ];
 
-    /// <summary>Returns the names of the master's libraries that must be deleted.</summary>
+    /// <summary>Returns the master's function libraries that the backup lacks, if the restore deletes those.</summary>
     public IEnumerable<string> FindSurplus(Server master, CancellationToken token) =>
         from library in deletesOthers ? Libraries.Read(master, token).UserLibraries : []
         where !codes.Contains(library.Value)

@@ -42,7 +42,10 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
         }),
     };
 
-    /// <summary>Whether the store has an earlier cluster with the same name as the source's cluster.</summary>
+    /// <summary>
+    /// Whether the store has data of an earlier cluster with the same name as the one that made this backup or archived
+    /// second.
+    /// </summary>
     public bool HasPredecessor(string id)
     {
         if ((BackupId.Parse(id)?.Owner ?? HistoryNames.ParseMoment(id)?.Owner) is not { } creator)

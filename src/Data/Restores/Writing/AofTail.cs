@@ -24,6 +24,7 @@ static class AofTail
         return found == 1 && !ownTail.AsSpan().SequenceEqual(tail);
     }
 
+    /// <summary>Counts how often the last bytes of one AOF occur in a chunk of another.</summary>
     /// <returns>The number of matches: 0, 1, or 2 for several.</returns>
     static int CountIn(ReadOnlySpan<byte> window, byte[] tail) =>
         window.IndexOf(tail) is >= 0 and var at ? window.LastIndexOf(tail) == at ? 1 : 2 : 0;

@@ -13,7 +13,7 @@ sealed record CheckedFiles(ImportTarget Target, FileSurvey[] Surveys, bool FillN
 
     public long Bytes => Surveys.Sum(survey => survey.File.Stored.Size);
 
-    /// <summary>A combined checksum that identifies these files.</summary>
+    /// <summary>A checksum over all files of an import, so that a resumed restore can detect a change.</summary>
     public ulong Checksum =>
         Surveys.Aggregate(0UL, (all, one) => (all * 31) + (one.File.Provenance.Checksum ?? one.Checksum));
 

@@ -13,7 +13,10 @@ sealed class ChunkedValueWriter(KeyWriter writer, byte[] key, KeyTimes times, Rd
     const int MinBytes = 4 << 20;
     const int PartLength = 256 << 10;
 
-    /// <summary>The TTL that removes an abandoned draft. Each part renews it; it must outlast a slow store.</summary>
+    /// <summary>
+    /// The TTL of the temporary key in which a large value is built, so that an abandoned one disappears. Each chunk
+    /// renews it; it must outlast a slow read from the backup store.
+    /// </summary>
     const int DraftTtlSeconds = 120;
 
     readonly BulkConnection _connection = writer.Connection;

@@ -17,7 +17,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
     /// <summary>Returns a slot's writer. It connects lazily, as most files have keys for only a few masters.</summary>
     public KeyWriter WriterFor(int slot)
     {
-        // A file in slot order leaves writers idle, and a server with the timeout setting would disconnect them.
+        // Ping all masters: in a file sorted by slot, most connections idle, and Redis' timeout would close them.
         if (Environment.TickCount64 - _pingedAt > 1000)
         {
             _writers.ForEach(writer => writer.Ping());
@@ -27,7 +27,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
         return _bySlot[slot] ?? Connect(slot);
     }
 
-    /// <returns>How many keys the cluster had already.</returns>
+    /// <summary>Writes the selected keys of an RDB file to the masters that own their slots.</summary>
+    /// <returns>How many keys were skipped because the cluster already had them.</returns>
     public long WriteAll(FileSurvey survey, RdbReader reader, TransferProgress progress)
     {
         while (reader.NextKey())
@@ -74,7 +75,10 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
         return null;
     }
 
-    /// <summary>Test-loads all but large streams, as servers validate more than the reader. Creates no key.</summary>
+    /// <summary>
+    /// Checks that the masters accept the file's stream keys, as they validate more than our RDB parser. It sends each
+    /// with RESTORE in a way that creates no key, and skips large ones.
+    /// </summary>
     /// <returns>The error for a rejected stream. Null if there is none, or if the servers cannot be queried.</returns>
     public TransferException? FindRefusedStream(FileSurvey survey, RdbReader reader)
     {
@@ -101,7 +105,8 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
             : null;
     }
 
-    /// <returns>How many keys the cluster had already.</returns>
+    /// <summary>Sends the buffered keys, and waits for the replies of all masters.</summary>
+    /// <returns>How many keys were skipped because the cluster already had them.</returns>
     public long Finish()
     {
         _writers.ForEach(writer => writer.FlushStrings());
@@ -120,7 +125,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
             _payload.SetLength(0);
             RdbPayloads.Copy(reader.Value, target.Version, _payload);
 
-            // Old servers left empty collections behind. A server that loads the file skips those too.
+            // Skip an empty collection, which old Redis versions left in RDB files. Redis skips it on load too.
             if (_payload.Written() is not [not (byte)RdbType.String, 0])
             {
                 writer.Begin(key, times, _payload.Length);

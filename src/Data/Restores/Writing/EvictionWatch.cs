@@ -16,7 +16,10 @@ sealed class EvictionWatch
         _baselineByRunId.GetOrAdd($"{master.Info.RunId}", master.Info[Evicted])
             != (await master.QueryAsync(ServerCommands.Info("stats"), token))[Evicted];
 
-    /// <summary>Runs the work and aborts it at the first eviction, as the keys' memory was only estimated.</summary>
+    /// <summary>
+    /// Runs an import, and aborts it as soon as a master evicts a key. The memory check before the import is only an
+    /// estimate.
+    /// </summary>
     public async Task<T> GuardAsync<T>(
         IReadOnlyList<Server> masters, Func<CancellationToken, Task<T>> start, CancellationToken token)
     {

@@ -9,8 +9,9 @@ sealed class FileSelection(ImportTarget target, CancellationToken token)
     public List<string> GapWarnings { get; } = [];
 
     /// <summary>
-    /// Keeps only the newest copy among a master and its replicas, because the others would bring deleted keys back.
-    /// Files without common keys are all kept: they may be parts of one dump, or contain only its functions.
+    /// Chooses which RDB files to import. Of the dumps of a master and its replicas, only the newest is kept, because
+    /// the others would bring deleted keys back. Files without common keys are all kept: they may be parts of one dump,
+    /// or contain only its functions.
     /// </summary>
     public FileSurvey[] Choose(FileSurvey[] surveys)
     {
@@ -33,7 +34,10 @@ sealed class FileSelection(ImportTarget target, CancellationToken token)
         return [.. surveys.Intersect(chosen)];
     }
 
-    /// <summary>Counts shared keys once, by reducing the memory estimate of the file with smaller values.</summary>
+    /// <summary>
+    /// If two files to import have keys in common, reduces the memory estimate of the one with smaller values, so that
+    /// those keys count only once.
+    /// </summary>
     static void CountSharedKeysOnce(FileSurvey one, FileSurvey other)
     {
         if (one.Sketch.Overlaps(other.Sketch))

@@ -3,10 +3,16 @@ using Slotwise.Data.Rdb;
 
 namespace Slotwise.Data.Restores.Writing;
 
-/// <summary>The results of the validation read of a file. Nothing is written until all files are validated.</summary>
+/// <summary>
+/// What a first pass over an RDB file found, such as its keys' count and memory. An import writes nothing until all
+/// files have passed it.
+/// </summary>
 sealed class FileSurvey(RdbFile file, KeyChoice choice)
 {
-    /// <summary>A longer payload is streamed. Its length is recorded, because RESP sends the length first.</summary>
+    /// <summary>
+    /// The largest RESTORE payload that is buffered. A longer one is streamed, so the validation pass records its
+    /// length, which RESP sends first.
+    /// </summary>
     public const int MaxBuffered = 1 << 20;
 
     const int MaxSamples = 256;
@@ -25,7 +31,7 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     /// </summary>
     public long ForeignKeys { get; private set; }
 
-    /// <summary>Whether only a server can read the file.</summary>
+    /// <summary>Whether Slotwise cannot parse the RDB file, so a helper Redis server must load it.</summary>
     public bool NeedsLoader { get; init; }
 
     public long Keys { get; set; }
@@ -37,19 +43,22 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
 
     public ulong Checksum { get; set; }
 
-    /// <summary>An estimate of the memory that each slot will take.</summary>
+    /// <summary>The estimated memory, in bytes by hash slot, that the file's keys will take in the cluster.</summary>
     public Dictionary<int, long> Memory { get; } = [];
 
-    /// <summary>For each slot with large values, the longest payload that is sent in one command.</summary>
+    /// <summary>For each slot with large values, the longest RESTORE payload, which its master must buffer.</summary>
     public Dictionary<int, long> LongestPayload { get; } = [];
 
-    /// <summary>Some keys with their estimated memory, spread evenly over the file.</summary>
+    /// <summary>Keys spread evenly over the file, with their memory, to estimate how much the cluster has.</summary>
     public List<(byte[] Key, long Bytes)> Samples { get; private set; } = [];
 
-    /// <summary>A sketch of the keys. It includes unselected ones, which also help to identify copies.</summary>
+    /// <summary>
+    /// A MinHash of all key names in the file, even those not to be imported. It detects files that are copies of the
+    /// same data.
+    /// </summary>
     public KeySketch Sketch { get; } = new();
 
-    /// <summary>Whether the loader found time series whose compaction rules it cannot restore.</summary>
+    /// <summary>Whether the helper server found time series whose compaction rules a restore loses.</summary>
     public bool LosesCompactionRules { get; set; }
 
     public bool HasStreams { get; private set; }
@@ -59,10 +68,13 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     /// <summary>The modules that have saved data outside of keys, such as search indexes.</summary>
     public SortedSet<string> ModuleData { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The position in the file of the first key of each module type.</summary>
+    /// <summary>The index in the file of the first key of each module type, to test-load it in the cluster.</summary>
     public Dictionary<ulong, long> FirstOfModule { get; } = [];
 
-    /// <summary>The length of each large payload by key position, or null for a value that is sent in parts.</summary>
+    /// <summary>
+    /// The RESTORE payload length of each large value, by its key's index in the file. Null for a value that is written
+    /// in chunks with ordinary commands.
+    /// </summary>
     public Dictionary<long, long?> LargeValues { get; } = [];
 
     public static FileSurvey Read(RdbFile file, RdbReader reader, ImportTarget target)
@@ -94,7 +106,8 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
             memory[slot] += Estimate(reader, length);
         }
 
-        // The server's used memory includes buffers, so it only caps the estimate. Module values cannot be estimated.
+        // Scale the estimate to the used memory that the RDB file records. That includes buffers, so it is only an
+        // upper bound, except with module values, whose size cannot be estimated.
         var grows = reader.Input.Templates.AreDefined && !target.Version.HasTemplates;
         var share = reader.UsedMemory > 0 && !grows ? (double)reader.UsedMemory / Math.Max(1, memoryOfAll) : 1;
         foreach (var (slot, bytes) in memory.Index().Where(slot => slot.Item > 0))
@@ -133,7 +146,9 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
         return isChosen ? slot : null;
     }
 
-    /// <summary>Returns a key's slot, or null if the key is not imported.</summary>
+    /// <summary>
+    /// Returns a key's hash slot, or null if the import skips the key, as when expired or unselected.
+    /// </summary>
     public int? SlotOf(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
     {
         var slot = SlotHash.Of(key);

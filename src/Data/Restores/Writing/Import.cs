@@ -14,7 +14,7 @@ public sealed class Import(ServerList servers)
 
     readonly EvictionWatch _evictions = new();
 
-    /// <summary>The cluster's key count before the first write, or null until then.</summary>
+    /// <summary>The cluster's key count before the import's first write, or null until then.</summary>
     long? _keysBefore;
 
     public bool Replaces { get; init; }
@@ -28,10 +28,13 @@ public sealed class Import(ServerList servers)
 
     public TransferProgress Progress { get; init; } = new();
 
-    /// <summary>Whether the caller is a RedisRestore, which checks the memory itself.</summary>
+    /// <summary>Whether this import is part of a RedisRestore, which itself checks that the keys fit.</summary>
     internal bool IsInPlace { get; init; }
 
-    /// <summary>Whether the caller deletes the selected keys first. A pattern then need not match any key.</summary>
+    /// <summary>
+    /// Whether the cluster's matching keys are deleted before the import, as in an Exact restore. A key pattern that
+    /// matches nothing in the files is then no error.
+    /// </summary>
     internal bool FollowsDeletion { get; init; }
 
     internal ServerList Servers => servers;
@@ -233,7 +236,8 @@ public sealed class Import(ServerList servers)
     }
 }
 
-/// <param name="Kept">Keys that already existed: the cluster's own, or from an earlier file or attempt.</param>
+/// <summary>The counts and warnings of a finished import of RDB files.</summary>
+/// <param name="Kept">Keys skipped as already present: the cluster's own, or from an earlier file or attempt.</param>
 public sealed record ImportResult(
     long Written, long Kept, long Expired, int Functions, long Bytes, IReadOnlyList<string> Warnings)
 {

@@ -22,10 +22,10 @@ sealed class KeySketch
 
     public bool Overlaps(KeySketch other) => _smallest.Overlaps(other._smallest);
 
-    /// <summary>Whether the other file has more than about half of these keys.</summary>
+    /// <summary>Whether more than about half of this RDB file's keys are also in the other file.</summary>
     public bool IsMostlyIn(KeySketch other) => ShareIn(other) > 0.5;
 
-    /// <summary>Estimates the fraction of these keys that the other file also has.</summary>
+    /// <summary>Estimates the fraction of this RDB file's keys that the other file also has.</summary>
     public double ShareIn(KeySketch other)
     {
         var sample = _smallest.Where(hash => hash < other._bound).ToList();

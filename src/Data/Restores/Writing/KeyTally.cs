@@ -20,7 +20,10 @@ sealed class KeyTally(KeyChoice choice, long omittedKeys)
 
     public long LeftBehind { get; private set; } = omittedKeys;
 
-    /// <summary>Throws if a required database is not selected, or if the selection matches nothing.</summary>
+    /// <summary>
+    /// Throws if the files have keys outside database 0 and the user chose no database, or if the chosen database or
+    /// key patterns match nothing.
+    /// </summary>
     public static void AssertValidChoice(KeyChoice choice, IReadOnlyList<KeyTally> files)
     {
         var databases = files.SelectMany(file => file._byDatabase).GroupBy(one => one.Key, one => one.Value)
@@ -52,7 +55,7 @@ sealed class KeyTally(KeyChoice choice, long omittedKeys)
         }
     }
 
-    /// <returns>Whether the key is chosen.</returns>
+    /// <summary>Counts a key of the file, and returns whether the user's database and key patterns select it.</summary>
     public bool Count(ulong database, ReadOnlySpan<byte> key, bool hasExpired)
     {
         var isChosen = Includes(database, key);

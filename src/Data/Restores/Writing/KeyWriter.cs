@@ -19,7 +19,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     int _slot;
     long _unreplicated;
 
-    /// <summary>The connection. Call <see cref="Drain"/> before using it for other commands.</summary>
+    /// <summary>The connection to the master. Call <see cref="Drain"/> before sending other commands on it.</summary>
     public BulkConnection Connection => connection;
 
     public bool Replaces => replaces;
@@ -27,7 +27,7 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
     /// <summary>The number of keys that the master already had and kept.</summary>
     public long Kept { get; set; }
 
-    /// <summary>Whether RESTORE runs in an allow-oom script, so that a server over maxmemory accepts it.</summary>
+    /// <summary>Whether RESTORE runs in an allow-oom Lua script, so that a server over maxmemory accepts it.</summary>
     public bool IgnoresMemory { get; set; }
 
     /// <summary>Checks for the key before a large value is sent, as just receiving it may cause evictions.</summary>
@@ -47,7 +47,8 @@ sealed class KeyWriter(BulkConnection connection, RdbVersion version, int replic
         return exists;
     }
 
-    /// <param name="length">The length of the payload, without its footer.</param>
+    /// <summary>Writes the start of a RESTORE command. The caller then streams the value.</summary>
+    /// <param name="length">The payload's length, without its footer of RDB version and checksum.</param>
     public void Begin(ReadOnlySpan<byte> key, KeyTimes times, long length)
     {
         var hasAccessStats = (times.Frequency ?? times.IdleSeconds) is not null;

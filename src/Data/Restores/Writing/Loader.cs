@@ -74,7 +74,8 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         return survey;
     }
 
-    /// <returns>How many keys the cluster had already.</returns>
+    /// <summary>Loads an RDB file into the helper server, and copies its keys from there to the cluster.</summary>
+    /// <returns>How many keys were skipped because the cluster already had them.</returns>
     internal async Task<long> WriteAllAsync(
         FileSurvey survey, ClusterWriter writers, TransferProgress progress, CancellationToken token)
     {
@@ -103,6 +104,7 @@ public sealed class Loader(RedisEndpoint endpoint, string directory)
         return writers.Finish();
     }
 
+    /// <summary>Loads an RDB file into the helper server, and lists the keys that would be imported.</summary>
     /// <param name="take">Called with each key and its memory usage.</param>
     internal async Task ListKeysAsync(FileSurvey survey, Action<byte[], long> take, CancellationToken token)
     {

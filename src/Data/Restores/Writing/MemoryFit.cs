@@ -25,7 +25,8 @@ static class MemoryFit
         AssertFits(shard, files, needed, files.FillNewCluster ? 0 : shard.Master.Info.UsedMemory);
     }
 
-    /// <param name="used">The memory that the master needs without the files' keys.</param>
+    /// <summary>Throws if the keys to import into a shard would exceed its master's memory limit.</summary>
+    /// <param name="used">The memory that the master needs apart from those keys.</param>
     public static void AssertFits(Shard shard, CheckedFiles files, double needed, long used)
     {
         var info = shard.Master.Info;
@@ -53,8 +54,8 @@ static class MemoryFit
         + "annotation slotwise.dev/allow-eviction=true)");
 
     /// <summary>
-    /// Estimates by sampling which fraction of a file needs new memory. A key that is kept needs none, and replacing a
-    /// key frees only its current size.
+    /// Estimates by sampling which fraction of an RDB file's keys needs new memory on a master. An existing key that is
+    /// not overwritten needs none, and overwriting one frees only its current size.
     /// </summary>
     static async Task<double> FindMissingShareAsync(
         Shard shard, FileSurvey survey, bool replaces, CancellationToken token)

@@ -3,7 +3,7 @@ namespace Slotwise.Data.Restores.Writing;
 /// <summary>A ring buffer of the truncated keys of unanswered commands, so that an error can name its key.</summary>
 sealed class SentKeys(int capacity)
 {
-    /// <summary>The size of an entry: one byte for the length, and the rest for the name.</summary>
+    /// <summary>The bytes per key name in the ring buffer: one for the length, and the rest for the name.</summary>
     const int Width = 64;
 
     readonly byte[] _ring = new byte[capacity * Width];

@@ -6,7 +6,10 @@ static class CommonMetadataRules
     const string Labels = "spec.commonLabels";
     const string Annotations = "spec.commonAnnotations";
 
-    /// <summary>The size limit of each map, because the operator caches a copy for every object.</summary>
+    /// <summary>
+    /// The size limit of commonLabels, and of commonAnnotations. The operator caches a copy of them with every object
+    /// that it creates.
+    /// </summary>
     const int MaxCharacters = 4096;
 
     static readonly string[] OwnPrefixes =

@@ -66,10 +66,10 @@ public static class OwnedDirectives
            select $"tls-{name}",
     ];
 
-    /// <summary>The names and prefixes as a list for error messages.</summary>
+    /// <summary>The redis.conf directives that users may not set, as a list for error messages.</summary>
     public static string Text { get; } = string.Join(", ", Names.Concat(Prefixes.Select(prefix => $"{prefix}*")));
 
-    /// <param name="directive">In lower case.</param>
+    /// <summary>Whether a redis.conf directive, given in lower case, is one that users may not set.</summary>
     public static bool Contains(string directive) =>
         Set.Contains(directive) || Prefixes.Any(prefix => directive.StartsWith(prefix, StringComparison.Ordinal));
 }

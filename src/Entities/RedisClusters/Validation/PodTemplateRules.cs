@@ -25,7 +25,10 @@ static class PodTemplateRules
 
     static readonly string[] RedisContainerFields = ["name", "env", "volumeMounts"];
 
-    /// <summary>The volumes of the server's container. A test keeps these lists in sync with the template.</summary>
+    /// <summary>
+    /// The volumes that the operator mounts in the Redis container, so their names are reserved. A test keeps this and
+    /// the following lists in sync with the generated pod template.
+    /// </summary>
     static readonly string[] OwnedVolumes = ["data", "config", "credentials", "pod", "run", "tmp", "slotwise-scripts"];
 
     static readonly string[] OwnedVariables = ["POD_NAME", "POD_UID", "POD_IP", "CLUSTER_UID", "STABLE_HOST", "FIXED_CONFIG", "ONLY_TLS", "SLOTWISE_MODULES"];

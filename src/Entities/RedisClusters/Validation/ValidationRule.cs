@@ -33,7 +33,10 @@ public sealed record ValidationRule
     /// <summary>Returns the invalid fields of one object. Null for a rule about a change.</summary>
     public Func<RedisCluster, IEnumerable<Violation>>? Check { get; init; }
 
-    /// <summary>The rule for a change, given whether all servers have volumes. Null for other rules.</summary>
+    /// <summary>
+    /// Checks a new spec against the existing cluster; the flag says whether all its servers have volumes. Null for a
+    /// rule that needs only the resource itself.
+    /// </summary>
     public Func<RedisClusterSpec, bool, IEnumerable<Violation>>? CheckChange { get; init; }
 }
 
