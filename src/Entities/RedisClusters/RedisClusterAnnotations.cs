@@ -48,7 +48,7 @@ public static class RedisClusterAnnotations
         new(ParseConfirmation, token => $"yes-{token}"));
 
     /// <summary>
-    /// Any new value replaces all pods, one shard at a time: <c>kubectl annotate rediscluster.redis.slotwise.dev orders
+    /// Any new value replaces all pods in a rolling update: <c>kubectl annotate rediscluster.redis.slotwise.dev orders
     /// --overwrite slotwise.dev/restart="$(date)"</c>.
     /// </summary>
     public static readonly Annotation<string> Restart =
