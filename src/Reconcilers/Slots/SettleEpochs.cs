@@ -12,8 +12,8 @@ namespace Slotwise.Reconcilers.Slots;
 public static class SettleEpochs
 {
     /// <summary>
-    /// The uptime after which the operator steps in if two masters still share a config epoch. Redis normally resolves
-    /// that with one ping between them.
+    /// The uptime after which the operator steps in if two masters still share a config epoch, which Redis normally
+    /// resolves with one ping between them, or if Valkey still ignores a replica because of its epoch.
     /// </summary>
     static readonly TimeSpan SettledWithin = TimeSpan.FromMinutes(1);
 

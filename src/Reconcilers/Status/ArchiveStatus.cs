@@ -39,7 +39,7 @@ public static class ArchiveStatus
 
     /// <summary>
     /// Returns a warning if archived commands cannot be replayed exactly, so that a point-in-time restore may get some
-    /// keys wrong; otherwise null.
+    /// keys wrong, whichever time it restores; otherwise null.
     /// </summary>
     public static Advice? FindReplayWarning(ClusterView view) =>
         view.Observation.Archiver?.Reply?.Report?.UnreplayableCommands is { } problem

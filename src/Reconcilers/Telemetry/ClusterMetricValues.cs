@@ -59,7 +59,7 @@ public sealed record ClusterMetricValues
     public MemoryReport Memory { get; init; } = MemoryReport.None;
 
     /// <summary>
-    /// How often connections were closed to protect a server's memory, indexed by <see cref="Intervention"/>.
+    /// How often connections were closed or scripts flushed to protect memory, indexed by <see cref="Intervention"/>.
     /// </summary>
     public IReadOnlyList<long> Interventions { get; init; } = new long[Enum.GetValues<Intervention>().Length];
 

@@ -20,7 +20,7 @@ public static class ClosedModules
 
     /// <summary>
     /// Returns the file names of the server's loaded modules whose commands are denied to clients, because some other
-    /// server lacks the module or soon will.
+    /// server may lack the module, now or soon.
     /// </summary>
     public static IReadOnlyList<string> OnServer(ClusterView view, Member member) =>
     [
@@ -30,8 +30,8 @@ public static class ClosedModules
     ];
 
     /// <summary>
-    /// Returns each server's loaded modules whose commands are denied to clients, because some other server lacks the
-    /// module or soon will.
+    /// Returns each server's loaded modules whose commands are denied to clients, because some other server may lack
+    /// the module, now or soon.
     /// </summary>
     public static IReadOnlyList<(ServerReference Server, string File)> Of(ClusterView view) =>
         [.. from member in view.Members from file in OnServer(view, member) select (member.Reference, file)];

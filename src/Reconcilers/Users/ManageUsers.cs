@@ -18,8 +18,8 @@ public static class ManageUsers
             return RuleResult.Nothing;
         }
 
-        // Setting a user also writes an annotation on the credentials Secret, so nothing is planned without it. If it
-        // is missing, this reconcile creates it.
+        // Setting a user may record on the credentials Secret how servers report its rules, so nothing is planned
+        // without that Secret. If it is missing, this reconcile creates it.
         var access = UserState.Of(view);
         if (view.Observation.CredentialsSecret is not { } secret)
         {

@@ -31,7 +31,7 @@ public static class ReplacePasswords
             return RuleResult.Nothing;
         }
 
-        // The operator needs ACL permissions to set passwords. Grant them here unless ManageUsers does so already.
+        // The operator needs ACL permissions to set passwords. ManageUsers grants them only if the spec needs them.
         var own = Credentials.SystemUsers(view.Observation.CredentialsSecret);
         var grants = from member in view.Members
                      where member.Server.DeniesAclList && !UserState.Of(view).IsManaged && !view.Spec.IsExposed

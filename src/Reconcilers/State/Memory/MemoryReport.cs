@@ -20,8 +20,8 @@ public sealed record MemoryReport(IReadOnlyList<ThrottledShard> Shards, TimeSpan
 }
 
 /// <summary>
-/// A shard whose writes the operator throttles so that its servers stay within their memory limit. The message
-/// describes the action and the remedy.
+/// A shard whose writes the operator throttles, or whose data copies it aborts or delays, so that its servers stay
+/// within their memory limit. The message describes the action and the remedy.
 /// </summary>
 public sealed record ThrottledShard(int Shard, ThrottleCause Cause, string Message);
 

@@ -57,7 +57,7 @@ public sealed record ServerIdentity(string ClusterUid, string PodUid)
 /// </summary>
 public enum StartDecision
 {
-    /// <summary>A normal start, with no lost data to deal with. The server uses <c>redis.conf</c>.</summary>
+    /// <summary>A normal start, in which gate.sh had nothing to decide. The server uses <c>redis.conf</c>.</summary>
     Ordinary,
 
     /// <summary>A master lost its in-memory data, and another server has taken over its slots.</summary>

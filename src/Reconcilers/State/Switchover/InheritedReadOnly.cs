@@ -114,7 +114,7 @@ public static class InheritedReadOnly
             _ => false,
         };
 
-    /// <summary>Returns a switchover's ID. A forced one has none, so it uses the standby's start time.</summary>
+    /// <summary>Returns a switchover's ID. A forced one has none, so the time that following began is used.</summary>
     static int? TokenOf(WriteRecord? successor) =>
         successor?.SourceToken ?? (int?)successor?.FollowsSince?.ToUnixTimeSeconds();
 
