@@ -48,7 +48,7 @@ static class LibrarySetup
         return await pipeline.ExecuteAsync(_ => TryConnectAsync(), cancellationToken)
             ?? throw new RedisTimeoutException(membership.Members[0].Endpoint, "not connected");
 
-        // Returns null if no server connected within this attempt's timeout. Throws if every server failed to connect.
+        // Returns null if this attempt's timeout was too short to connect. Throws if every server failed to connect.
         async ValueTask<Connection?> TryConnectAsync()
         {
             var tunnel = new MemberTunnel(membership, dialer);

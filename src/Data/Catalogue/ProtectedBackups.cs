@@ -118,7 +118,10 @@ public sealed record ProtectedBackups(
             : largest;
     }
 
-    /// <summary>Returns the backups to keep if the one at the index has lost over half the keys; else empty.</summary>
+    /// <summary>
+    /// Returns the backups to keep if the one at the index has lost over half the keys, in total or in one shard;
+    /// otherwise an empty list.
+    /// </summary>
     static List<Manifest> FindBeforeDrop(List<Manifest> own, int index, DateTimeOffset? fellAt)
     {
         var (previous, now) = (own[index - 1], own[index]);

@@ -18,8 +18,8 @@ sealed class TimeSeriesCheck(FollowerStatus status, Server source, CancellationT
     }
 
     /// <summary>
-    /// Warns in the follower's report if the module keys copied since the last call may be time series that lost their
-    /// compaction rules. Call this before the keys count as copied.
+    /// Adds a hazard to the follower's report if the module keys copied since the last call may be time series that
+    /// lost their compaction rules. Call this before the keys count as copied.
     /// </summary>
     public void Check()
     {

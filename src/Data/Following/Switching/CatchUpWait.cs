@@ -7,7 +7,7 @@ namespace Slotwise.Data.Following.Switching;
 sealed class CatchUpWait(FollowContext context)
 {
     /// <summary>
-    /// How long a switchover waits for the standby to catch up. It limits how long a failed switchover blocks the
+    /// The timeout of each wait for the standby to catch up. It limits how long a failed switchover blocks the
     /// source's writes.
     /// </summary>
     static readonly TimeSpan BaseTimeout = TimeSpan.FromSeconds(3);

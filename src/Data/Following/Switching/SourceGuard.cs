@@ -55,7 +55,7 @@ sealed class SourceGuard(Func<SourceAddress> source, Action<string> log, IPlatfo
     }
 
     /// <summary>
-    /// Takes over the switchover's last scan of the source's keys as the baseline for detecting writes, so that writes
+    /// Takes over the switchover's digest of the source's keys as the baseline for detecting writes, so that writes
     /// right after the switchover are also detected.
     /// </summary>
     public void Inherit(bool isShared, KeyDigest? digest)

@@ -95,8 +95,8 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
 
     /// <summary>
     /// Returns an error if the switchover has risks that the user has not accepted. They are checked before the source
-    /// is changed and right before the point of no return. After that only newly seen writers count: the source is then
-    /// still writable, so waiting for the user blocks no client.
+    /// is changed and right before the point of no return. After that only newly seen writers count: if there are any,
+    /// the source is still writable, so waiting for the user blocks no client.
     /// </summary>
     static TransferException? FindOpenHazards(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {

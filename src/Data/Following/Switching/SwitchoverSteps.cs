@@ -318,7 +318,7 @@ sealed class SwitchoverSteps(
     }
 
     /// <summary>
-    /// Waits a second time in a switchover until the target has all of the source's writes, because the source may have
+    /// Waits again in a resumed switchover until the target has all of the source's writes, because the source may have
     /// restarted writable, or the target may have lost some.
     /// </summary>
     SourceWrites? Redrain(SwitchoverState state)

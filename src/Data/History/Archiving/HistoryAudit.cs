@@ -92,8 +92,8 @@ sealed class HistoryAudit(
     }
 
     /// <summary>
-    /// Finds the last of the oldest seconds that cannot be restored because files are missing, by exponential and then
-    /// binary search. Returns null if the first second is intact.
+    /// Finds the last of the leading seconds, in the given order, that cannot be restored because files are missing. It
+    /// uses exponential and then binary search, and returns null if the first second is intact.
     /// </summary>
     long? FindLastBroken(IEnumerable<long> seconds)
     {

@@ -217,8 +217,8 @@ sealed class SecondLedger(HistoryIndex earlier, ChainLedger chains, Func<string,
         public List<ShardCut>? Cuts => cuts;
 
         /// <summary>
-        /// The shards that, when sampled, owned a slot with key changes that their stream does not show. A slot that
-        /// gets such changes afterwards does not affect this second.
+        /// The shards that, when sampled, had a slot with possible key changes that their stream does not show. A slot
+        /// that gets such changes afterwards does not affect this second.
         /// </summary>
         public List<ShardCut> StaleCuts { get; init; } = [];
 

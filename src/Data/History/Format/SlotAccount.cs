@@ -8,8 +8,8 @@ namespace Slotwise.Data.History.Format;
 sealed record SlotAccount(CommandCount Count, long At, long Epoch, SlotSet Owned, IReadOnlyList<PeerSlots> Open)
 {
     /// <summary>
-    /// The longest gap between two polls of a master, in seconds, across which its count of slot commands is trusted. A
-    /// server that started during a longer gap may have replicated a loss of keys.
+    /// The longest gap between two polls of a master, in seconds, across which a new process or reset statistics are
+    /// tolerated. A server that started during a longer gap may have replicated a loss of keys.
     /// </summary>
     const int MaxSampleGap = 5;
 

@@ -31,7 +31,7 @@ sealed record StreamChain(string Stream, long Start, long End)
     public long? UnexplainedAt { get; init; }
 
     /// <summary>
-    /// The slots that the master lost after the last RDB snapshot began, so that it may still contain their keys.
+    /// The slots that became stale after the last RDB snapshot began, and so stay stale when it is complete.
     /// </summary>
     [JsonIgnore]
     public SlotSet NewlyStale { get; init; } = SlotSet.Empty;

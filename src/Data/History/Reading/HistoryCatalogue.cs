@@ -134,8 +134,8 @@ public sealed record ClusterHistory(
     internal MixedMoment? Mixed { get; init; }
 
     /// <summary>
-    /// All ranges of restorable seconds in the index, even those for which a file was found missing. A restore checks
-    /// again, as the file may be back.
+    /// The index's unpacked ranges of restorable seconds, even those for which a file was found missing. A restore
+    /// checks again, as the file may be back.
     /// </summary>
     internal IReadOnlyList<RestorableSpan> Spans { get; init; } = [];
 }

@@ -11,8 +11,8 @@ sealed class HistoryFiles(IStore store, BackupOwner owner, CancellationToken tok
     public const int MaxReaders = 12;
 
     /// <summary>
-    /// The longest period whose history files are listed with one request per hour. Longer ones are listed by day,
-    /// because after a long outage most hours are empty.
+    /// The longest period whose history files are listed with one request per hour. Longer ones are listed by day or
+    /// all at once, because after a long outage most hours are empty.
     /// </summary>
     const int MaxHours = 72;
 

@@ -33,8 +33,8 @@ sealed record ServerSample(ServerAddress Address, ClusterNode Node, RedisInfo In
     public (TimeSpan Min, TimeSpan Max) ClockSkew { get; init; }
 
     /// <summary>
-    /// The master's replication offset from before any server was sampled for this second. Only set while slots
-    /// migrate.
+    /// The master's replication offset at an earlier poll, before any sample of this round was requested. Only set
+    /// while slots migrate.
     /// </summary>
     public long? OffsetBeforeRound { get; init; }
 
