@@ -28,6 +28,6 @@ public interface IReplayHost
     /// </summary>
     FileStream OpenFile(string name, CancellationToken token);
 
-    /// <summary>Deletes the temporary server's working directory.</summary>
+    /// <summary>Releases the temporary server's working directory, which the host deletes now or later.</summary>
     void ReleaseDirectory();
 }

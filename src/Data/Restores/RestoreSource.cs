@@ -19,7 +19,7 @@ public sealed record RestoreSource(IStore Store, EncryptionKey? Key)
     /// <summary>Whether <c>latest</c> may resolve to a point in time from the continuous archive.</summary>
     public bool WantsNewestSecond { get; init; }
 
-    /// <summary>The name of the cluster whose data is looked up in the store, which may hold that of several.</summary>
+    /// <summary>The name or history ID of the cluster to look up in the store, which may hold several.</summary>
     public string? Cluster { get; init; }
 
     public IReadOnlyList<string> Files { get; init; } = [];

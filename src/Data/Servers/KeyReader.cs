@@ -250,7 +250,7 @@ sealed class KeyReader : IDisposable
 
     /// <summary>
     /// Reads the first line of a reply, and returns its integer or length: -1 if it has none, and null if the server
-    /// redirected the command because the key's slot is migrating or has moved.
+    /// redirected the command because the key's slot is migrating or has moved, or refused its transaction.
     /// </summary>
     long? ReadNumberOrRedirect(bool isQueued = false)
     {

@@ -10,7 +10,7 @@ namespace Slotwise.Data.Sources;
 /// <param name="queryOther">Queries another server with the same commands, if the source forbids COMMAND.</param>
 sealed class CommandKeys(Server source, Func<RedisCommand, RespValue> queryOther, CancellationToken token)
 {
-    /// <summary>Commands that count as keyless without asking the source, which may be gone by then.</summary>
+    /// <summary>Commands taken as keyless without asking the source, which may be gone when they are read.</summary>
     static readonly FrozenSet<string> WithoutKeys =
     [
         "MULTI", "EXEC", "SELECT", "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT", "EVAL", "EVALSHA", "FUNCTION",

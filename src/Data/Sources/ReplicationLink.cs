@@ -26,7 +26,7 @@ sealed class ReplicationLink : IDisposable
 
     public string ReplicationId => _snapshot.Position.ReplicationId!;
 
-    /// <summary>The replication offset of the initial snapshot, after which the streamed commands begin.</summary>
+    /// <summary>The replication offset after which the stream begins: the snapshot's, or where it resumed.</summary>
     public long Start => _snapshot.Position.Offset;
 
     /// <summary>The offset up to which the stream has arrived.</summary>

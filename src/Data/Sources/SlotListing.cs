@@ -10,7 +10,7 @@ sealed record SlotListing(long Offset, IReadOnlyDictionary<int, byte[][]> Keys)
 
     const int MaxSlots = 512;
 
-    /// <summary>Lists the key names in as many of the slots as fit in one MULTI, except migrating slots.</summary>
+    /// <summary>Lists, in one MULTI, the selected keys of the first batch of slots, except migrating slots.</summary>
     /// <returns>Null if a slot has too many keys.</returns>
     public static SlotListing? Read(SourceMaster master, SlotSet slots, CancellationToken token)
     {

@@ -41,7 +41,7 @@ sealed class SourceGate : IDisposable
 
     /// <summary>
     /// A warning that a master had restarted and accepted writes until <c>ClosePermanently</c> blocked them again. Null
-    /// if it found no writable master.
+    /// if it found no writable master, or only ones that were still starting and rejected clients.
     /// </summary>
     public string? WritableWarning { get; private set; }
 
@@ -169,7 +169,7 @@ sealed class SourceGate : IDisposable
         }
     }
 
-    /// <summary>Lists the servers that are still read-only, as a delayed block may arrive after the unblock.</summary>
+    /// <summary>Lists servers with a block that this follower may undo: one may arrive after the unblock.</summary>
     public List<string> FindClosedBy(long follower) =>
     [
         .. from server in Servers

@@ -48,7 +48,7 @@ static class SourceSurvey
             Users = users.IsError ? null : [.. names.Take(MaxUsers)],
             SearchIndexes = indexes.IsError && info.Modules.Contains("search") ? null : indexes.Items.Length,
 
-            // Always list MULTI: commandstats cannot show whether clients use it, as it counts Slotwise's own too.
+            // List MULTI whatever its count in commandstats, which includes Slotwise's own transactions.
             UnseenCommands = master.IsInCluster ? [] : [.. unseen, "any MULTI"],
         };
     }

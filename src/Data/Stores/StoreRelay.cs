@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Slotwise.Data.Stores;
 
 /// <summary>
-/// Runs in a pod, and lets the CLI read a backup store that only pods can reach, such as a PVC. It serves only the CLI
-/// process that knows the password.
+/// Runs in a pod, and lets the CLI read and delete files in a backup store that only pods can reach, such as a PVC. It
+/// serves only the CLI process that knows the password.
 /// </summary>
 public sealed class StoreRelay(StoreAddress address, string passwordHash) : IDisposable
 {

@@ -34,8 +34,8 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
     }
 
     /// <summary>
-    /// Checks again that the restored keys fit in memory, just before the restore writes. Clients may have added data
-    /// since its preview.
+    /// Checks again that the restored keys fit in memory, before the restore's first change. Clients may have added
+    /// data since its preview.
     /// </summary>
     public async Task AssertFitsAsync()
     {
@@ -45,7 +45,7 @@ sealed class InPlaceCheck(OperatorLink link, Import import, CheckedSource source
 
     /// <summary>
     /// Checks that each master has memory for the restored keys. If it could not take all of them, only those that it
-    /// lacks count. They are looked up one by one, as a sample could miss the one large value that causes eviction.
+    /// lacks count. Every key is looked up, as a sample could miss the one large value that causes eviction.
     /// </summary>
     async Task AssertFitsAsync(ConnectedCluster cluster, ChangeCount? count)
     {

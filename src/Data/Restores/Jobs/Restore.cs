@@ -191,8 +191,8 @@ public sealed class Restore(Import import, RestoreSource restoreFrom)
             return hint is null ? null : throw new TransferException(error.Reason, error.Message + hint, error);
         }
 
-        // Refuse a latest backup of another cluster name, unless the user named that cluster. Otherwise a first install
-        // would get the keys of another cluster that shares the store.
+        // With startEmptyIfNoBackup, refuse the data of another cluster name, unless the user named that cluster.
+        // Otherwise a first install would get the keys of another cluster that shares the store.
         var name = latest.Point!.Owner.Name;
         return Cluster is not null || name == (MayStartEmptyAs ?? name) ? latest : throw new TransferException(
             Failure.NoSuchBackup,

@@ -33,7 +33,7 @@ sealed class RestoredFunctions(IReadOnlyList<string> codes, bool deletesOthers)
            select Warn(master, reply.ErrorText),
     ];
 
-    /// <summary>Returns the master's function libraries that the backup lacks, if the restore deletes those.</summary>
+    /// <summary>Names the master's libraries whose code the backup lacks, if the restore deletes those.</summary>
     public IEnumerable<string> FindSurplus(Server master, CancellationToken token) =>
         from library in deletesOthers ? Libraries.Read(master, token).UserLibraries : []
         where !codes.Contains(library.Value)

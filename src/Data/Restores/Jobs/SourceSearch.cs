@@ -11,7 +11,7 @@ sealed class SourceSearch(RestoreSource source, CancellationToken token)
 
     readonly RestoreFinder _finder = new(source.Store, token);
 
-    /// <summary>The namespace that the backup or archive must be from, or null for any.</summary>
+    /// <summary>The namespace in which a time or <c>latest</c> is resolved, or null for any.</summary>
     public string? Namespace { get; init; }
 
     /// <summary>The cluster being restored, if the restore reads that cluster's own backups or archive.</summary>

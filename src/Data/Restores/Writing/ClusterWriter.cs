@@ -17,7 +17,7 @@ sealed class ClusterWriter(ConnectedCluster cluster, ImportTarget target, bool r
     /// <summary>Returns a slot's writer. It connects lazily, as most files have keys for only a few masters.</summary>
     public KeyWriter WriterFor(int slot)
     {
-        // Ping all masters: in a file sorted by slot, most connections idle, and Redis' timeout would close them.
+        // Ping the open connections: with a file sorted by slot, most are idle, and Redis' timeout would close them.
         if (Environment.TickCount64 - _pingedAt > 1000)
         {
             _writers.ForEach(writer => writer.Ping());

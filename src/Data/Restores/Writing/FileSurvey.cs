@@ -49,12 +49,12 @@ sealed class FileSurvey(RdbFile file, KeyChoice choice)
     /// <summary>For each slot with large values, the longest RESTORE payload, which its master must buffer.</summary>
     public Dictionary<int, long> LongestPayload { get; } = [];
 
-    /// <summary>Keys spread evenly over the file, with their memory, to estimate how much the cluster has.</summary>
+    /// <summary>Keys spread evenly over the file, with their memory, to estimate the share already present.</summary>
     public List<(byte[] Key, long Bytes)> Samples { get; private set; } = [];
 
     /// <summary>
-    /// A MinHash of all key names in the file, even those not to be imported. It detects files that are copies of the
-    /// same data.
+    /// A MinHash of the names of the file's unexpired keys, even those that the user did not select. It detects files
+    /// that are copies of the same data.
     /// </summary>
     public KeySketch Sketch { get; } = new();
 

@@ -8,7 +8,10 @@ static class MemoryFit
     /// <summary>A full cache is always slightly over its limit, but must be restorable into the same spec.</summary>
     const double CacheOverflow = 1.1;
 
-    /// <summary>Whether the master is in a new cluster, and has maxmemory and an allkeys eviction policy.</summary>
+    /// <summary>
+    /// Whether the master may evict any key anyway (it has maxmemory and an allkeys policy), and has no keys of its own
+    /// to lose, as the cluster is new or the restore replaces all its keys.
+    /// </summary>
     public static bool IsNewCache(Shard shard, CheckedFiles files) => files.FillNewCluster
         && shard.Master.Info["maxmemory_policy"]?.StartsWith("allkeys", StringComparison.Ordinal) == true
         && shard.Master.Info.MaxMemory > 0;
