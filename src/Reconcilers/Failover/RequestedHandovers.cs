@@ -20,8 +20,8 @@ public static class RequestedHandovers
     }
 
     /// <summary>
-    /// Returns why a user's request to promote this replica must be rejected rather than delayed (the two Redis
-    /// versions cannot replicate each other), and what to do; otherwise null.
+    /// Returns why a user's request to promote this replica must be rejected rather than delayed (one server's Redis
+    /// version cannot replicate the other's), and what to do; otherwise null.
     /// </summary>
     public static string? FindObjection(Member master, Member replica) =>
         ServerVersion.Of(master.Server.Info) is { } present

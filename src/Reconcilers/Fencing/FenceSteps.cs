@@ -87,7 +87,7 @@ sealed class FenceSteps(StepContext context, V1ObjectMeta set, CancellationToken
             : await WriteAsync(live, annotation);
     }
 
-    /// <summary>Reads the shard's StatefulSet from the API server, bypassing the cache; null if it is gone.</summary>
+    /// <summary>Reads the StatefulSet, bypassing the cache; null if it is gone, with its fence annotation.</summary>
     public Task<V1StatefulSet?> ReadSetAsync() =>
         LiveObjects.FindAsync<V1StatefulSet>(context.Kubernetes, set, cancellationToken);
 

@@ -4,7 +4,7 @@ using Slotwise.Reconcilers.Steps;
 namespace Slotwise.Reconcilers.Fencing;
 
 /// <summary>
-/// Maintains one shard's fence, the min-replicas-to-write that makes a cut-off master reject writes. Probes the servers
+/// Maintains one shard's fence, the min-replicas-to-write that makes a cut-off master reject writes. Checks the shard
 /// on every timer tick, and makes one change at a time.
 /// </summary>
 sealed class ShardFence(int shard, FenceDependencies services)

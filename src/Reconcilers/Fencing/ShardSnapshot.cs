@@ -27,7 +27,8 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     static readonly TimeSpan LiftDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Whether masters should reject writes without a replica: the spec has nodeLoss: Fast, and is not paused.
+    /// Whether the operator should make masters reject writes without a replica: the spec has nodeLoss: Fast, is not
+    /// paused, and does not set min-replicas-to-write itself.
     /// </summary>
     public bool IsWanted { get; init; } = true;
 

@@ -19,7 +19,7 @@ public static class EnsureFollower
         var live =
             seen.Objects.Secrets.FirstOrDefault(one => one.Metadata.Name == FollowerObjects.NameOf(seen.Key.Name));
 
-        // If write access is changing, refresh the mounted ACL files, so that a restarted container gets the new users.
+        // If clients were ever restricted, refresh outdated ACL files, so a restarted container gets the current users.
         var pods = seen.Pods.Where(pod => state.Next is not null && pod.Server is not null);
         List<IStep> steps = [.. CredentialFiles.Refresh(view, pods)];
         if (state.Current.Follow is not { } follow)
@@ -59,7 +59,7 @@ public static class EnsureFollower
     }
 
     /// <summary>
-    /// Defers changes to a standby during the initial copy from its source, or a switchover. A slot move or a new
+    /// Defers changes to a standby during a full copy from its source, or a switchover. A slot move or a new
     /// master would restart the copy. Repairs never wait.
     /// </summary>
     public static Wait? FindBlockingWait(ClusterView view) =>

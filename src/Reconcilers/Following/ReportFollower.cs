@@ -44,7 +44,7 @@ public static class ReportFollower
         return new([], mustWait ? [wait] : [], verdict.NeedsUser ? [new Refusal(verdict.Reason, verdict.Message)] : []);
     }
 
-    /// <summary>Returns the cluster's status as a standby, or as a promoted one; null if it is neither.</summary>
+    /// <summary>Returns the status of a standby, or of a cluster with spec.follow; null for any other.</summary>
     public static StandbyStatus? Evaluate(ClusterView view)
     {
         var (state, wanted) = (WriteState.Of(view), view.Spec.Follow);

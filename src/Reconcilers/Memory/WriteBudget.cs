@@ -39,8 +39,8 @@ public sealed record WriteBudget(
     const double UnthrottledFraction = 0.6;
 
     /// <summary>
-    /// The last bytes of a memory budget, which unthrottled writes may never consume: even fully throttled writes may
-    /// need all of them.
+    /// The last bytes of a memory budget, which do not count towards its unthrottled fraction: even fully throttled
+    /// writes may need all of them.
     /// </summary>
     const long Reserve = 96 << 20;
 

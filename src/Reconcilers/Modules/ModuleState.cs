@@ -69,7 +69,8 @@ public sealed class ModuleState
     public string Lines => StillLoaded.Count == 0 ? _wanted : FindLinesWithStillLoaded() ?? _wanted;
 
     /// <summary>
-    /// The pods whose servers still have a removed module loaded. They are replaced even if their template is current.
+    /// The pods whose servers still have a removed module loaded that is ready to be unloaded (Leaving). They are
+    /// replaced even if their template is current.
     /// </summary>
     public IReadOnlyList<PodObservation> PodsWithLeftovers => field ??=
     [

@@ -22,7 +22,7 @@ public static class CommonMetadata
     public static V1ObjectMeta ForClaim(V1ObjectMeta metadata, RedisClusterSpec spec) =>
         metadata.WithCommon(spec).With(AnnotationFor(spec));
 
-    /// <summary>Returns the patch that gives a PVC the spec's common labels and annotations; null if none.</summary>
+    /// <summary>Returns the patch that syncs a PVC's common labels and annotations; null if they match.</summary>
     public static JsonObject? PatchFor(V1PersistentVolumeClaim claim, RedisClusterSpec spec)
     {
         var (present, given) = (claim.Metadata, AppliedKeys.Read(claim));

@@ -28,7 +28,7 @@ public static class PodAnnotations
     public static readonly Annotation<int?> ExporterRotations =
         new("slotwise.dev/exporter-passwords", StoredOn.PodTemplate, Lasts.WhileNeeded, Codecs.Count);
 
-    /// <summary>Since when the first pod of a rollout (the canary) has been unready without making progress.</summary>
+    /// <summary>Since when an updated pod has been running but stuck unready, while its old master is fine.</summary>
     public static readonly Annotation<DateTimeOffset?> UnreadySince =
         new("slotwise.dev/unready-since", StoredOn.Pod, Lasts.WhileNeeded, Codecs.RoundedTime);
 

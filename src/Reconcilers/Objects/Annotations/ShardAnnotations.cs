@@ -38,8 +38,8 @@ public static class ShardAnnotations
         new("slotwise.dev/outdated-claims", StoredOn.StatefulSet, Lasts.WhileNeeded, Codecs.List(",", Codecs.Text));
 
     /// <summary>
-    /// Marks a shard in which a pod was scheduled under this operator release. Only then does the operator replace pods
-    /// unprompted, as to move replicas, so that an operator upgrade alone restarts none.
+    /// Marks a shard in which a pod was scheduled under an operator release that replaces pods unprompted, as to move
+    /// replicas. It does that only once some shard has this mark, so that an operator upgrade alone restarts no pod.
     /// </summary>
     public static readonly Annotation<bool> Placed =
         new("slotwise.dev/placed", StoredOn.StatefulSet, Lasts.WithObject, Codecs.Flag("true"));

@@ -20,7 +20,7 @@ public static class BusProtection
         && message.Contains($"{Directive} is enabled", StringComparison.Ordinal);
 
     /// <summary>
-    /// Removes a user's <c>cluster-bus-port-protected-mode no</c>: servers that need it get it anyway, and older ones
+    /// Removes a user's <c>cluster-bus-port-protected-mode no</c>: servers that need it get it anyway, and the others
     /// would reject it. A line that is already in redis.conf stays, as pods of an earlier release cannot start without
     /// it.
     /// </summary>

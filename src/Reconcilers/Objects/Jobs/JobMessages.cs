@@ -82,7 +82,7 @@ public sealed record InPlaceTask(string Name, string Run, bool IsExact, string? 
 
 /// <summary>
 /// What backup retention considers besides its limits: the IDs of backups that were pinned against deletion, unpinned,
-/// or released from the hold after a loss of keys, and the time of the last such loss.
+/// or released by the user from any protection, and the time of the last loss of keys.
 /// </summary>
 public sealed record RetentionExemptions(
     IReadOnlyList<string> Pinned,
@@ -168,7 +168,7 @@ public sealed record JobReport(string Reason, string Message)
     /// </summary>
     public string? SuccessorWrites { get; init; }
 
-    /// <summary>For a restore: the backup or point in time with the newer writes that its warning is about.</summary>
+    /// <summary>For a restore: the newer or larger backup or point in time that its warnings suggest.</summary>
     public string? SuggestedId { get; init; }
 
     /// <summary>

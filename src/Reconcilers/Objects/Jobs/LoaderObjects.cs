@@ -74,7 +74,7 @@ public static class LoaderObjects
     }
 
     /// <summary>
-    /// Raises the memory limit of the temporary Redis server that loads a restore's files. Its request stays that of
+    /// Raises the memory limit of the container that loads files for a restore or an import. Its request stays that of
     /// one of the cluster's servers, so that the pod can be scheduled.
     /// </summary>
     static V1ResourceRequirements RaiseLimit(V1ResourceRequirements given, long memory)
