@@ -5,7 +5,7 @@ namespace Slotwise.Reconcilers.Volumes;
 
 /// <summary>
 /// Decides whether a server's PVC may be deleted. Every deletion goes through it, so that the operator never deletes
-/// the last copy of a key (law 1).
+/// the last copy of a key (law 1), unless the retention policy or the user allows it.
 /// </summary>
 public static class ClaimDeletion
 {

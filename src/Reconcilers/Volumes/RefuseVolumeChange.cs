@@ -18,7 +18,7 @@ public static class RefuseVolumeChange
 
     /// <summary>
     /// Returns why working pods must not be replaced: it would lose keys, delete a PVC that the user supplied, or leave
-    /// too little disk space. Null if they may be.
+    /// too little disk space. Null if none of these applies.
     /// </summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrCompute(nameof(RefuseVolumeChange), view =>
         RolloutState.Of(view).Shards.Where(shard => shard.NeedsUpdate).ToList() is [_, ..] due

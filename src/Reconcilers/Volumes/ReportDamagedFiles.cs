@@ -10,8 +10,8 @@ namespace Slotwise.Reconcilers.Volumes;
 public static class ReportDamagedFiles
 {
     /// <summary>
-    /// How many restarts to wait for before reporting damage. The pod's scripts check and repair the files only after a
-    /// failed start.
+    /// How many restarts to wait for before reporting damage that only a crash reveals. The pod's scripts check and
+    /// repair the files only after a failed start.
     /// </summary>
     const int RestartsToHeal = 2;
 

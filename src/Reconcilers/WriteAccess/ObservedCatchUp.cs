@@ -8,7 +8,7 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     readonly ClusterObservation _seen = view.Observation;
     readonly FollowReport? _report = view.Observation.Follower.Report;
 
-    /// <summary>The masters with slots that lack the function library that marks an unfinished restore.</summary>
+    /// <summary>The masters with slots known to lack the function library that marks an unfinished restore.</summary>
     public IEnumerable<Member> Unmarked => Owners.Where(master => _seen.PartlyRestored?.Contains(master.Id) == false);
 
     /// <summary>
@@ -52,8 +52,8 @@ sealed class ObservedCatchUp(ClusterView view, WriteRecord record, bool isReport
     };
 
     /// <summary>
-    /// Whether this replica of an unresponsive master still has the function library that marks an unfinished restore,
-    /// and would bring it back in a failover. Replicas are not queried for it: it is inferred from their having a
+    /// Whether this replica of an unresponsive master may still have the function library that marks an unfinished
+    /// restore, and bring it back in a failover. Replicas are not queried for it: it is inferred from their having a
     /// second library, beside <c>PartialRestoreMarker.TraceLibrary</c>.
     /// </summary>
     bool MayTakeOverWithMarker(Member replica) =>

@@ -27,7 +27,7 @@ public sealed class ObservedRun(ClusterView view, RestoreRun run)
         ? TimeSpan.Zero
         : _seen.At - new[] { Job?.ChangedAt, run.Since, _seen.ObservedSince }.Max()!.Value;
 
-    /// <summary>Whether the Job's pod may wait for an autoscaler to add a node: only while clients can write.</summary>
+    /// <summary>Whether the Job's pod awaits an autoscaler's new node. False once the restore blocks writes.</summary>
     bool AwaitsNode =>
         !run.BlocksWrites && Job?.Pods.Any(pod => SchedulingWait.IsWaitingForNode(pod, _seen.At)) == true;
 

@@ -116,8 +116,8 @@ public sealed class WriteState
         if (_view.Members.Select(MarkerOf).DefaultIfEmpty().Max() is >= ReadOnlyMarker.FirstToken and var marker
             && marker != record.OwnToken)
         {
-            // A follower has made this cluster read-only for good. That is seen just after its promotion, when a script
-            // may already have ordered the failback, so this cluster may be following without having copied a key.
+            // A follower has made this cluster read-only for good. That is seen just after the promotion, when
+            // a script may already have ordered the failback, so this cluster may be following but have copied no key.
             var hasOwnKeys = record.Stage != FollowStage.Following
                 || _view.Observation.Follower is { IsReportRead: true, Report: null or { Source: null } };
             var isProof = !record.IsHandedOver && hasOwnKeys && _view.ServedSlots.IsFull;

@@ -4,7 +4,8 @@ namespace Slotwise.Redis;
 sealed class Deadline : IDisposable
 {
     /// <summary>
-    /// How often an expired timeout may be extended because the socket is ready. A server might never stop sending.
+    /// The most times that an expired timeout is extended because the socket is ready. A server might never stop
+    /// sending.
     /// </summary>
     const int MaxExtensions = 5;
 

@@ -88,7 +88,7 @@ public sealed record FollowReport(string Run)
     /// <summary>The address of the source that was copied; null until the follower has changed a key.</summary>
     public string? Source { get; init; }
 
-    /// <summary>A hash of the database number and key patterns that select the keys to copy; null for all.</summary>
+    /// <summary>A hash of the database number and key patterns to copy; null for all keys of database 0.</summary>
     public string? Choice { get; init; }
 
     /// <summary>
@@ -159,7 +159,7 @@ public sealed record FollowReport(string Run)
     /// </summary>
     public DateTimeOffset? CatchesUpSince { get; init; }
 
-    /// <summary>Whether the follower can copy the source's restore: it can still follow every source master.</summary>
+    /// <summary>Whether that request to block reads is open, and every source master can still be followed.</summary>
     public bool CanCatchUp { get; init; }
 
     [JsonIgnore]

@@ -335,7 +335,8 @@ public sealed class Relay(Stream client, Stream server, IAddressBook addresses)
     }
 
     // Sets one of the relay's state flags. Then resumes reading from the client if few enough replies are pending, and
-    // stops the relay if none is pending and the client has closed or a graceful shutdown has begun.
+    // stops the relay if none is pending and the client has closed, or a graceful shutdown has begun and no partial
+    // request, MULTI or WATCH is open.
     void SetFlag(ref bool flag, bool value)
     {
         lock (_lock)

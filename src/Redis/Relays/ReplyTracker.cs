@@ -112,8 +112,8 @@ sealed class ReplyTracker
             return;
         }
 
-        // Give up matching replies to requests if MULTI queues too many topology commands, or one such as SUBSCRIBE,
-        // which adds more items to the EXEC reply than its header announces.
+        // Give up matching replies to requests if MULTI queues too many topology commands, or a command such as
+        // SUBSCRIBE, which adds more items to the EXEC reply than its header announces.
         if (oldest.ChangesReplies() || _queuedTopologies.Count >= MaxTracked)
         {
             StopTracking();

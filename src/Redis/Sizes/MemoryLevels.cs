@@ -1,9 +1,9 @@
 namespace Slotwise.Redis.Sizes;
 
 /// <summary>
-/// The levels of memory use at which the operator defragments, evicts keys or refuses writes to prevent an OOM kill.
-/// They divide the container memory that is free when a server is at maxmemory without fragmentation, and leave a
-/// quarter of it for buffers and for the fork that copies the keys.
+/// The levels of memory use (<c>MemoryUse.SteadyState</c>) at which the operator defragments, evicts keys or refuses
+/// writes to prevent an OOM kill. They divide the container memory that is free when a server is at maxmemory without
+/// fragmentation, and leave a quarter of it for buffers and for the fork that copies the keys.
 /// </summary>
 public readonly record struct MemoryLevels
 {
@@ -16,8 +16,8 @@ public readonly record struct MemoryLevels
     const long MinReportable = 8 << 20;
 
     /// <summary>
-    /// The least free container memory to assume above maxmemory. With less, normal growth could cross all the
-    /// thresholds that guard against an OOM kill between two polls.
+    /// The least free container memory to assume above maxmemory, unless the pod is too small. With less, normal growth
+    /// could cross all the thresholds that guard against an OOM kill between two polls.
     /// </summary>
     const long MinHeadroom = 24 << 20;
 

@@ -9,9 +9,9 @@ sealed class MigratePace
     /// </summary>
     public const int BytesPerKey = 1000;
 
-    // The smallest MIGRATE pipeline in bytes: about fifty small keys, or 2 ms of server time. With a quarter of this,
-    // migrations on busy nodes took four times as long: each command waits until three processes are scheduled, however
-    // few keys it has.
+    // The lowest size limit of a MIGRATE pipeline in bytes: about fifty small keys, or 2 ms of server time. With a
+    // quarter of this, migrations on busy nodes took four times as long: each command waits until three processes are
+    // scheduled, however few keys it has.
     const long MinWindow = 64 << 10;
     const long MaxWindow = 4 << 20;
 

@@ -100,8 +100,8 @@ sealed class SlotMoveState
             return $"{view.Endpoint} is not a master any more";
         }
 
-        // A target that is down rejects the keys, so the migration could not finish and clients would bounce between
-        // source and target.
+        // A target whose cluster_state is not ok rejects the keys, so the migration could not finish and clients would
+        // bounce between source and target.
         if (!view.Cluster.IsOk)
         {
             return $"{view.Endpoint} does not serve queries: its cluster_state is not ok";

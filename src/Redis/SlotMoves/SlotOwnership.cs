@@ -3,8 +3,8 @@ namespace Slotwise.Redis.SlotMoves;
 /// <summary>Ends a migration: assigns MIGRATING/IMPORTING slots, now empty at the source, to the target.</summary>
 sealed class SlotOwnership(SlotMove move, bool isTargetValkey)
 {
-    // How often a migration's source is polled until it has learned the slots' new owner by gossip. It takes one or two
-    // polls, or a hundred on an overloaded machine.
+    // The most times that a migration's source is polled until it has learned the slots' new owner by gossip. It takes
+    // one or two polls, or a hundred on an overloaded machine.
     const int MaxPolls = 300;
 
     /// <summary>Valkey waits up to 2 s for its replicas to confirm a change.</summary>
