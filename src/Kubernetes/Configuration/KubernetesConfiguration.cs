@@ -85,6 +85,6 @@ public sealed record KubernetesConfiguration
 public sealed class KubernetesConfigurationException(string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
-    /// <summary>Whether no kubeconfig was found at all, as opposed to an invalid one.</summary>
+    /// <summary>Whether no kubeconfig was named and ~/.kube/config is missing, as opposed to an invalid one.</summary>
     public bool IsAbsent { get; init; }
 }

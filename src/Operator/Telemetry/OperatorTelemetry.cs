@@ -18,7 +18,7 @@ sealed class OperatorTelemetry : IDisposable
     const string TracesEndpoint = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
 
     /// <summary>
-    /// The most series of a metric about the operator itself. The largest has about 20 API verbs with four results.
+    /// The most series of a metric about the operator itself. The largest has about 20 Redis commands times 4 results.
     /// </summary>
     const int MaxSeries = 128;
 

@@ -31,7 +31,7 @@ public sealed class AddressState
     /// <summary>The per-pod Services, by pod name.</summary>
     public IReadOnlyDictionary<string, V1Service> Services { get; }
 
-    /// <summary>The Service IP that each pod's server announces when it starts, as stored in the ConfigMap.</summary>
+    /// <summary>Each pod's Service IP, and whether starting servers announce it, as stored in the ConfigMap.</summary>
     public StartAddresses File { get; }
 
     /// <summary>
@@ -47,7 +47,7 @@ public sealed class AddressState
     public NewValue? Canary { get; }
 
     /// <summary>
-    /// The Service IPs that servers should announce when they start, to be written to the ConfigMap. A deleted
+    /// The Service IPs, and whether starting servers should announce them, to be written to the ConfigMap. A deleted
     /// Service's IP is kept while a server uses it, because the recreated Service may get it back.
     /// </summary>
     public StartAddresses NextFile

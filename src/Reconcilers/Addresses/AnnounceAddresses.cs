@@ -33,7 +33,7 @@ public static class AnnounceAddresses
             return RuleResult.Of([AnnounceAddress.Of(member, service: null)]);
         }
 
-        // Do not change a terminating pod's announced address: the reconnects would disturb its master handover.
+        // Do not switch a terminating pod to its Service: the reconnects would disturb its master handover.
         return service is null || !state.IsWanted || member.Pod.IsTerminating ? RuleResult.Nothing
             : member.IsAnnouncedAt(service) && !view.Observation.UnreachableServices.ContainsKey(member.Id)
                 ? ReportBlockedBus(view, member) with { Waits = AwaitGossip(view, member) }
@@ -69,15 +69,15 @@ public static class AnnounceAddresses
     }
 
     /// <summary>
-    /// Whether the operator's annotation about this server names its current pod. Until then the server must not
-    /// announce another cluster bus port, because <c>ServerTrace</c> detects a restart by the initial one.
+    /// Whether the operator's annotation about this server, if any, names its current pod. Until then the server must
+    /// not announce another cluster bus port, because <c>ServerTrace</c> detects a restart by the initial one.
     /// </summary>
     static bool IsRecorded(ClusterView view, Member member) =>
         view.MemberAnnotations.All(recorded => recorded.Id != member.Id || recorded.PodUid == member.Pod.Uid);
 
     /// <summary>
     /// Keeps the Ready condition False until all servers have learned this server's new address by gossip, because its
-    /// replicas reconnect only then.
+    /// replicas reconnect when they learn it.
     /// </summary>
     static Wait[] AwaitGossip(ClusterView view, Member member) =>
         view.Tables.Any(table => table.Find(member.Id) is { } line && !member.MatchesAddress(line))

@@ -87,7 +87,7 @@ public static class Autoscale
     }
 
     /// <summary>
-    /// Returns the first shard added by autoscaling that has a pod which failed to start in time; or null. No slot
+    /// Returns the first new shard, still without slots, with a pod that failed to start in time; or null. No slot
     /// moves before all pods run, so that shard would keep the other new ones empty.
     /// </summary>
     static int? FindUnstarted(ClusterView view, TimeSpan waited) => (

@@ -231,7 +231,7 @@ public sealed class BackupPlan
     void RemoveOldResources()
     {
         // Only a later RedisBackup's result shows that retention deleted a backup's files, and that resource will be
-        // deleted too. So first record the expiry in an annotation on the expired RedisBackup.
+        // deleted too. So first record the expiry in an annotation on each expired RedisBackup that a user created.
         var expired = _backups.FindAll(one => one.Report?.Backup is { } stored && HasExpired(stored));
         Steps.AddRange(expired.Where(one => !IsScheduled(one.Resource)).Select(one => new RecordBackupResult(
             ObjectReference.Of(one.Resource),

@@ -8,7 +8,7 @@ namespace Slotwise.Reconcilers.Backups;
 
 /// <summary>
 /// Records that the cluster has lost keys, in an annotation on the credentials Secret. That fires an alert, and makes
-/// retention keep the last backup from before a large loss.
+/// retention keep the last backup from before the loss.
 /// </summary>
 public static class RecordLoss
 {

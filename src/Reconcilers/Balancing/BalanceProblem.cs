@@ -56,7 +56,7 @@ public sealed record BalanceProblem(
     }
 
     /// <summary>
-    /// Caps each slot's weight (size or load) at what one shard should carry, so that a heavier slot gets a shard to
+    /// Caps an oversized slot's weight (size or load) at what one shard should carry, so that the slot gets a shard to
     /// itself.
     /// </summary>
     internal BalanceProblem CapOversized()

@@ -19,7 +19,7 @@ public static class UsageBalancing
     const double UsableHeadroom = 0.95;
 
     /// <summary>
-    /// The fraction of maxmemory up to which balancing by load may fill a shard. More would make autoscaling add one.
+    /// The fraction of maxmemory up to which balancing by load may fill a shard. More could make autoscaling add one.
     /// </summary>
     const double MaxFillByLoad = 0.7;
 

@@ -18,8 +18,8 @@ public static class FatalDirectives
     const long MaxClients = 10_000_000;
 
     /// <summary>
-    /// The lowest allowed client buffer limit. Buffers grow in 16kb blocks, and a client that exceeds the limit is
-    /// disconnected.
+    /// The lowest allowed limit, other than 0, for the buffer of a client or a cluster bus link. Buffers grow in 16kb
+    /// blocks, and exceeding the limit closes the connection.
     /// </summary>
     const long MinBuffer = 64 << 10;
 

@@ -12,7 +12,7 @@ public static class NewCertificate
     const string Roots = "spec.tls (the roots)";
     const string Certificate = "spec.tls (the certificate)";
 
-    /// <summary>Returns the canary tests that a new certificate needs: one for its roots, one for itself.</summary>
+    /// <summary>Returns the canary tests of a new certificate: one for its roots if new, one for itself.</summary>
     public static IReadOnlyList<NewValue> Of(ClusterView view) => view.GetOrCompute(nameof(NewCertificate), Find);
 
     /// <summary>Whether the certificate or its roots failed when they were tried on a single server first.</summary>

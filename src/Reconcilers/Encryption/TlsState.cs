@@ -201,7 +201,7 @@ public sealed class TlsState
 
     /// <summary>
     /// Returns the startup TLS configuration to write to the ConfigMap. Like every directive, TLS is written only once
-    /// all running servers have it.
+    /// all responding servers have it.
     /// </summary>
     public TlsConfig? NextConfig()
     {

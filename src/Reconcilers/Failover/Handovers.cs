@@ -39,7 +39,7 @@ public static class Handovers
             return Await(view, $"{master} owns no slot, and the servers elect no successor for such a master");
         }
 
-        // The StatefulSet's annotation names another master, so Redis has just failed over on its own. This reconcile
+        // The StatefulSet's annotation names another master, so the shard has just failed over. This reconcile
         // records that, and the next one waits from the recorded time. A master from another shard is never recorded.
         if (view.MasterOf(master.Shard) == master
             && FindRecordedMaster(view, master.Shard) is { } recorded
