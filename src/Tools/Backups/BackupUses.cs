@@ -10,7 +10,7 @@ namespace Slotwise.Tools.Backups;
 sealed record BackupUses(
     BackupId Id, string Place, IReadOnlyList<RedisCluster> Clusters, IReadOnlyList<RedisBackup> Backups)
 {
-    /// <summary>The store's endpoint, which distinguishes same-named buckets, or null if unknown.</summary>
+    /// <summary>Distinguishes same-named buckets (see <c>JobStores.ServerOf</c>). Null if unknown.</summary>
     public string? Server { get; init; }
 
     /// <summary>Whether the store is a local directory, which may be a mounted PVC.</summary>

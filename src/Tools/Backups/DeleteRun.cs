@@ -218,8 +218,8 @@ sealed class DeleteRun(BackupSource source, BackupId id, bool isForced, Cancella
     }
 
     /// <summary>
-    /// Adds the RedisClusters and RedisBackups of one namespace (null for all) to those that are checked for a use of
-    /// the backup. Returns null if listing is forbidden.
+    /// Adds the RedisClusters, RedisBackups and RedisRestores of one namespace (null for all) to those that are checked
+    /// for a use of the backup. Returns null if listing either of the first two is forbidden.
     /// </summary>
     async Task<BackupUses?> AddAsync(BackupUses uses, string? ns)
     {

@@ -73,8 +73,8 @@ static class PodPrompt
     }
 
     /// <summary>
-    /// Returns the bytes that redis-cli may use inside a server's container: half of the container's free memory, or
-    /// the minimum if the server did not answer.
+    /// Returns the bytes that redis-cli may use inside a server's container: half of the container's free memory, up to
+    /// a maximum, or the minimum if the server did not answer.
     /// </summary>
     static long MemoryBudget(PodSnapshot pod) => pod.Server is { } server
         ? Math.Min(MaxMemory, ContainerMemory.Of(server.Info, pod.MemoryLimit)?.Headroom / 2 ?? MaxMemory)

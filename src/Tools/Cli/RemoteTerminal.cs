@@ -19,7 +19,10 @@ sealed class RemoteTerminal(WebSocket socket, bool isTerminal)
 
     (int Width, int Height) _size;
 
-    /// <param name="secret">The password, sent when the pod's script prompts for it. Its echo is hidden.</param>
+    /// <param name="secret">
+    /// The encoded password, sent when PodPrompt's script prints its first marker byte. Its echo, up to the second
+    /// marker, is hidden.
+    /// </param>
     public async Task<int> RunAsync(string secret, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);

@@ -139,8 +139,6 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
     async Task<IReadOnlyList<V1Pod>> FindOperatorsAsync(CancellationToken cancellationToken)
     {
         var options = OperatorPods.Selection;
-
-        // If the user may not list all namespaces, assume that an operator in the cluster's own namespace manages it.
         foreach (var ns in OperatorPods.NamespacesFor(_observed.Key))
         {
             var what = $"the operator's pods in {(ns is null ? "all namespaces" : $"namespace {ns}")}";
@@ -152,6 +150,7 @@ sealed class Bundle(LiveApi api, DoctorReadings readings)
 
         return Report([]);
 
+        // If the cluster's own namespace has operator pods, assume that they manage it, and leave out all others.
         IReadOnlyList<V1Pod> Report(IReadOnlyList<V1Pod> pods)
         {
             if (pods.Count == 0)

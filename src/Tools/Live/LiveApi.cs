@@ -6,7 +6,7 @@ namespace Slotwise.Tools.Live;
 /// <summary>A read-only API client for interactive commands. Unanswered requests fail early, in one line.</summary>
 sealed class LiveApi(KubernetesConfiguration configuration) : IDisposable
 {
-    /// <summary>How long the CLI waits for the API server. With startup, a CLI command then fails within 5 s.</summary>
+    /// <summary>The timeout for short API requests. With startup, a CLI command then fails within 5 s.</summary>
     static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(3);
 
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);

@@ -81,8 +81,8 @@ sealed class LiveCluster(KubernetesConfiguration configuration, NamespacedName n
                 last = await QueryServersAsync();
             }
 
-            // Query again if only some servers answered: the first attempt also had to open the connections, which uses
-            // most of the timeout on a busy machine.
+            // Repeat a direct query once if only some servers answered: the first attempt also had to open the
+            // connections, which uses most of the timeout on a busy machine.
             var hasAnswered = last.Members.Any() || last.Pods.Any(pod => pod.IsAtGate || pod.IsLoading);
             last = hasAnswered && !_isForwarding && last.Pods.Any(IsUnresponsive) ? await QueryServersAsync() : last;
             return (last, hasAnswered || last.Pods.Any(pod => pod.IsRunning) ? hasAnswered : null);

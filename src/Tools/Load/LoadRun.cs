@@ -27,7 +27,7 @@ sealed class LoadRun(
 
     volatile ClusterSnapshot? _snapshot;
 
-    /// <summary>Runs a load test: writes keys, reads them all back, and deletes them if all were right.</summary>
+    /// <summary>Runs a load test: writes keys, reads them all back, and deletes them if the test passed.</summary>
     /// <param name="show">Displays the progress. Called about once a second, one call at a time.</param>
     /// <param name="interrupted">Stops the writing. Acknowledged writes are still checked.</param>
     /// <returns>The last report.</returns>
@@ -51,7 +51,7 @@ sealed class LoadRun(
         await ShowWhileAsync(ledger.CheckAsync(deadline.Token), () => show(new LoadProgress("reading back", Report())));
         var report = Report();
 
-        // Delete the test keys only if all were read back correctly. Otherwise keep them for investigation.
+        // Delete the test keys only if no value was lost, wrong or unreadable. Otherwise keep them for investigation.
         if (report.IsClean)
         {
             using var cleanup = new CancellationTokenSource(CleanupTimeout, time);

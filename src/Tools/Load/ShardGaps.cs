@@ -61,7 +61,7 @@ sealed class ShardGaps(TimeProvider time)
 
     TimeSpan Longer(Gaps shard)
     {
-        // Count time only while commands are outstanding, or the wait for a removed shard would grow forever.
+        // With nothing outstanding, count only up to the last command's end, or a removed shard's gap would never stop.
         var gap = shard.WaitingSince is { } since
             ? time.GetElapsedTime(since, shard.Outstanding > 0 ? time.GetTimestamp() : shard.LastEnd)
             : TimeSpan.Zero;

@@ -11,8 +11,8 @@ public static class NeighbourCheck
     const string Rename = "give the RedisCluster another name";
 
     /// <summary>
-    /// Lists the conflicts with other objects in the namespace that would prevent a new cluster's creation. For an
-    /// existing cluster, its status reports them.
+    /// Lists what would prevent a new cluster's creation: names that other objects in the namespace have taken, and an
+    /// unsupported server version. For an existing cluster, its status reports them.
     /// </summary>
     public static IEnumerable<Refusal> Refuse(RedisCluster cluster, Neighbours others)
     {

@@ -15,10 +15,10 @@ public sealed record Neighbours
     /// <summary>The pods that Slotwise does not manage and that share a Service with the cluster's pods.</summary>
     public IReadOnlyList<V1Pod> Pods { get; init; } = [];
 
-    /// <summary>The existing Secrets that the spec refers to, or whose name the operator needs for its own.</summary>
+    /// <summary>The foreign Secrets that the spec refers to, or whose name the operator needs for its own.</summary>
     public IReadOnlyList<V1Secret> Secrets { get; init; } = [];
 
-    /// <summary>The existing ConfigMap, if any, that has the name of the one that the operator would create.</summary>
+    /// <summary>The foreign ConfigMap, if any, that has the name of the one that the operator would create.</summary>
     public IReadOnlyList<V1ConfigMap> Maps { get; init; } = [];
 
     /// <summary>The Kubernetes kinds that could not be read, and so were not checked for conflicts.</summary>

@@ -89,8 +89,8 @@ static class FollowSourceCheck
     }
 
     /// <summary>
-    /// Finds the operator's image, to run the check in. Returns null if the operator pods have different images: the
-    /// check gets the source's password, so the image must not be a guess.
+    /// Finds the operator's image, for the CLI's temporary pods. Returns null if no operator pod is found, or if their
+    /// images differ: a temporary pod gets secrets such as the source's password, so its image must not be a guess.
     /// </summary>
     public static async Task<string?> FindImageAsync(KubernetesApi api, string? ns, CancellationToken token)
     {

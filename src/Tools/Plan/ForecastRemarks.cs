@@ -11,8 +11,8 @@ using Slotwise.Tools.Doctor.Diagnosis;
 namespace Slotwise.Tools.Plan;
 
 /// <summary>
-/// Builds the notes in the output of <c>slotwise plan</c>: work that is paused or needs approval, and effects that
-/// cannot be predicted.
+/// Builds the notes in the output of <c>slotwise plan</c>: warnings, work that is paused or needs approval, and effects
+/// that cannot be predicted.
 /// </summary>
 static class ForecastRemarks
 {

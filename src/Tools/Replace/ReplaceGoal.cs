@@ -35,8 +35,8 @@ public sealed record ReplaceGoal(NamespacedName Cluster, PodObservation Pod, V1P
     }
 
     /// <summary>
-    /// Returns the pod that the user asked to replace, or null once it is replaced. A pod that was merely recreated on
-    /// its old PVC, as by a drain, still counts as not replaced.
+    /// Returns the pod that the user asked to replace, or null if it is absent or replaced. A pod that was merely
+    /// recreated on its old PVC, as by a drain, still counts as not replaced.
     /// </summary>
     public PodObservation? FindPending(ClusterView view) =>
         view.Observation.Pod(Pod.Shard, Pod.Ordinal) is { } pod

@@ -136,7 +136,7 @@ sealed class HotKeySearch(ServerClient server)
     }
 }
 
-/// <summary>A key that gets a large part of one server's commands.</summary>
+/// <summary>A key that is accessed often, or that takes a notable share of one server's command time.</summary>
 /// <param name="Key">Null if only its slot is known.</param>
 /// <param name="Means">How it was found.</param>
 sealed record HotKey(string Pod, string? Key, string Means)

@@ -9,7 +9,7 @@ public sealed record Finding(Urgency Urgency, string Check, string Problem, stri
     /// <summary>The escaped key name or pattern that the finding is about. Support bundles omit it.</summary>
     public string? Key { get; init; }
 
-    /// <summary>A command that the user can run to fix the problem. It may contain <see cref="Key"/>.</summary>
+    /// <summary>A command with which to investigate or fix the problem. It may contain <see cref="Key"/>.</summary>
     public string? Command { get; init; }
 
     public Finding WithoutKeys() => this with { HashTag = null, Key = null, Command = Key is null ? Command : null };

@@ -39,7 +39,7 @@ static class ManualUsers
     }
 
     /// <summary>
-    /// Whether the ACL user needs a password, is disabled or lacks any permission. Additional rule tokens are ignored,
+    /// Whether the ACL user needs a password, is disabled or lacks some permission. Additional rule tokens are ignored,
     /// as they differ between server versions.
     /// </summary>
     static bool IsRestricted(AclUser user) => user.Login != AclUser.NoPassword

@@ -22,7 +22,7 @@ static class KeyUseCheck
     public static IEnumerable<Finding> Find(Examination exam) =>
         [.. FindHot(exam).Take(MaxKeys), .. FindUneven(exam), .. FindLarge(exam).Take(MaxKeys), .. FindGrowth(exam)];
 
-    /// <summary>Rates a hot key: a warning if its server is busy, else a note, as a queue is hot by design.</summary>
+    /// <summary>Rates a hot key: a warning from half a core of CPU, else a note, as queues are hot by design.</summary>
     static Urgency UrgencyOf(ServerTraffic server) => server.CpuCores >= 0.5 ? Urgency.Warning : Urgency.Note;
 
     static IEnumerable<Finding> FindHot(Examination exam) =>
