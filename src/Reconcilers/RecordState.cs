@@ -107,8 +107,8 @@ public static class RecordState
     }
 
     /// <summary>
-    /// Whether to keep the StatefulSet annotation's entry for a server that is gone: a peer still lists it in CLUSTER
-    /// NODES, or its shard has no master.
+    /// Whether to keep the StatefulSet annotation's entry for a server that does not respond: a peer still lists it in
+    /// CLUSTER NODES, or its shard has no master.
     /// </summary>
     static bool IsStillNeeded(ClusterView view, MemberAnnotation entry, Member? master) =>
         master is null || view.Members.Any(member => member.Server.NodeTable.Find(entry.Id) is not null);

@@ -171,7 +171,7 @@ public static class Rules
         // are tried last, as they may have to wait for a kubelet to update the files.
         view => RunCanaries.Plan(view, FindNewValues),
 
-        // Last, because the following rules only write annotations and events, and no other rule waits for them.
+        // Last, because the following rules only record state and report events, and change no server.
         ReportFailedHandovers.Plan,
         TrackUnreadyCanaries.Plan,
         RecordState.Plan,
@@ -248,7 +248,7 @@ public static class Rules
         MoveReplicas.Plan,
     ];
 
-    /// <summary>The rules that a reconcile plans last, so that their errors and waits block no other rule.</summary>
+    /// <summary>The rules that a reconcile plans last, so that their errors and waits block no earlier one.</summary>
     static readonly LateRule[] Finishing =
     [
         (view, _) => RestoreCluster.AnnotateClaims(view),

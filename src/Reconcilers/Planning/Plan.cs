@@ -12,7 +12,7 @@ public sealed record Plan(IReadOnlyList<IStep> Steps, IReadOnlyList<Wait> Waits,
 
     /// <summary>
     /// The part of the plan that creates and repairs, or applies settings, users, certificates and sizes. It excludes
-    /// disruptive changes such as rolling updates and slot moves. Null if the plan has no other part.
+    /// disruptive changes such as rolling updates and new slot moves. Null if the plan has no other part.
     /// </summary>
     public Plan? Healing { get; init; }
 

@@ -61,7 +61,7 @@ public static class RepairRoles
 
     /// <summary>
     /// Restarts a server that owns slots in CLUSTER NODES but acts as a replica, and so rejects all writes. The restart
-    /// reloads its role from nodes.conf. If it has replicas, it hands over first.
+    /// reloads its role from nodes.conf. If it has replicas, it hands over to one instead.
     /// </summary>
     static RuleResult RestartOwner(ClusterView view, ShardRollout shard, Member owner, string fault)
     {
@@ -77,8 +77,8 @@ public static class RepairRoles
 }
 
 /// <summary>
-/// Replaces a replica that CLUSTER NODES wrongly lists as a master. It first rechecks that INFO still disagrees, as one
-/// poll can straddle a role change.
+/// Replaces a replica that CLUSTER NODES wrongly lists as a master. It first rechecks that INFO still shows a replica,
+/// or the same offset if replication has stopped, as one poll can straddle a role change.
 /// </summary>
 /// <param name="DetachedAt">The offset at which the server stopped replicating; null if it still does.</param>
 public sealed record RepairRole(ReplacePod Replacement, long? DetachedAt = null) : IStep

@@ -66,7 +66,7 @@ public static class ReplacePodsAfterConfigFix
             return [new AnnotatePod(ObjectReference.Of(pod.Pod), annotation, what, new(StepResult.Done, what))];
         }
 
-        // Replace the pod only if it would get the same template again. A newer one is still on trial in one pod.
+        // Replace the pod only if it would get the same template again. A newer one may still be on trial in one pod.
         var isSameTemplate = PodTemplates.StampOf(pod.Pod.Metadata) == shard.LiveStamp;
         var isCorrected = FailsToStart(view, shard, pod) && files != HashOfFiles(view);
         return isCorrected && isSameTemplate && ReplaceStuckPods.HasNothingToLose(view, shard, pod)

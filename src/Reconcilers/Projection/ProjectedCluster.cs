@@ -14,7 +14,7 @@ public sealed class ProjectedCluster
 
     /// <summary>
     /// The server from which <c>slotwise plan</c>'s new simulated servers copy what neither the pod template nor
-    /// redis.conf sets, if no other server is left.
+    /// redis.conf sets, if no other server is left. They always take its memory overhead.
     /// </summary>
     readonly ProjectedServer _model;
 

@@ -56,8 +56,8 @@ sealed class DeletedNamespaces(ClusterCaches caches, IKubernetesApi kubernetes, 
     }
 
     /// <summary>
-    /// Runs a Kubernetes request that speeds up a namespace's deletion, and returns its error or null. It does not
-    /// throw, as a failure only delays that deletion.
+    /// Runs a Kubernetes request that detects or speeds up a namespace's deletion. It returns the API error, or null,
+    /// instead of throwing it, as a failure only delays that deletion.
     /// </summary>
     static async Task<Exception?> TryAsync(Func<Task> request)
     {

@@ -49,8 +49,8 @@ public static class EnsureObjects
         AddIfDifferent(steps, view, client, objects.Services, $"{tls.IsTlsOnly} {served}");
         if (!tls.MayCreateCluster && !view.Observation.WasFormed && objects.StatefulSets.Count == 0)
         {
-            // Create no StatefulSet without a usable certificate, so that no server starts unencrypted. The
-            // EncryptServers rule reports what is wrong with the certificate.
+            // A new cluster gets no StatefulSet without a usable certificate, so that no server starts unencrypted.
+            // The EncryptServers rule reports what is wrong with the certificate.
             return new(
                 steps, [new Wait("CertificateMissing", "no server starts without a certificate", RequeueDelay)], []);
         }

@@ -17,8 +17,8 @@ public sealed record RaiseMasterMemory(ObjectReference Pod, V1ResourceRequiremen
     public string Description => $"raise the memory limit of {Pod} in place";
 
     /// <summary>
-    /// Returns the step that raises a master's memory limit in place; null if the template's limit is no higher, is
-    /// still too low for a fork, or would restart the container.
+    /// Returns the step that raises a master's memory limit in place; null if the template's limit is no higher or is
+    /// still too low for a fork, or if the pod cannot be resized without a restart.
     /// </summary>
     public static RaiseMasterMemory? Find(Member master, V1PodTemplateSpec template)
     {

@@ -78,8 +78,8 @@ public static class ReplaceStuckPods
             return false;
         }
 
-        // A running server may be unreachable while a sidecar fails, and have keys only in memory. So its pod is safe
-        // to delete only if the shard never had slots.
+        // A running server may be unreachable while a sidecar fails, and have keys only in memory. So a start problem
+        // alone gets its pod deleted only if the shard never had slots.
         var isHarmless = pod.IsRunning ? NeverHadSlots(shard) : HasNothingToLose(view, shard, pod);
         var failsToStart = pod.StartProblem is not null && isHarmless;
         var isStuckCreating = pod is { NeverStarted: true, NodeName.Length: > 0 } && AgeOf(view, pod) > CreationTimeout;

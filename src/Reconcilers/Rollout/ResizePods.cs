@@ -112,8 +112,8 @@ public static class ResizePods
         view.Members.Any(one => PodTemplates.StampOf(one.Pod.Pod.Metadata) == stamp);
 
     /// <summary>
-    /// Returns why a pod may not shrink in place yet, or null: the new limits must first work on one canary pod,
-    /// maxmemory must be lowered, or a fork must finish.
+    /// Returns why a pod may not shrink in place yet, or null: the new limits must first work on one canary pod
+    /// (law 14), maxmemory must be lowered, or a fork must finish.
     /// </summary>
     static string? FindBlocker(ClusterView view, PodResize resize)
     {

@@ -133,7 +133,7 @@ public static class RollBackUpdate
             : null;
 
     /// <summary>
-    /// Returns a placeholder template that carries only the recorded hash of the last working one; null if none is
+    /// Returns a placeholder template that carries the recorded hash of the last working one; null if none is
     /// recorded. It is needed when the failed pod replaced the only pod that had that template.
     /// </summary>
     static V1PodTemplateSpec? FindRecordedTemplate(ShardRollout shard) =>

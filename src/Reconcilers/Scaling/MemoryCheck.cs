@@ -12,7 +12,7 @@ namespace Slotwise.Reconcilers.Scaling;
 /// </summary>
 public static class MemoryCheck
 {
-    /// <summary>Returns the slot transfers whose targets lack memory for the keys, and the errors to report.</summary>
+    /// <summary>Returns the slot transfers that must not run for lack of memory, and the errors to report.</summary>
     public static (IReadOnlyList<SlotTransfer> Transfers, IReadOnlyList<Refusal> Refusals) Refuse(
         ClusterView view, SlotPlan plan)
     {

@@ -46,7 +46,7 @@ public sealed record MoveSlots(
     public bool Reshapes { get; init; }
 
     /// <summary>
-    /// The refusal to report if keys move one by one (MIGRATE) and the target lacks one of the source's search indexes.
+    /// The refusal to report if the target lacks a search index of the source, and the migration does not copy it.
     /// </summary>
     public Refusal? MissingIndexRefusal { get; init; }
 

@@ -20,8 +20,8 @@ public sealed record PartialRestore(
     string? UndoBackup)
 {
     /// <summary>
-    /// Whether the restore may have changed keys: a server was seen with the function library that marks an incomplete
-    /// restore. From then on, a missing marker proves nothing: servers may have lost it with their keys.
+    /// Whether the restore may have changed keys, as when a server was seen with the function library that marks an
+    /// incomplete restore. From then on, a missing marker proves nothing: servers may have lost it with their keys.
     /// </summary>
     public bool HasBegun { get; init; }
 

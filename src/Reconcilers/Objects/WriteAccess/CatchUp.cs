@@ -35,7 +35,7 @@ public enum CatchUpStage
     Copying,
 
     /// <summary>
-    /// All restored keys have been copied. The masters' markers of an incomplete restore have yet to be removed.
+    /// The copy is complete or was withdrawn. The masters' markers of an incomplete restore have yet to be removed.
     /// </summary>
     Opening,
 }
