@@ -22,8 +22,10 @@ public sealed record RecordShardCount(V1ObjectMeta ConfigMap, AutoscaledShards? 
         await ObjectReference.Of(ConfigMap).PatchAsync<V1ConfigMap>(api, metadata, spec: null, cancellationToken);
         return Reason is null
             ? new(StepResult.Done, Description)
-            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}")
-                with { IsWarning = Annotation!.RetryAfter > 0 };
+            : StepOutcome.Done("ShardsChosen", $"{Description}: {Reason}") with
+            {
+                IsWarning = Annotation!.RetryAfter > 0,
+            };
     }
 
     public void Project(ProjectedCluster cluster)

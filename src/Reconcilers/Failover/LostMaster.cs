@@ -64,12 +64,12 @@ public sealed record LostMaster(NodeId Id, string Name, int Shard, ServerFate Fa
     {
         var returned = from master in view.Masters where IsEmptied(view, master) select OfRestartedEmpty(view, master);
         var unresponsive = from replica in view.Members
-                     where replica.Server.Myself.MasterId is { } followed && view.Find(followed) is null
-                     where !MisplacedMasters.HoldsOnlyKeysOfOwnMaster(view, replica)
-                     group replica by replica.Server.Myself.MasterId!.Value into replicas
-                     let owns = OwnsUnservedSlots(view, replicas.Key)
-                     where owns || replicas.Any(replica => HasImportsOf(view, replicas.Key, replica))
-                     select OfUnresponsive(view, replicas.Key, [.. replicas]) with { HadNoSlot = !owns };
+                           where replica.Server.Myself.MasterId is { } followed && view.Find(followed) is null
+                           where !MisplacedMasters.HoldsOnlyKeysOfOwnMaster(view, replica)
+                           group replica by replica.Server.Myself.MasterId!.Value into replicas
+                           let owns = OwnsUnservedSlots(view, replicas.Key)
+                           where owns || replicas.Any(replica => HasImportsOf(view, replicas.Key, replica))
+                           select OfUnresponsive(view, replicas.Key, [.. replicas]) with { HadNoSlot = !owns };
         return [.. returned.Concat(unresponsive).OrderBy(lost => lost.Shard).ThenBy(lost => lost.Id)];
     }
 

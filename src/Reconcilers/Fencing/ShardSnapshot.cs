@@ -59,12 +59,8 @@ public sealed record ShardSnapshot(IReadOnlyList<ProbeSample> Servers, FenceAnno
     /// busy before is excluded: it does not recount its replicas, so its fence may close too late.
     /// </summary>
     public ProbeSample? UnreachableMaster =>
-        Servers.Except(Replicas).ToList() is
-        [
-            {
-                Reachability: Reachability.NodeUnreachable, WasBusy: false, MinReplicas: null or Fence.MinReplicas,
-            } master,
-        ]
+        Servers.Except(Replicas).ToList() is [{ Reachability: Reachability.NodeUnreachable, WasBusy: false } master]
+        && master.MinReplicas is null or Fence.MinReplicas
         && !Servers.Any(server => server.IsIneligible)
         && Annotation?.Proof == Proof
             ? master

@@ -267,7 +267,7 @@ sealed class ShardGuard(
         }
     }
 
-    /// <summary>Tries to abort a server's fork. Returns false if the fork continues, so writes must stop.</summary>
+    /// <summary>Tries to abort a server's fork. Returns false if writes must stop for it instead.</summary>
     async Task<bool> TryAbortForkAsync(GuardedShard shard, MemoryTracker forking)
     {
         var server = _servers.Values.First(one => one.Tracker == forking);

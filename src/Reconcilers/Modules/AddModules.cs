@@ -40,10 +40,10 @@ public static class AddModules
     static List<Refusal> FindLoadErrors(ClusterView view)
     {
         var errors = from pod in view.Observation.Pods
-                         where pod is { Server: null, IsTerminating: false, IsAtGate: false, IsLoading: false }
-                         let error = StablePhrases.ModuleErrorOf(pod)
-                         where error is not null
-                         select $"spec.modules: {pod.Name} does not start: {error}";
+                     where pod is { Server: null, IsTerminating: false, IsAtGate: false, IsLoading: false }
+                     let error = StablePhrases.ModuleErrorOf(pod)
+                     where error is not null
+                     select $"spec.modules: {pod.Name} does not start: {error}";
         return [.. errors.Take(1).Select(message => new Refusal("BadModule", message))];
     }
 }

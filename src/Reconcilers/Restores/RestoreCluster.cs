@@ -26,8 +26,9 @@ public static class RestoreCluster
 
         if (!state.IsLocked)
         {
-            // Keep the restore Job until its result is recorded in the credentials Secret.
             var opening = state.WasLocked || IsOpening(view) ? Wait("enabling writes for clients") : RuleResult.Nothing;
+
+            // Keep the restore Job until its result is recorded in the credentials Secret.
             return opening with { Steps = Remove(state.WasLocked ? [] : state.Runs) };
         }
 

@@ -17,7 +17,7 @@ public static class RefuseVolumeChange
         Refuse(view) is { } refusal ? RuleResult.Of([refusal]) : RuleResult.Nothing;
 
     /// <summary>
-    /// Returns why working pods must not be replaced: it would lose keys, delete a PVC that the user supplied, or leave
+    /// Returns why no update may replace pods: it would lose keys, delete a PVC that the user supplied, or leave
     /// too little disk space. Null if none of these applies.
     /// </summary>
     public static Refusal? Refuse(ClusterView view) => view.GetOrCompute(nameof(RefuseVolumeChange), view =>

@@ -77,28 +77,31 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
     }
 
     /// <summary>Returns the stored restore state with any change due within its stage; null if none is.</summary>
-    static WriteRecord? UpdateWithinStage(
-        WriteRecord record, RestoreFacts facts) => (record.Restore, record.PartialRestore) switch
-    {
-        // A master is marked as partly restored, but the stored state knows of no such restore. So a shard has loaded
-        // an old file, or promoted a replica, that holds one.
-        (_, not { HasBegun: true }) when facts.HasRestoreMarker == true => record with
+    static WriteRecord? UpdateWithinStage(WriteRecord record, RestoreFacts facts) =>
+        (record.Restore, record.PartialRestore) switch
         {
-            PartialRestore = (record.PartialRestore ?? NewPartialRestore(facts, keyOptions: "", undoBackup: null))
-                with { HasBegun = true },
-        },
-        ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
-            record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
+            // A master is marked as partly restored, but the stored state knows of no such restore. So a shard has
+            // loaded an old file, or promoted a replica, that holds one.
+            (_, not { HasBegun: true }) when facts.HasRestoreMarker == true => record with
+            {
+                PartialRestore =
+                    (record.PartialRestore ?? NewPartialRestore(facts, keyOptions: "", undoBackup: null)) with
+                    {
+                        HasBegun = true,
+                    },
+            },
+            ({ NeedsJob: true, HasLoader: false } run, _) when facts.JobReport is { Reason: "UnknownFormat" } =>
+                record with { Restore = run with { HasLoader = true, Attempt = run.Attempt + 1 } },
 
-        // No master is marked as partly restored. Trust that only after the Job's ACL user is deleted, as a second Job
-        // pod may have begun the restore again.
-        ({ Stage: Ending } run, { } partialRestore)
-            when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
-            && (IsReplaced(run) || !partialRestore.HasBegun) => record with { PartialRestore = null },
-        (null or { Stage: Ended }, _) when facts is { IsAccepted: true, HasRestoreMarker: false } =>
-            record with { PartialRestore = null },
-        _ => null,
-    };
+            // No master is marked as partly restored. Trust that only after the Job's ACL user is deleted, as a second
+            // Job pod may have begun the restore again.
+            ({ Stage: Ending } run, { } partialRestore)
+                when facts is { IsJobLockedOut: true, HasServers: true, HasRestoreMarker: false }
+                && (IsReplaced(run) || !partialRestore.HasBegun) => record with { PartialRestore = null },
+            (null or { Stage: Ended }, _) when facts is { IsAccepted: true, HasRestoreMarker: false } =>
+                record with { PartialRestore = null },
+            _ => null,
+        };
 
     /// <summary>Returns the event that ends the restore's current stage; null while the stage continues.</summary>
     static Event? FindEvent(WriteRecord record, RestoreFacts facts) => record.Restore switch
@@ -128,8 +131,7 @@ public sealed record RestoreMachine(IReadOnlyList<(RestoreStage From, Trigger On
             new("NotApproved", "no approval came within an hour: to restore, delete it and apply it again")),
     };
 
-    static Event? FindWhileEnding(
-        RestoreRun run, PartialRestore? partialRestore, RestoreFacts facts) => partialRestore switch
+    static Event? FindWhileEnding(RestoreRun run, PartialRestore? unfinished, RestoreFacts facts) => unfinished switch
     {
         _ when !facts.IsJobLockedOut || !facts.HasServers => null,
         null when facts.RefusesClients => null,

@@ -29,7 +29,7 @@ public sealed record FollowOrders
     /// </summary>
     public int? HandedOver { get; init; }
 
-    /// <summary>Whether the standby was promoted, so the follower only has to remove its bookkeeping keys.</summary>
+    /// <summary>Whether the standby was promoted, so the follower stops copying and removes its state keys.</summary>
     [JsonPropertyName("isOver")]
     public bool IsPromoted { get; init; }
 

@@ -65,7 +65,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
     /// <summary>Returns the state after the current stage's step. The stage is unchanged if nothing is due.</summary>
     public SwitchoverState Next(SwitchoverState state, StageResult result, SwitchoverFacts facts)
     {
-        state = ApplyResult(state, result, facts.Report);
+        state = Apply(state, result, facts.Report);
         var failure = FindOpenHazards(state, result, facts) ?? result.Failure ?? FindWithdrawal(state.Stage, facts);
         if ((failure is null ? TriggerOf(state, facts) : Trigger.Failed) is not { } trigger)
         {
@@ -75,8 +75,7 @@ sealed record SwitchoverMachine(IReadOnlyDictionary<(Stage From, Trigger On), St
         return Schedule(state, failure, facts.Now) with { Stage = Transitions[(state.Stage, trigger)] };
     }
 
-    static SwitchoverState ApplyResult(
-        SwitchoverState state, StageResult result, FollowReport report) => state.Stage switch
+    static SwitchoverState Apply(SwitchoverState state, StageResult result, FollowReport report) => state.Stage switch
     {
         Stage.Starting => state with { Closes = report.Token is not null, Writes = report.LastWrites },
 

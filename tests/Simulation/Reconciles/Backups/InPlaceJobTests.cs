@@ -242,8 +242,10 @@ public sealed class InPlaceJobTests
         Apply("exact", Exact);
         Await("exact", "AwaitingApproval");
 
-        var full = WriteRecord.Read(Secret)!
-            with { CompletedRestores = new(string.Join(' ', new int[CompletedRestores.Capacity])) };
+        var full = WriteRecord.Read(Secret)! with
+        {
+            CompletedRestores = new(string.Join(' ', new int[CompletedRestores.Capacity])),
+        };
         var text = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(full.ToJson()));
         _world.Patch<V1Secret>("orders-credentials", $$"""{"data": {"writes": "{{text}}"} }""");
         Apply("forgotten", Missing);
