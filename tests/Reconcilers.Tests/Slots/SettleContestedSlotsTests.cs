@@ -12,32 +12,32 @@ public sealed class SettleContestedSlotsTests
         {
             "no claimant holds keys: the higher epoch wins",
             Contested(),
-            "have orders-0-0 give up slots 5-6, which another master owns"
+            "have orders-0-0 release slots 5-6, which another master owns"
         },
         {
             "no claimant holds keys and the epochs are equal: the lower node ID wins",
             Contested().Server("orders-0-0", owner => owner.Epoch = 2),
-            "have orders-1-0 give up slots 5-6, which another master owns"
+            "have orders-1-0 release slots 5-6, which another master owns"
         },
         {
             "the claimant with the lower epoch holds keys of one slot: it wins all of them",
             Contested().Server("orders-0-0", owner => owner.KeysIn = SlotSet.Of(5)),
-            "have orders-1-0 give up slots 5-6, which another master owns"
+            "have orders-1-0 release slots 5-6, which another master owns"
         },
         {
             "each claimant holds keys of another slot: each wins its own",
             Contested()
                 .Server("orders-0-0", owner => owner.KeysIn = SlotSet.Of(5))
                 .Server("orders-1-0", other => other.KeysIn = SlotSet.Of(6)),
-            "have orders-1-0 give up slots 5, which another master owns",
-            "have orders-0-0 give up slots 6, which another master owns"
+            "have orders-1-0 release slots 5, which another master owns",
+            "have orders-0-0 release slots 6, which another master owns"
         },
         {
             "both claimants hold keys of one slot",
             Contested()
                 .Server("orders-0-0", owner => owner.KeysIn = SlotSet.Of(5, 6))
                 .Server("orders-1-0", other => other.KeysIn = SlotSet.Of(5)),
-            "have orders-1-0 give up slots 6, which another master owns",
+            "have orders-1-0 release slots 6, which another master owns",
             "refuses: SlotConflict"
         },
         {
@@ -65,7 +65,7 @@ public sealed class SettleContestedSlotsTests
             ContestedInOneShard()
                 .Server("orders-0-0", master => master.KeysIn = SlotSet.Of(5))
                 .Server("orders-0-1", elected => elected.KeysIn = SlotSet.Empty),
-            "have orders-0-1 give up slots 0-5460, which another master owns"
+            "have orders-0-1 release slots 0-5460, which another master owns"
         },
         {
             "a claimant has just started from an old volume: its keys may have been deleted since",
@@ -76,25 +76,25 @@ public sealed class SettleContestedSlotsTests
             "a claimant with the older claim started after the other, but long enough ago to have heard of it",
             Contested().Server("orders-0-0", JustStartedWithKeys)
                 .Server("orders-0-0", returned => returned.Info["uptime_in_seconds"] = "600"),
-            "have orders-1-0 give up slots 5-6, which another master owns"
+            "have orders-1-0 release slots 5-6, which another master owns"
         },
         {
             "a master has just started with its keys, and a replica without keys was elected meanwhile",
             ContestedInOneShard().Server("orders-0-0", JustStartedWithKeys)
                 .Server("orders-0-1", elected => elected.KeysIn = SlotSet.Empty),
-            "have orders-0-1 give up slots 0-5460, which another master owns"
+            "have orders-0-1 release slots 0-5460, which another master owns"
         },
         {
             "a claimant has just started, but its claim is the newer one",
             Contested().Server("orders-0-0", JustStartedWithKeys).Server("orders-0-0", returned => returned.Epoch = 9),
-            "have orders-1-0 give up slots 5-6, which another master owns"
+            "have orders-1-0 release slots 5-6, which another master owns"
         },
         {
             "both claimants have just started, the one with the newer claim last",
             Contested()
                 .Server("orders-0-0", JustStartedWithKeys)
                 .Server("orders-1-0", other => other.Info["uptime_in_seconds"] = "5"),
-            "have orders-1-0 give up slots 5-6, which another master owns"
+            "have orders-1-0 release slots 5-6, which another master owns"
         },
     };
 
