@@ -154,11 +154,6 @@ mutants: ## whether the laws find faulty operators
 	@build/compile.sh tests/Simulation
 	@$(SIMULATION) mutants
 
-steps: ## the operator's steps in 200 simulated worlds, into dist/steps.txt; a refactoring changes no line
-	@build/compile.sh tests/Simulation
-	@mkdir -p dist
-	@$(SIMULATION) steps > dist/steps.txt
-
 walks: ## random changes on real servers (WALKS=20, WALK=1)
 	@build/test.sh $@
 
@@ -166,6 +161,11 @@ soak: ## scaling while servers stall (TRIES=100)
 	@build/test.sh $@
 
 ### Measure
+
+steps: ## the operator's steps in 200 simulated worlds, into dist/steps.txt; a refactoring changes no line
+	@build/compile.sh tests/Simulation
+	@mkdir -p dist
+	@$(SIMULATION) steps > dist/steps.txt
 
 bench-ready: ## time to Ready
 	@build/compile.sh bench/Bench

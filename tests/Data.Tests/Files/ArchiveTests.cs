@@ -23,7 +23,7 @@ public sealed class ArchiveTests : FilesTest
         File.Delete(Directory.GetFiles(PathOf("all"), "redis-node-*")[0]);
         await RefusesAsync(cluster, "all", "whose RDB file is missing");
         File.Delete(PathOf("all/nodes.json"));
-        await RefusesAsync(cluster, "all", "may not have ended");
+        await RefusesAsync(cluster, "all", "may not have finished");
     }
 
     [Fact(Explicit = true)]

@@ -14,14 +14,14 @@ public sealed class TranslatorTests
     [InlineData("ZREMRANGEBYLEX {a} - +", "ZREMRANGEBYLEX {a} - + (None)")]
     [InlineData("HPERSIST {a} FIELDS 1 f", "HPERSIST {a} FIELDS 1 f (SetsFieldTtls)")]
     [InlineData("NEW {a}", "NEW {a} (SetsTtl)")]
-    [InlineData("HNEW {a}", "Owed {a}")]
+    [InlineData("HNEW {a}", "Reread {a}")]
     [InlineData("DEL {a} {b}", "Deleted {a}; Deleted {b}")]
     [InlineData("MSET {a} 1 {b} 2", "SET {a} 1 (Replaces); SET {b} 2 (Replaces)")]
-    [InlineData("RENAME {a} {b}", "Owed {a}; Owed {b}")]
-    [InlineData("SUNIONSTORE {a} {b}", "Owed {a}")]
-    [InlineData("NEW.STORE {a} {b}", "Owed {a}; Owed {b}")]
+    [InlineData("RENAME {a} {b}", "Reread {a}; Reread {b}")]
+    [InlineData("SUNIONSTORE {a} {b}", "Reread {a}")]
+    [InlineData("NEW.STORE {a} {b}", "Reread {a}; Reread {b}")]
     [InlineData("XADD {a} MAXLEN = 5 LIMIT 9 1-1 LIMIT 1", "XADD {a} MAXLEN = 5 1-1 LIMIT 1 (None)")]
-    [InlineData("SELECT 1; INCR {a}; FLUSHDB; MOVE {a} 0", "Owed {a}")]
+    [InlineData("SELECT 1; INCR {a}; FLUSHDB; MOVE {a} 0", "Reread {a}")]
     [InlineData("PING; PUBLISH c 1; SET slotwise-follow:{a} 1", "")]
     [InlineData("DEL {a}; FLUSHALL; DEL {b}", "Deleted {a}; Flush of 16384 after 1; Deleted {b}")]
     [InlineData("TRIMSLOTS RANGES 2 1 2 7 7", "Recopy of 3 after 0")]
@@ -37,9 +37,9 @@ public sealed class TranslatorTests
     [InlineData("SELECT 0; INCR in{a}; FLUSHDB; SWAPDB 0 2; MOVE in{a} 2; COPY in{a} in{b}; NEW", "")]
     [InlineData("INCR {a}; RENAME {a} {b}; MULTI; INCR {a}; INCR {b}; EXEC; MOVE {a} 0", "")]
     [InlineData("COPY in{a} {a}; COPY in{a} in{b} DB 0; SUNIONSTORE {b} in{a}; BITOP OR {a} in{a}", "")]
-    [InlineData("SELECT 0; MOVE in{a} 1; COPY {a} in{b} REPLACE DB 1", "Owed in{a}; Owed in{b}")]
-    [InlineData("MOVE in{a} 0", "Owed in{a}")]
-    [InlineData("RENAME in{a} {a}; RENAME {b} in{b}; COPY {c} in{c}", "Owed in{a}; Owed in{b}; Owed in{c}")]
+    [InlineData("SELECT 0; MOVE in{a} 1; COPY {a} in{b} REPLACE DB 1", "Reread in{a}; Reread in{b}")]
+    [InlineData("MOVE in{a} 0", "Reread in{a}")]
+    [InlineData("RENAME in{a} {a}; RENAME {b} in{b}; COPY {c} in{c}", "Reread in{a}; Reread in{b}; Reread in{c}")]
     [InlineData("COPY in{a} in2{a}", "COPY in{a} in2{a} (None)")]
     [InlineData("MSET {a} 1 in{a} 2; DEL {b} in{b}", "SET in{a} 2 (Replaces); Deleted in{b}")]
     [InlineData("RPOPLPUSH in{a} {a}; RPOPLPUSH {b} in{b}", "Popped in{a}; Pushed in{b}")]
@@ -56,7 +56,8 @@ public sealed class TranslatorTests
 
     [Fact]
     public void A_late_TTL_that_counts_from_now_is_read_from_the_source() => Assert.Equal(
-        "Owed {a}; PEXPIREAT {b} 5 (SetsTtl)", Describe(Translate("EXPIRE {a} 5; PEXPIREAT {b} 5", hasLateTtls: true)));
+        "Reread {a}; PEXPIREAT {b} 5 (SetsTtl)", Describe(
+            Translate("EXPIRE {a} 5; PEXPIREAT {b} 5", hasLateTtls: true)));
 
     [Theory]
     [InlineData("MULTI; INCR {a}; DEL {b}; EXEC", 1, true)]
