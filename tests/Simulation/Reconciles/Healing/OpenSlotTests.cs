@@ -131,7 +131,9 @@ public sealed class OpenSlotTests
 
         Assert.True(owner.View.OpenSlots.Migrating.Contains(Slot));
         Assert.Contains(
-            $"server {target.View.Id} did not say", world.Condition("Reconciling").Message, StringComparison.Ordinal);
+            $"server {target.View.Id} did not report",
+            world.Condition("Reconciling").Message,
+            StringComparison.Ordinal);
         world.RunUntil(() => world.Servers.Any(server => server != target && server.View.IsMaster && server.View.Slots.Contains(Slot)) && !owner.View.Slots.Contains(Slot));
         Assert.NotEqual(target, world.Master(1));
         world.Network.MendAll();
