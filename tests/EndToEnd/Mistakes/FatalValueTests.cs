@@ -44,7 +44,7 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
         first.Kill();
         await ns.StartOperatorAsync();
         await cluster.ChangeAsync(""" "update": {"maxParallelShards": 2} """);
-        await WaitAsync(ns);
+        await ns.KubectlAsync("wait", "rdc/shop", "--for=condition=Stalled", "--timeout=75s");
         await cluster.WaitForConditionAsync("Stalled", "HarmfulChange", $"spec.config.{Samples}");
         Assert.All(await cluster.AskAllAsync("CONFIG", "GET", Samples), value => Assert.EndsWith("\n5", value.Trim()));
 
