@@ -118,7 +118,7 @@ sealed record ClusterSeries(
 
     public bool IsCounter { get; init; }
 
-    /// <summary>The label that tells this metric's series for one RedisCluster apart; null for one series.</summary>
+    /// <summary>The label that distinguishes this metric's series of one RedisCluster; null for one series.</summary>
     public string? Label { get; init; }
 
     /// <summary>The most series of this metric per RedisCluster, or per shard if <see cref="IsByShard"/>.</summary>

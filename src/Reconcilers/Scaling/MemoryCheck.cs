@@ -24,7 +24,7 @@ public static class MemoryCheck
         var shortages = FindShortages(view, plan.Holders, plan.Transfers);
         var refused = plan.Transfers.Where(IsShort).ToList();
 
-        // A shard being removed gives up all of its slots or none: half of them would fill the others for nothing.
+        // A shard being removed releases all of its slots or none: half of them would fill the others for nothing.
         if (refused.Exists(IsDrain))
         {
             refused = [.. plan.Transfers.Where(transfer => IsShort(transfer) || IsDrain(transfer))];

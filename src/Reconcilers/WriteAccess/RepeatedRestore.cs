@@ -18,7 +18,7 @@ public static class RepeatedRestore
     ];
 
     /// <summary>Returns why the restore may be a repetition and needs an approval; null if it needs none.</summary>
-    /// <param name="identity">The ID that tells this cluster's backups from another's with the same name.</param>
+    /// <param name="identity">The ID that separates this cluster's backups from a same-named cluster's.</param>
     public static string? FindApprovalReason(
         RedisRestore restore, RestorePreview preview, RedisCluster cluster, string identity, CompletedRestores? done) =>
         restore.Spec.From switch

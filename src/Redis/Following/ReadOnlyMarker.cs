@@ -30,7 +30,7 @@ public static class ReadOnlyMarker
     public const string HandedOverSelector = "(~slotwise-handed-over";
 
     /// <summary>
-    /// The operator's client name. It tells a follower that the source's operator keeps a min-replicas-to-write set by
+    /// The operator's client name. It shows a follower that the source's operator keeps a min-replicas-to-write set by
     /// a switchover, which earlier releases would reset.
     /// </summary>
     public const string OperatorClientName = "slotwise-keeps-closed";

@@ -19,7 +19,7 @@ sealed class ClusterSampler(ServerList list, IPlatform platform, CancellationTok
 
     /// <summary>
     /// Whether this standby was promoted. It is remembered, because the follower may delete its status key before the
-    /// operator tells the archiver that the cluster is no longer a standby.
+    /// operator notifies the archiver that the cluster is no longer a standby.
     /// </summary>
     bool _isPromoted;
 

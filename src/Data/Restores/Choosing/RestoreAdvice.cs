@@ -6,7 +6,7 @@ namespace Slotwise.Data.Restores.Choosing;
 /// </summary>
 static class RestoreAdvice
 {
-    /// <summary>Tells the user why <c>latest</c> skipped newer data: an earlier restore has replaced it.</summary>
+    /// <summary>Explains why <c>latest</c> skipped newer data: an earlier restore has replaced it.</summary>
     /// <param name="skipped">The newest backup or archived second whose writes were replaced.</param>
     public static string DescribeSkipped(RestorePoint skipped, Timeline timeline)
     {

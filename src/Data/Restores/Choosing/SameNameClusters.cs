@@ -4,7 +4,7 @@ using Slotwise.Data.History.Reading;
 namespace Slotwise.Data.Restores.Choosing;
 
 /// <summary>
-/// Tells apart clusters of the same name that back up to one store. A cluster counts as the successor of earlier ones
+/// Separates clusters of the same name that back up to one store. A cluster counts as the successor of earlier ones
 /// with its name and namespace. If they ran concurrently, only the user can choose whose data to restore.
 /// </summary>
 static class SameNameClusters
