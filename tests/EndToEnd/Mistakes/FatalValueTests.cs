@@ -46,8 +46,7 @@ public sealed class FatalValueTests(KubernetesFixture kubernetes) : EndToEndTest
         await cluster.ChangeAsync(""" "update": {"maxParallelShards": 2} """);
         await ns.KubectlAsync("wait", "rdc/shop", "--for=condition=Stalled", "--timeout=75s");
         await cluster.WaitForConditionAsync("Stalled", "HarmfulChange", $"spec.config.{Samples}");
-        await EventuallyAsync("the cluster is Ready", async () =>
-            (await cluster.ConditionsAsync())["Ready"].Status == "True" ? null : "it is not");
+        await cluster.WaitUntilReadyAsync();
         Assert.All(await cluster.AskAllAsync("CONFIG", "GET", Samples), value => Assert.EndsWith("\n5", value.Trim()));
 
         await cluster.ChangeAsync($$""" "config": {"{{Samples}}": 7} """);
