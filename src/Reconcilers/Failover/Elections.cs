@@ -23,8 +23,7 @@ static class Elections
     {
         return history.Entries.Where(entry => entry.Master == master).Max(entry =>
         {
-            var hasVotes =
-                canWait || view.Find(entry.Candidate) is not { } candidate || !NeverRequestedVotes(candidate);
+            var hasVotes = canWait || MayHaveGotVotes(view, entry);
             return Until(
                 view, entry.LatestTime(view), hasVotes ? VoterCooldown(view) + VotingTime : HandoverLimits.Timeout);
         });
@@ -122,6 +121,21 @@ static class Elections
     /// started replica is therefore a safe candidate right after another handover.
     /// </summary>
     static bool NeverRequestedVotes(Member candidate) => candidate.Server.Cluster.VoteRequestsSent == 0;
+
+    /// <summary>
+    /// Whether masters may have voted in this failover. A restart resets the candidate's count of vote requests, so a
+    /// count of zero is proof only if the same process has run since the failover.
+    /// </summary>
+    static bool MayHaveGotVotes(ClusterView view, FailoverEntry entry)
+    {
+        if (view.Find(entry.Candidate) is not { } candidate)
+        {
+            return true;
+        }
+
+        var latestStart = view.Observation.At - candidate.Server.Info.MaxProcessAge + TimeSpan.FromSeconds(1);
+        return !NeverRequestedVotes(candidate) || latestStart > entry.LatestTime(view);
+    }
 
     static TimeSpan VoterCooldown(ClusterView view) =>
         HandoverLimits.VoterCooldownFactor * RedisConfig.NodeTimeout(view.Spec);
