@@ -18,8 +18,7 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
 
     static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(1.5);
 
-    readonly Lock _lock = new();
-    readonly SortedDictionary<NamespacedName, Beat> _beats = [];
+    readonly WatchRegistry<Beat> _beats = new();
     int _masters;
 
     /// <summary>Stops pinging the cluster's masters, as its reconcile needs the same connections.</summary>
@@ -30,25 +29,18 @@ public sealed class Heartbeats(IRedisServers redis, TimeProvider time, Action<Na
         var key = view.Observation.Key;
         var login = Credentials.ForOperator(view.Observation.CredentialsSecret);
         List<ServerReference> masters = [.. view.Masters.Select(master => master.Reference)];
-        lock (_lock)
-        {
-            _masters += masters.Count;
-            var interval = TimeSpan.FromSeconds(Math.Max(MinIntervalSeconds, _masters / PingsPerSecond));
-            var timer = time.CreateTimer(state => _ = PingAsync(key, masters, login), null, interval, interval);
-            _beats.Add(key, new Beat(timer, masters.Count));
-        }
+        var allMasters = Interlocked.Add(ref _masters, masters.Count);
+        var interval = TimeSpan.FromSeconds(Math.Max(MinIntervalSeconds, allMasters / PingsPerSecond));
+        var timer = time.CreateTimer(state => _ = PingAsync(key, masters, login), null, interval, interval);
+        Stop(_beats.Update(key, _ => new Beat(timer, masters.Count)));
     }
 
-    public void Forget(NamespacedName key)
+    public void Forget(NamespacedName key) => Stop(_beats.Remove(key));
+
+    void Stop(Beat? beat)
     {
-        lock (_lock)
-        {
-            if (_beats.Remove(key, out var beat))
-            {
-                _masters -= beat.Masters;
-                beat.Timer.Dispose();
-            }
-        }
+        Interlocked.Add(ref _masters, -(beat?.Masters ?? 0));
+        beat?.Timer.Dispose();
     }
 
     async Task PingAsync(NamespacedName key, List<ServerReference> masters, RedisCredentials? login)

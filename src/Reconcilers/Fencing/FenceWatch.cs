@@ -16,9 +16,7 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
     /// </summary>
     static readonly TimeSpan LiftTimeout = TimeSpan.FromSeconds(3);
 
-    readonly Lock _lock = new();
-    readonly SortedDictionary<string, Watched> _clusters = new(StringComparer.Ordinal);
-    TaskCompletionSource _needed = new();
+    readonly WatchRegistry<Watched> _clusters = new();
 
     public Func<CancellationToken, Task> WithBackgroundLoop(
         Func<CancellationToken, Task> work) => async cancellationToken =>
@@ -26,13 +24,7 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
         var working = work(cancellationToken);
         while (await Task.WhenAny(working, AwaitTickAsync()) != working)
         {
-            lock (_lock)
-            {
-                foreach (var cluster in _clusters.Values)
-                {
-                    Advance(cluster, cancellationToken);
-                }
-            }
+            _clusters.ForEach(cluster => Advance(cluster, cancellationToken));
         }
 
         await working;
@@ -48,30 +40,19 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
         }
 
         var cluster = new FencedCluster(view);
-        lock (_lock)
+        _clusters.Update(key, known =>
         {
-            var known = _clusters.GetValueOrDefault($"{key}")?.Shards;
             var shards = new SortedDictionary<int, ShardFence>();
             foreach (var shard in cluster.Servers.Select(servers => servers.Key))
             {
-                shards[shard] = known?.GetValueOrDefault(shard) ?? new ShardFence(shard, services);
+                shards[shard] = known?.Shards.GetValueOrDefault(shard) ?? new ShardFence(shard, services);
             }
 
-            _clusters[$"{key}"] = new Watched(cluster, shards);
-            _needed.TrySetResult();
-        }
+            return new Watched(cluster, shards);
+        });
     }
 
-    public void Forget(NamespacedName key)
-    {
-        lock (_lock)
-        {
-            if (_clusters.Remove($"{key}") && _clusters.Count == 0)
-            {
-                _needed = new();
-            }
-        }
-    }
+    public void Forget(NamespacedName key) => _clusters.Remove(key);
 
     /// <summary>
     /// Lifts the fences (min-replicas-to-write) of these servers' shards for some seconds, so that a step can interrupt
@@ -94,11 +75,9 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
         return !KeepLifted(key, servers).Exists(fence => fence.IsRaised);
     }
 
-    List<ShardFence> KeepLifted(NamespacedName key, IReadOnlyList<ServerReference> servers)
-    {
-        lock (_lock)
+    List<ShardFence> KeepLifted(NamespacedName key, IReadOnlyList<ServerReference> servers) =>
+        _clusters.Use(key, watched =>
         {
-            var watched = _clusters.GetValueOrDefault($"{key}");
             List<ShardFence> fences =
             [
                 .. from shard in watched?.Shards ?? []
@@ -107,12 +86,11 @@ public sealed class FenceWatch(FenceDependencies services) : IClusterWatcher
             ];
             fences.ForEach(fence => fence.KeepLifted());
             return fences;
-        }
-    }
+        });
 
     async Task AwaitTickAsync()
     {
-        await _needed.Task;
+        await _clusters.NotEmpty;
         await Task.Delay(Tick, services.Time);
     }
 

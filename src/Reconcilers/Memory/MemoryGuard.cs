@@ -17,8 +17,7 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     /// <summary>The longest wait for running forks at shutdown; less than the operator's grace period.</summary>
     static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
-    readonly Lock _lock = new();
-    readonly SortedDictionary<string, GuardedCluster> _clusters = new(StringComparer.Ordinal);
+    readonly WatchRegistry<GuardedCluster> _clusters = new();
     int _shards;
 
     public void BeforePlan(ClusterView view)
@@ -35,10 +34,7 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     public void Forget(NamespacedName key)
     {
         UpdateLoops(key, []);
-        lock (_lock)
-        {
-            _clusters.Remove($"{key}");
-        }
+        _clusters.Remove(key);
     }
 
     /// <summary>
@@ -48,11 +44,8 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
     /// </summary>
     public ClusterObservation AddFindings(ClusterObservation observation)
     {
-        lock (_lock)
-        {
-            var report = _clusters.GetValueOrDefault($"{observation.Key}")?.TakeReport();
-            return observation with { Memory = report ?? MemoryReport.None };
-        }
+        var report = _clusters.Use(observation.Key, cluster => cluster?.TakeReport());
+        return observation with { Memory = report ?? MemoryReport.None };
     }
 
     /// <summary>At shutdown, keeps guarding running forks while the next operator starts.</summary>
@@ -64,27 +57,18 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
         }
     }
 
-    bool IsNeeded()
-    {
-        lock (_lock)
-        {
-            return _clusters.Values.Any(cluster => cluster.Shards.Values.Any(shard => shard.Guard.IsActive));
-        }
-    }
+    bool IsNeeded() => _clusters.Any(cluster => cluster.Shards.Values.Any(shard => shard.Guard.IsActive));
 
     /// <summary>Starts, updates and stops the loops of a cluster's shards.</summary>
     /// <remarks>A cluster's reconciles never overlap. A loop runs at once, so it starts outside the lock.</remarks>
     void UpdateLoops(NamespacedName key, SortedDictionary<int, GuardedShard?> wanted)
     {
-        GuardedCluster? cluster;
-        lock (_lock)
+        if (wanted.Values.Any(shard => shard is not null))
         {
-            if (!_clusters.TryGetValue($"{key}", out cluster) && wanted.Values.Any(shard => shard is not null))
-            {
-                _clusters[$"{key}"] = cluster = new GuardedCluster();
-            }
+            _clusters.Update(key, known => known ?? new GuardedCluster());
         }
 
+        var cluster = _clusters.Use(key, known => known);
         foreach (var index in cluster?.Shards.Keys.Union(wanted.Keys).Order().ToList() ?? [])
         {
             var shard = wanted.GetValueOrDefault(index);
@@ -93,12 +77,12 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
             if (running is null && shard is not null)
             {
                 var guard = new ShardGuard(index, shard, redis, time, IdlePollInterval, () => onChange(key));
-                Replace(cluster, index, new Running(guard, guard.RunAsync()));
+                Replace(key, index, new Running(guard, guard.RunAsync()));
             }
             else if (running is not null && (shard is null || running.Loop.IsCompleted))
             {
                 // If the shard's polling loop has thrown, this reconcile fails, and the next one starts a new loop.
-                Replace(cluster, index, null);
+                Replace(key, index, null);
                 if (running.Loop.Exception is { InnerException: { } fault })
                 {
                     throw new InvalidOperationException($"the memory guard of shard {index} has failed", fault);
@@ -107,21 +91,14 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
         }
     }
 
-    void Replace(GuardedCluster cluster, int index, Running? running)
+    void Replace(NamespacedName key, int index, Running? running)
     {
-        lock (_lock)
+        Interlocked.Add(ref _shards, running is null ? -1 : 1);
+        _clusters.Update(key, cluster =>
         {
-            _shards += running is null ? -1 : 1;
-            if (running is not null)
-            {
-                cluster.Shards[index] = running;
-            }
-            else if (cluster.Shards.Remove(index, out var stopped))
-            {
-                cluster.Paused += stopped.Guard.Paused;
-                cluster.AbortedForks += stopped.Guard.AbortedForks;
-            }
-        }
+            cluster!.Replace(index, running);
+            return cluster;
+        });
     }
 
     TimeSpan IdlePollInterval() => TimeSpan.FromSeconds(_shards / IdlePollsPerSecond);
@@ -130,20 +107,32 @@ public sealed class MemoryGuard(IRedisServers redis, TimeProvider time, Action<N
 
     sealed class GuardedCluster
     {
+        // These are the totals of the polling loops that have stopped.
+        TimeSpan _paused;
+        int _abortedForks;
+
         public SortedDictionary<int, Running> Shards { get; } = [];
 
-        /// <summary>How long writes were paused, in total, by the per-shard polling loops that have stopped.</summary>
-        public TimeSpan Paused { get; set; }
-
-        public int AbortedForks { get; set; }
+        public void Replace(int index, Running? running)
+        {
+            if (running is not null)
+            {
+                Shards[index] = running;
+            }
+            else if (Shards.Remove(index, out var stopped))
+            {
+                _paused += stopped.Guard.Paused;
+                _abortedForks += stopped.Guard.AbortedForks;
+            }
+        }
 
         public MemoryReport TakeReport()
         {
             var guards = Shards.Values.Select(shard => shard.Guard).ToList();
             return new MemoryReport(
                 [.. guards.Select(guard => guard.Throttling).OfType<ThrottledShard>()],
-                guards.Aggregate(Paused, (sum, guard) => sum + guard.Paused),
-                AbortedForks + guards.Sum(guard => guard.AbortedForks))
+                guards.Aggregate(_paused, (sum, guard) => sum + guard.Paused),
+                _abortedForks + guards.Sum(guard => guard.AbortedForks))
             {
                 Pressured = [.. guards.Select(guard => guard.Pressured).OfType<PressuredShard>()],
                 Interventions = [.. guards.SelectMany(guard => guard.Interventions.Take())],

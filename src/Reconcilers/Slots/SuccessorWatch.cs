@@ -10,8 +10,7 @@ namespace Slotwise.Reconcilers.Slots;
 /// </summary>
 public sealed class SuccessorWatch : IClusterWatcher
 {
-    readonly Lock _lock = new();
-    readonly SortedDictionary<NamespacedName, Watched> _clusters = [];
+    readonly WatchRegistry<Watched> _clusters = new();
 
     /// <summary>
     /// Starts and stops the monitoring of replicas whose masters migrate slots. Completes once those that have lost
@@ -19,7 +18,7 @@ public sealed class SuccessorWatch : IClusterWatcher
     /// </summary>
     public async Task BeforeStepsAsync(ClusterView view, IReadOnlyList<IStep> steps, StepContext context)
     {
-        var (earlier, running) = Replace(view.Observation.Key, Watched.Nothing);
+        var (earlier, running) = _clusters.Remove(view.Observation.Key) ?? new([], []);
         var moves = OpenMove.Find(view, steps, earlier);
 
         // Keep monitoring a replica that did not answer in this reconcile, because it may still be elected.
@@ -36,14 +35,14 @@ public sealed class SuccessorWatch : IClusterWatcher
             checks.Add(view.Find(successor.Source) is null ? guard.CheckAsync() : Task.CompletedTask);
         }
 
-        Replace(view.Observation.Key, new(moves, guards));
+        _clusters.Update(view.Observation.Key, _ => moves.Count > 0 ? new(moves, guards) : null);
         running.Except(guards).ToList().ForEach(guard => guard.Stop());
 
         // If a replica's background monitoring has thrown an exception, it fails this reconcile.
         await Task.WhenAll(checks.Concat(running.Select(guard => guard.Loop).Where(loop => loop.IsFaulted)));
     }
 
-    public void Forget(NamespacedName key) => Replace(key, Watched.Nothing).Guards.ForEach(guard => guard.Stop());
+    public void Forget(NamespacedName key) => _clusters.Remove(key)?.Guards.ForEach(guard => guard.Stop());
 
     static IEnumerable<Successor> FindSuccessors(ClusterView view, List<OpenMove> moves, StepContext context) =>
         from leaving in moves.GroupBy(move => move.Source)
@@ -52,23 +51,5 @@ public sealed class SuccessorWatch : IClusterWatcher
         select new Successor(
             replica.Reference, leaving.Key, [.. leaving], OpenSlots.InterruptedTransfersOf(view, replica), context);
 
-    /// <returns>The slot migrations and replica monitors that were stored for the cluster before.</returns>
-    Watched Replace(NamespacedName key, Watched watched)
-    {
-        lock (_lock)
-        {
-            _clusters.Remove(key, out var before);
-            if (watched.Moves.Count > 0)
-            {
-                _clusters[key] = watched;
-            }
-
-            return before ?? Watched.Nothing;
-        }
-    }
-
-    sealed record Watched(List<OpenMove> Moves, List<SuccessorGuard> Guards)
-    {
-        public static readonly Watched Nothing = new([], []);
-    }
+    sealed record Watched(List<OpenMove> Moves, List<SuccessorGuard> Guards);
 }
