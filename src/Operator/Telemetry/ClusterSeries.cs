@@ -27,7 +27,7 @@ sealed record ClusterSeries(
     const int MaxLabelLength = 200;
 
     /// <summary>An upper bound on the number of conditions in a status.</summary>
-    const int MaxConditions = 24;
+    const int MaxConditions = 32;
 
     static readonly (string Cause, MasterChange Change)[] Failovers =
     [
