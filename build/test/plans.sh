@@ -62,7 +62,10 @@ plan_test() {
 run_without_root() {
     unset KUBECONFIG    # no test may find the cluster that somebody works on
     lane Simulation &
-    for _ in 1 2; do lane {Data,Redis,Tools,Operator,Reconcilers}.Tests Differential {Kubernetes,Entities}.Tests & done
+    for _ in 1 2; do
+        lane {Data,Redis,Tools,Operator,Gateway,Reconcilers}.Tests Differential \
+            {Applications,Kubernetes,Entities}.Tests &
+    done
     wait
 }
 
@@ -85,7 +88,7 @@ run_beside_compiler() {
     compiling=$!
     prepare "installing the servers" build/install.sh "${roots[@]}" &&
         lane Scripts.Tests {Operator,Tools,Redis,Reconcilers,Differential}.Explicit Data.Root || code=1
-    wait $compiling && lane {Operator,Tools}.Native && return $code
+    wait $compiling && lane {Gateway,Tools}.Native && return $code
 }
 
 # The smoke test's operator keeps to its namespace, as the other tests have their own.

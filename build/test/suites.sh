@@ -63,9 +63,8 @@ describe_unit() {
 describe_servers() {
     case $1 in
         Data.Tests) tests "$1" 1200 && at_once 4 ;;
-        Kubernetes.Tests | Operator.Tests | Reconcilers.Tests | Redis.Tests | Tools.Tests)
-            tests "$1" 1200 -maxThreads 3
-            ;;
+        Applications.Tests | Gateway.Tests | Kubernetes.Tests | Operator.Tests) tests "$1" 1200 -maxThreads 3 ;;
+        Reconcilers.Tests | Redis.Tests | Tools.Tests) tests "$1" 1200 -maxThreads 3 ;;
         Differential) tests Simulation 600 -namespace '*.Differential' && at_once 4 ;;
         Differential.Explicit) describe_servers Differential && each -explicit only ;;
         Tools.Explicit) describe_servers Tools.Tests && each -explicit only && each -trait- Needs=Time ;;
@@ -74,7 +73,7 @@ describe_servers() {
         Scripts.Qemu) describe_servers Scripts.Tests && each -explicit only && each -trait Needs=Qemu ;;
         *.Explicit) describe_servers "${1%.*}.Tests" && each -explicit only ;;
         Data.Root) describe_servers Data.Explicit && each -trait Needs=Root ;;
-        Operator.Native | Tools.Native)
+        Gateway.Native | Tools.Native)
             export SLOTWISE_NATIVE=$PWD/dist/program/slotwise
             tests "${1%.*}.Tests" 600 -class '*.ChangedRuntimeTests' -class '*.CloudLoginTests' -class '*.TimeZoneTests'
             ;;

@@ -14,10 +14,10 @@ public sealed partial class SourceTests
     /// <summary>Each may use those before it, so that it can be read without those after it.</summary>
     static readonly string[] Order =
     [
-        "Objects", "State", "WriteAccess", "Masters", "Projection", "Steps", "Planning", "Failover", "Fencing",
-        "Memory", "Slots", "Forming", "Canaries", "Configuration", "Addresses", "Encryption", "Users", "Modules",
-        "Access", "Rollout", "Volumes", "PodReplacement", "Balancing", "Scaling", "Autoscaling", "Restores", "Backups",
-        "Following", "Provisioning", "Status", "Telemetry",
+        "Objects", "State", "Restores/Stages", "Following/Stages", "WriteAccess", "Masters", "Projection", "Steps",
+        "Planning", "Failover", "Fencing", "Memory", "Slots", "Forming", "Canaries", "Configuration", "Addresses",
+        "Encryption", "Users", "Modules", "Access", "Rollout", "Volumes", "PodReplacement", "Balancing", "Scaling",
+        "Autoscaling", "Restores", "Backups", "Following", "Provisioning", "Status", "Telemetry",
     ];
 
     [Fact]
@@ -26,6 +26,7 @@ public sealed partial class SourceTests
         var folders = Directory.GetDirectories(Source)
             .Where(path => Directory.EnumerateFiles(path, "*.cs").Any())
             .Select(path => Path.GetFileName(path)!)
+            .Concat(Order.Where(folder => folder.Contains('/', StringComparison.Ordinal)))
             .ToList();
         Assert.Equal(Order.Order(StringComparer.Ordinal), folders.Order(StringComparer.Ordinal));
         var circles =
@@ -56,6 +57,7 @@ public sealed partial class SourceTests
     [InlineData("using static Slotwise.Reconcilers.Status.Conditions;", "Status")]
     [InlineData("var type = Reconcilers.Status.Conditions.Ready;", "Status")]
     [InlineData("condition is { Type: Status.Conditions.Ready }", "Status")]
+    [InlineData("using Slotwise.Reconcilers.Restores.Stages;", "Restores/Stages")]
     [InlineData("cluster.Status.Conditions.Count + Slots.Count", "")]
     public void Qualified_names_count_as_uses(string code, string folders) =>
         Assert.Equal(folders, string.Concat(FoldersUsedBy(code)));
@@ -99,15 +101,21 @@ public sealed partial class SourceTests
         Assert.Empty(unsorted);
     }
 
-    static string[] FilesOf(string folder) =>
-        Directory.GetFiles(Path.Combine(Source, folder), "*.cs", SearchOption.AllDirectories);
+    /// <summary>Leaves out a subfolder that has its own place in the order.</summary>
+    static IEnumerable<string> FilesOf(string folder) =>
+        from file in Directory.GetFiles(Path.Combine(Source, folder), "*.cs", SearchOption.AllDirectories)
+        let own = Path.GetRelativePath(Source, Path.GetDirectoryName(file)!).Replace('\\', '/')
+        where own == folder || !Order.Contains(own)
+        select file;
 
     static IEnumerable<string> FoldersUsedBy(string code) =>
         from Match use in Use().Matches(code)
         where use.Groups["root"].Success || typeof(Rules).Assembly.GetType($"Slotwise.Reconcilers.{use}") is not null
-        select use.Groups["folder"].Value;
+        select use.Groups["folder"].Value.Replace('.', '/');
 
-    [GeneratedRegex(@"(?<root>Slotwise\.)?(?<root>Reconcilers\.)(?<folder>\w+)|(?<![.\w])(?<folder>[A-Z]\w+)\.\w+")]
+    [GeneratedRegex(
+        @"(?<root>Slotwise\.)?(?<root>Reconcilers\.)(?<folder>\w+(\.Stages)?)"
+        + @"|(?<![.\w])(?<folder>[A-Z]\w+(\.Stages)?)\.\w+")]
     private static partial Regex Use();
 
     [GeneratedRegex(@"^(?:[a-z]+ )*(?:class|record|struct|enum|interface) ([A-Z]\w+)", RegexOptions.Multiline)]

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Slotwise.Operator.Tests.Gateway;
+using Slotwise.Gateway.Tests;
 using Slotwise.Reconcilers.Objects;
 
 namespace Slotwise.Bench.Gateway;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Slotwise.Bench.Footprint;
 using Slotwise.Bench.OnCluster;
-using Slotwise.Operator.Tests.Gateway;
+using Slotwise.Gateway.Tests;
 
 namespace Slotwise.Bench.Gateway;
 

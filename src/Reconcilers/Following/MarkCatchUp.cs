@@ -1,4 +1,5 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Following.Stages;
 using Slotwise.Reconcilers.Planning;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;

@@ -2,9 +2,9 @@ using System.Text.Json;
 using Slotwise.Kubernetes.Apply;
 using Slotwise.Kubernetes.Json;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Restores.Stages;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Steps;
-using Slotwise.Reconcilers.WriteAccess;
 
 namespace Slotwise.Reconcilers.Restores;
 

@@ -1,4 +1,5 @@
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Restores.Stages;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.WriteAccess;
 

@@ -1,4 +1,6 @@
 using Slotwise.Kubernetes.Apply;
+using Slotwise.Reconcilers.Following.Stages;
+using Slotwise.Reconcilers.Restores.Stages;
 using Slotwise.Reconcilers.State;
 
 namespace Slotwise.Reconcilers.WriteAccess;

@@ -300,6 +300,13 @@ public sealed class PromoteReplicasTests
             Promoting
         },
         {
+            "a replica was asked six seconds ago, and has restarted since, so it may have got votes",
+            Candidate(replica => replica.Info["uptime_in_seconds"] = "4")
+                .Failover("orders-0-1", "orders-0-0", secondsAgo: 6),
+            WithoutVotes,
+            Promoting
+        },
+        {
             "a replica was asked six seconds ago, and asked for votes in vain",
             Candidate(replica => replica.VoteRequests = 1).Failover("orders-0-1", "orders-0-0", secondsAgo: 6),
             WithoutVotes,

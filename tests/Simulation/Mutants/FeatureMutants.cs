@@ -1,5 +1,6 @@
 using Slotwise.Reconcilers.Autoscaling;
 using Slotwise.Reconcilers.Planning;
+using Slotwise.Reconcilers.Restores.Stages;
 using Slotwise.Reconcilers.State;
 using Slotwise.Reconcilers.Users;
 using Slotwise.Reconcilers.WriteAccess;

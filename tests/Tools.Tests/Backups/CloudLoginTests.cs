@@ -8,7 +8,7 @@ namespace Slotwise.Tools.Tests.Backups;
 
 /// <summary>
 /// What the libraries take from their process. Every host but 127.0.0.1 leads to a mock, as its proxy. The suite
-/// Operator.Native runs these with the native program.
+/// Tools.Native runs these with the native program.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class CloudLoginTests : IDisposable
