@@ -17,15 +17,16 @@ bring_ioredis() {
 }
 
 build_go() {
-    local folder=$cache/debian-go-redis
+    local folder=$cache/debian-go-redis program
     conda go
     debian_files debian-go-redis
     # Debian's libraries are a GOPATH, and Go finds a /v9 there only for a program that lies in one too.
     mkdir "$built/src"
     cp -r "$programs/go-redis" "$built/src"
-    GO111MODULE=off CGO_ENABLED=0 GOPATH=$built:$folder/usr/share/gocode go build -o "$built/go-redis" go-redis
-    GO111MODULE=off CGO_ENABLED=0 GOPATH=$built:$folder/usr/share/gocode \
-        go build -o "$built/go-redis-defaults" go-redis/defaults
+    for program in go-redis go-redis/defaults go-redis/start; do
+        GO111MODULE=off CGO_ENABLED=0 GOPATH=$built:$folder/usr/share/gocode \
+            go build -o "$built/${program/\//-}" $program
+    done
 }
 
 # Leaves Java's arguments in LIBRARY/arguments. Without that file the library's tests are skipped.

@@ -151,7 +151,7 @@ with_clients() { need_root && prepare "building the clients" build/clients.sh &&
 plan_smoke() { IMAGES=${SERVER:-redis:7.0} one_suite Smoke; }
 plan_availability() { GRACE=10 single "$all_images" All.Availability; }
 plan_secured() { GRACE=10 with_clients "$all_images" All.Secured; }
-plan_clients() { with_clients "${SERVER:-redis:7.0}" All.Clients; }
+plan_clients() { with_clients "${SERVER:-redis:7.0} redis:8.8 $exporter" All.Clients; }
 plan_placement() { build_as_root tests/EndToEnd && run_placement; }
 plan_families() { build_as_root tests/EndToEnd && run_families; }
 plan_backups() { need_root && one_suite Stores && single "$few_images $module_images" All.Backups; }

@@ -121,7 +121,7 @@ describe_shared() {
         Alone) tests "${rest[@]}" -trait Runs=Alone ;;
         Quiet) tests "${serial[@]}" -trait Needs=Processors ;;
         Certificates) tests "${rest[@]}" -explicit only -class '*.TlsTests' ;;
-        Libraries) tests "${rest[@]}" -explicit only -class '*.ClientTests' -class '*.DefaultClientTests' ;;
+        Libraries) tests "${rest[@]}" -explicit only && each -class '*.'{Client,DefaultClient,SampleRecipe}Tests ;;
         LargestInput) tests EndToEnd 1800 -explicit only -class '*.LargestInputTests' ;;
         Faults) tests Scenarios 3600 -trait alone=False ;;
         Faults.Alone) tests Scenarios 3600 -trait alone=True ;;
@@ -146,7 +146,10 @@ describe_single() {
         All.Following | All.Capacity) tests EndToEnd 3000 "${serial[@]}" -showLiveOutput -namespace "*.${1#*.}" ;;
         All.Busy) tests EndToEnd 5400 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Busy' ;;
         All.Memory) tests EndToEnd 9000 "${serial[@]}" -showLiveOutput -explicit on -namespace '*.Memory' ;;
-        All.Clients) tests EndToEnd 2700 -explicit only && each -class '*.'{ClientEvent,DefaultClient,Recipe}Tests ;;
+        All.Clients)
+            tests EndToEnd 3000 -explicit only
+            each -class '*.'{ClientEvent,DefaultClient,Recipe,SampleRecipe}Tests
+            ;;
         All.Secured)
             export SECURED=1
             tests EndToEnd 7200 "${serial[@]}" -explicit on

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Threading.Channels;
-using Slotwise.EndToEnd.Clusters;
 using Slotwise.Entities.Tests;
 
 namespace Slotwise.EndToEnd.Clients;
@@ -13,9 +12,6 @@ namespace Slotwise.EndToEnd.Clients;
 /// </summary>
 sealed class Application : IDisposable
 {
-    /// <summary>Of Java's key store and trust store.</summary>
-    public const string StorePassword = "changeit";
-
     /// <summary>The settings of every page retry for about a minute. No event takes nearly as long.</summary>
     static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(45);
 
@@ -23,34 +19,26 @@ sealed class Application : IDisposable
     readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
     string? _lastComplaint;
 
-    /// <param name="address">HOST:PORT, the only one that it is given.</param>
     /// <param name="outsideNames">A hosts file if it runs outside of Kubernetes; else null.</param>
     /// <param name="script">Lua to run in place of once.lua.</param>
-    public Application(
-        ClientLibrary library,
-        TestCluster cluster,
-        string user,
-        string address,
-        string? outsideNames = null,
-        string? script = null)
+    public Application(ClientLibrary library, Binding binding, string? outsideNames = null, string? script = null)
     {
         var start = new ProcessStartInfo(Path.Combine(Repository.Root, outsideNames is null ? "build/inside.sh" : "build/outside.sh"), library.Command)
         {
-            WorkingDirectory = cluster.TlsFolder,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment =
             {
-                ["REDIS_HOST"] = address[..address.LastIndexOf(':')],
-                ["REDIS_PORT"] = address[(address.LastIndexOf(':') + 1)..],
-                ["REDIS_USER"] = user,
-                ["REDIS_PASSWORD"] = cluster.Password,
-                ["STORE_PASSWORD"] = StorePassword,
                 ["SCRIPT"] = script ?? File.ReadAllText($"{ClientLibrary.Sources}/once.lua"),
                 ["HOSTS_FILE"] = outsideNames,
             },
         };
+        foreach (var (name, value) in binding.Variables)
+        {
+            start.Environment[name] = value;
+        }
+
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => _lastComplaint = line.Data ?? _lastComplaint;

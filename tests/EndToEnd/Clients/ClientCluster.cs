@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Slotwise.EndToEnd.Clusters;
-using Slotwise.EndToEnd.Machine;
 using Slotwise.EndToEnd.Scaling;
 using Slotwise.Entities;
 using Slotwise.Entities.Tests;
@@ -28,7 +27,7 @@ sealed class ClientCluster(TestNamespace ns)
         using var authority = new TestAuthority(DateTimeOffset.UtcNow);
         await Cluster.SetCertificateAsync(authority.Issue([.. Cluster.Names, .. Hostname is null ? hosts : [Hostname]]), authority.Root);
         await File.WriteAllTextAsync(HostsFile, Hostname is null ? "" : $"{hosts[0]} {Hostname}\n");
-        await WriteJavaStoresAsync();
+        await Binding.WriteKeyStoreAsync(Cluster);
 
         await Cluster.ApplyAsync(3, 1, Resources, $"access: {{type: NodePort{(Hostname is null ? "" : $", hostname: {Hostname}")}}}");
         await SetRulesAsync("*");
@@ -51,7 +50,7 @@ sealed class ClientCluster(TestNamespace ns)
     {
         await Cluster.ApplyAsync(1, 1, Resources, "recovery: {nodeLoss: Fast}");
         await SetRulesAsync("cart:*");
-        await WriteJavaStoresAsync();
+        await Binding.WriteKeyStoreAsync(Cluster);
         await Cluster.WaitUntilShapedAsync(1, 1, OneAtATime.ScalesWithin);
     }
 
@@ -136,12 +135,4 @@ sealed class ClientCluster(TestNamespace ns)
 
     Task WaitUntilGoneAsync(string selector, string[] pods) => Eventually.SeenAsync($"the pods of {selector} are replaced", OneAtATime.ScalesWithin, async () =>
         pods.Intersect(await PodsAsync(selector)).Count() is > 0 and var left ? $"{left} are left" : null);
-
-    /// <summary>With the commands of docs/clients/jedis.md.</summary>
-    async Task WriteJavaStoresAsync()
-    {
-        var result = await Command.RunAsync(
-            "env", ["-C", Cluster.TlsFolder, $"STORE_PASSWORD={Application.StorePassword}", "sh", "-e", $"{ClientLibrary.Sources}/jedis/stores.sh"]);
-        Assert.True(result.ExitCode == 0, result.ToString());
-    }
 }

@@ -24,6 +24,16 @@ sealed record ClientLibrary(string Name, params string[] Command)
 
     public string User { get; init; } = TestCluster.Application;
 
+    /// <summary>The command that runs the first code block of its page, which sets the key <c>hello</c>.</summary>
+    public string[] StartCommand => Name switch
+    {
+        "redis-py" => [.. Command[..^1], $"{Sources}/redis-py/start.py"],
+        "ioredis" => [.. Command[..^1], $"{Sources}/ioredis/start.js"],
+        "go-redis" => [$"{Built}/go-redis-start"],
+        "jedis" => [.. Command[..^1], "Start"],
+        _ => [.. Command, "start"],
+    };
+
     /// <summary>Jedis needs Maven Central, which not every machine reaches.</summary>
     public bool IsMissing => Name == "jedis" && !File.Exists($"{Built}/jedis/arguments");
 

@@ -54,8 +54,8 @@ public sealed class ClientRun(KubernetesFixture kubernetes)
             where !library.IsMissing
             from side in Sides
             let application = side == "inside"
-                ? new Application(library, shop.Cluster, library.User, $"{shop.Cluster.Host}:{shop.Cluster.Port}")
-                : new Application(library, shop.Cluster, library.User, outside, shop.HostsFile)
+                ? new Application(library, Binding.Create(shop.Cluster, library.User))
+                : new Application(library, Binding.Create(shop.Cluster, library.User, outside), shop.HostsFile)
             select (Library: library.Name, Side: side, Application: application, Workload: new Workload($"{library.Name}-{side}", application))).ToList();
         try
         {

@@ -45,7 +45,8 @@ public sealed class ClientTests(KubernetesFixture kubernetes) : EndToEndTest(kub
         await EventuallyAsync("no server takes the old password", () => FindOtherAsync(cluster, First, "WRONGPASS"));
         await WriteOnAsync();
 
-        Application Start() => new(ClientLibrary.Named(library), cluster with { Password = password }, "default", $"{cluster.Host}:{cluster.Port}");
+        Application Start() =>
+            new(ClientLibrary.Named(library), Binding.Create(cluster with { Password = password }, "default"));
 
         // With the application that stays, and with one that starts now.
         async Task WriteOnAsync()

@@ -119,15 +119,7 @@ public sealed class DefaultClientTests(KubernetesFixture kubernetes) : EndToEndT
         await cluster.SetCertificateAsync(issued, authority.Root);
         await cluster.WaitUntilReadyAsync();
 
-        var name = (await cluster.GetAsync())["status"]!["binding"]!["name"];
-        var secret = await Kubernetes.ReadAsync($"/api/v1/namespaces/{cluster.Namespace}/secrets/{name}");
-        var folder = Directory.CreateDirectory($"{cluster.TlsFolder}/binding").FullName;
-        foreach (var (key, value) in secret["data"]!.AsObject())
-        {
-            await File.WriteAllBytesAsync($"{folder}/{key}", Convert.FromBase64String((string)value!));
-        }
-
-        return folder;
+        return (await Binding.MountAsync(cluster)).Folder;
     }
 
     /// <summary>A program that writes a line for each round into a file of the folder.</summary>

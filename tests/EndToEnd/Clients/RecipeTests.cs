@@ -15,13 +15,21 @@ public sealed class RecipeTests(KubernetesFixture kubernetes) : EndToEndTest(kub
 
     static readonly string[] Writes = ["incr", "transaction", "script"];
 
-    static readonly string[] Allowed = ["MULTI", "WATCH cart:7", "TIME", "PUBLISH cart:7 x", "SUBSCRIBE cart:7"];
+    static readonly string[] Allowed =
+    [
+        "MULTI", "WATCH cart:7", "TIME", "PUBLISH cart:7 x", "SUBSCRIBE cart:7", "DEL cart:7", "EXPIRE cart:7 1",
+        "EXISTS cart:7", "TYPE cart:7", "TTL cart:7", "PTTL cart:7", "HSCAN cart:7 0",
+    ];
 
     static readonly string[] Forbidden =
     [
         "FLUSHALL", "FLUSHDB", "KEYS *", "CONFIG GET save", "CONFIG SET hz 1", "SCRIPT FLUSH", "SCRIPT KILL",
         "FUNCTION FLUSH", "FUNCTION DELETE x", "CLIENT KILL ID 1", "CLIENT PAUSE 1", "CLUSTER FAILOVER",
         "CLUSTER RESET", "CLUSTER DELSLOTS 1", "GET other", "PUBLISH other x",
+
+        // These reveal the names of other users' keys or channels.
+        "SCAN 0", "RANDOMKEY", "CLUSTERSCAN 0", "CLUSTER GETKEYSINSLOT 1 1", "CLIENT TRACKING on BCAST", "MONITOR",
+        "SLOWLOG GET", "ACL LOG", "PUBSUB CHANNELS", "PUBSUB SHARDCHANNELS", "PSUBSCRIBE *",
     ];
 
     [Fact(Explicit = true)]
@@ -74,6 +82,12 @@ public sealed class RecipeTests(KubernetesFixture kubernetes) : EndToEndTest(kub
     {
         foreach (var command in Forbidden.Concat(Allowed))
         {
+            // Only Valkey has CLUSTERSCAN, and ACL DRYRUN fails for an unknown command.
+            if (command == "CLUSTERSCAN 0" && !cluster.Image.Contains("valkey:9", StringComparison.Ordinal))
+            {
+                continue;
+            }
+
             var answers = await cluster.AskAllAsync(["ACL", "DRYRUN", TestCluster.Application, .. command.Split(' ')]);
             if (answers.FirstOrDefault(answer => (answer.Trim() == "OK") != Allowed.Contains(command)) is { } wrong)
             {
@@ -165,8 +179,7 @@ public sealed class RecipeTests(KubernetesFixture kubernetes) : EndToEndTest(kub
     /// <summary>An application whose every write adds one to its key. Its channel has the same name.</summary>
     sealed class Counter(ClientLibrary library, TestCluster cluster) : IDisposable
     {
-        readonly Application _application =
-            new(library, cluster, library.User, $"{cluster.Host}:{cluster.Port}", script: Script);
+        readonly Application _application = new(library, Binding.Create(cluster, library.User), script: Script);
 
         volatile string? _heard;
 

@@ -27,22 +27,22 @@ func main() {
 	carryOut := func(verb string, words []string) (any, error) {
 		switch verb {
 		case "set":
-			return patiently(func() *redis.StatusCmd { return masters.Set(ctx, words[0], words[1], 0) }).Result()
+			return withRetry(func() *redis.StatusCmd { return masters.Set(ctx, words[0], words[1], 0) }).Result()
 		case "get":
 			return masters.Get(ctx, words[0]).Result()
 		case "replica":
 			return replicas.Get(ctx, words[0]).Result()
 		case "mset":
-			return patiently(func() *redis.StatusCmd {
+			return withRetry(func() *redis.StatusCmd {
 				return masters.MSet(ctx, words[0], words[2], words[1], words[2])
 			}).Result()
 		case "mget":
 			values, err := masters.MGet(ctx, words...).Result()
 			return strings.Trim(fmt.Sprint(values), "[]"), err
 		case "script":
-			return patiently(func() *redis.Cmd { return script.Run(ctx, masters, words) }).Result()
+			return withRetry(func() *redis.Cmd { return script.Run(ctx, masters, words) }).Result()
 		case "incr":
-			return patiently(func() *redis.IntCmd { return masters.Incr(ctx, words[0]) }).Result()
+			return withRetry(func() *redis.IntCmd { return masters.Incr(ctx, words[0]) }).Result()
 		case "transaction":
 			var count *redis.IntCmd
 			err := transact(ctx, masters, func(transaction redis.Pipeliner) error {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -16,33 +17,54 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// With fromReplicas, commands that only read go to replicas.
-func connect(ctx context.Context, fromReplicas bool) (*redis.ClusterClient, error) {
-	root, err := os.ReadFile("ca.crt")
-	if err != nil {
-		return nil, err
+var binding = cmp.Or(os.Getenv("SERVICE_BINDING_ROOT"), "/bindings") + "/redis/"
+
+type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+func newDialer(useTLS bool, ca string) (dialFunc, error) {
+	if !useTLS {
+		return new(net.Dialer).DialContext, nil
 	}
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(root)
-	own, err := tls.LoadX509KeyPair("tls.crt", "tls.key")
+	config := &tls.Config{RootCAs: x509.NewCertPool()}
+	config.RootCAs.AppendCertsFromPEM([]byte(ca))
+	if _, err := os.Stat(binding + "tls.crt"); err == nil {
+		certificate, err := tls.LoadX509KeyPair(binding+"tls.crt", binding+"tls.key")
+		if err != nil {
+			return nil, err
+		}
+		config.Certificates = []tls.Certificate{certificate}
+	}
+	return (&tls.Dialer{Config: config}).DialContext, nil
+}
+
+// With fromReplicas, read-only commands go to replicas.
+func connect(ctx context.Context, fromReplicas bool) (*redis.ClusterClient, error) {
+	secret := map[string]string{}
+	for _, key := range []string{"host", "port", "username", "password", "ssl", "ca.crt"} {
+		value, err := os.ReadFile(binding + key)
+		if err != nil {
+			return nil, err
+		}
+		secret[key] = string(value)
+	}
+	dial, err := newDialer(secret["ssl"] == "true", secret["ca.crt"])
 	if err != nil {
 		return nil, err
 	}
 
-	dialer := tls.Dialer{Config: &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{own}}}
 	cluster := redis.NewClusterClient(&redis.ClusterOptions{
-		Addrs:        []string{net.JoinHostPort(os.Getenv("REDIS_HOST"), os.Getenv("REDIS_PORT"))},
-		Username:     os.Getenv("REDIS_USER"),
-		Password:     os.Getenv("REDIS_PASSWORD"),
+		Addrs:        []string{net.JoinHostPort(secret["host"], secret["port"])},
+		Username:     secret["username"],
+		Password:     secret["password"],
 		ReadOnly:     fromReplicas,
 		MaxRedirects: 200, // counts every retry; they are up to 512 ms apart
 		DialTimeout:  2 * time.Second,
 		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
-			ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // a subscription's has no deadline
+			ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // a subscription's context has no deadline
 			defer cancel()
-			connection, err := dialer.DialContext(ctx, network, address)
+			connection, err := dial(ctx, network, address)
 			if errors.Is(err, context.DeadlineExceeded) {
-				err = fmt.Errorf("%v: %w", err, io.EOF) // an error that is retried
+				err = fmt.Errorf("%v: %w", err, io.EOF) // go-redis retries after io.EOF
 			}
 			return connection, err
 		},
@@ -61,8 +83,8 @@ func isRefused(command redis.Cmder) bool {
 	return command.Err() != nil && refusal.MatchString(command.Err().Error())
 }
 
-// Every write goes through this. Give it one command or script.
-func patiently[C redis.Cmder](write func() C) C {
+// Wrap every write in this. Pass one command or script.
+func withRetry[C redis.Cmder](write func() C) C {
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		if command := write(); !isRefused(command) || time.Now().After(deadline) {
 			return command
@@ -70,7 +92,7 @@ func patiently[C redis.Cmder](write func() C) C {
 	}
 }
 
-// Calls fill for every try.
+// Calls fill for every attempt.
 func transact(ctx context.Context, cluster *redis.ClusterClient, fill func(redis.Pipeliner) error) error {
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
 		commands, err := cluster.TxPipelined(ctx, fill)
@@ -80,7 +102,7 @@ func transact(ctx context.Context, cluster *redis.ClusterClient, fill func(redis
 	}
 }
 
-// Returns only after ctx has ended, so give it a goroutine.
+// Blocks until ctx is canceled, so run it in its own goroutine.
 func listen(ctx context.Context, cluster *redis.ClusterClient, channel string, handle func(string)) {
 	for ; ctx.Err() == nil; time.Sleep(500 * time.Millisecond) {
 		subscription := cluster.SSubscribe(ctx, channel)

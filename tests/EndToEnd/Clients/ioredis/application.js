@@ -1,19 +1,19 @@
 // Carries out the requests of ../Application.cs with ioredis.
 const { createInterface } = require('readline');
-const { masters, getFromReplica, patiently } = require('./connection');
+const { masters, getFromReplica, withRetry } = require('./connection');
 
 masters.defineCommand('countOnce', { numberOfKeys: 2, lua: process.env.SCRIPT });
 masters.on('smessage', (channel, message) => console.log(`> ${channel} ${message}`));
 
 const requests = {
-    set: (key, value) => patiently(() => masters.set(key, value)),
+    set: (key, value) => withRetry(() => masters.set(key, value)),
     get: key => masters.get(key),
     replica: getFromReplica,
-    mset: (first, second, value) => patiently(() => masters.mset(first, value, second, value)),
+    mset: (first, second, value) => withRetry(() => masters.mset(first, value, second, value)),
     mget: async (...keys) => (await masters.mget(keys)).join(' '),
-    script: (...keys) => patiently(() => masters.countOnce(...keys)),
-    incr: key => patiently(() => masters.incr(key)),
-    transaction: async key => (await patiently(() => masters.multi().get(key).incr(key).exec()))[1][1],
+    script: (...keys) => withRetry(() => masters.countOnce(...keys)),
+    incr: key => withRetry(() => masters.incr(key)),
+    transaction: async key => (await withRetry(() => masters.multi().get(key).incr(key).exec()))[1][1],
     publish: (channel, message) => masters.spublish(channel, message),
     subscribe: channel => masters.ssubscribe(channel),
 };

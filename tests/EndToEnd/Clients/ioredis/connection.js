@@ -1,19 +1,22 @@
-const { readFileSync } = require('fs');
+const { existsSync, readFileSync } = require('fs');
 const { setTimeout: sleep } = require('timers/promises');
 const { Cluster } = require('ioredis');
 
+const binding = `${process.env.SERVICE_BINDING_ROOT ?? '/bindings'}/redis`;
+const read = key => readFileSync(`${binding}/${key}`, 'utf8');
+
 function connect(options) {
-    const { REDIS_HOST, REDIS_PORT, REDIS_USER, REDIS_PASSWORD } = process.env;
-    const cluster = new Cluster([{ host: REDIS_HOST, port: Number(REDIS_PORT) }], {
+    const certificate = existsSync(`${binding}/tls.crt`) ? { cert: read('tls.crt'), key: read('tls.key') } : {};
+    const cluster = new Cluster([{ host: read('host'), port: Number(read('port')) }], {
         dnsLookup: (name, done) => done(null, name), // check the certificate against the name
         maxRedirections: 600, // counts every retry; they are 100 ms apart
         retryDelayOnMoved: 100,
         slotsRefreshInterval: 5000,
         slotsRefreshTimeout: 2000,
         redisOptions: {
-            username: REDIS_USER,
-            password: REDIS_PASSWORD,
-            tls: { ca: readFileSync('ca.crt'), cert: readFileSync('tls.crt'), key: readFileSync('tls.key') },
+            username: read('username'),
+            password: read('password'),
+            tls: read('ssl') === 'true' ? { ca: read('ca.crt'), ...certificate } : undefined,
             connectTimeout: 2000,
         },
         ...options,
@@ -25,8 +28,8 @@ const masters = connect({ shardedSubscribers: true });
 const replicas = connect({ scaleReads: 'slave', maxRedirections: 1 });
 const getFromReplica = key => replicas.get(key).catch(() => masters.get(key));
 
-// Every write goes through this: patiently(() => masters.incr(key)). Give it one command, script or transaction.
-async function patiently(write) {
+// Wrap every write in this: withRetry(() => masters.incr(key)). Pass one command, script or transaction.
+async function withRetry(write) {
     const deadline = Date.now() + 60_000;
     while (true) {
         try {
@@ -41,4 +44,4 @@ async function patiently(write) {
     }
 }
 
-module.exports = { masters, getFromReplica, patiently };
+module.exports = { masters, getFromReplica, withRetry };

@@ -3,17 +3,32 @@ import logging
 import threading
 import time
 from os import environ
+from pathlib import Path
 
 from redis import exceptions
 from redis.backoff import NoBackoff
 from redis.cluster import LoadBalancingStrategy, RedisCluster
 from redis.retry import Retry
 
-PASSING = (
+BINDING = Path(environ.get("SERVICE_BINDING_ROOT", "/bindings"), "redis")
+TRANSIENT = (
     exceptions.ConnectionError, exceptions.TimeoutError, exceptions.ClusterError,
     exceptions.RedisClusterException,
     AttributeError,  # raised for an ASK that names a new shard
 )
+
+
+def read(key):
+    return (BINDING / key).read_text(encoding="utf-8")
+
+
+def tls_options():
+    if read("ssl") != "true":
+        return {}
+    options = {"ssl": True, "ssl_ca_certs": BINDING / "ca.crt"}
+    if (BINDING / "tls.crt").exists():
+        options.update(ssl_certfile=BINDING / "tls.crt", ssl_keyfile=BINDING / "tls.key")
+    return options
 
 
 def is_refused(error):
@@ -23,23 +38,22 @@ def is_refused(error):
 
 
 class Cluster(RedisCluster):
-    def __init__(self, patience, **options):
-        self.patience = patience  # seconds
+    def __init__(self, retry_seconds, **options):
+        self.retry_seconds = retry_seconds
         super().__init__(
-            host=environ["REDIS_HOST"], port=int(environ["REDIS_PORT"]),
-            username=environ["REDIS_USER"], password=environ["REDIS_PASSWORD"],
-            ssl=True, ssl_ca_certs="ca.crt", ssl_certfile="tls.crt", ssl_keyfile="tls.key",
+            host=read("host"), port=int(read("port")),
+            username=read("username"), password=read("password"),
             dynamic_startup_nodes=False,  # keep asking the Service for the topology
             socket_connect_timeout=2, socket_timeout=5,
-            decode_responses=True, **options)
-        threading.Thread(target=self.keep_refreshing, daemon=True).start()
+            decode_responses=True, **tls_options(), **options)
+        threading.Thread(target=self.refresh_periodically, daemon=True).start()
 
     def execute_command(self, *args, **kwargs):
-        deadline = time.monotonic() + self.patience
+        deadline = time.monotonic() + self.retry_seconds
         while True:
             try:
                 return super().execute_command(*args, **kwargs)
-            except PASSING as error:
+            except TRANSIENT as error:
                 if isinstance(error, exceptions.AuthenticationError) or time.monotonic() > deadline:
                     raise
             except exceptions.ResponseError as error:
@@ -47,7 +61,7 @@ class Cluster(RedisCluster):
                     raise
             time.sleep(0.1)
 
-    def keep_refreshing(self):
+    def refresh_periodically(self):
         while True:
             time.sleep(10)
             self.refresh()
@@ -55,8 +69,8 @@ class Cluster(RedisCluster):
     def refresh(self):
         try:
             self.nodes_manager.initialize()
-        except PASSING:
-            pass  # the topology stays as it was
+        except TRANSIENT:
+            pass  # keep the current topology
 
 
 masters = Cluster(60)
@@ -66,7 +80,7 @@ replicas = Cluster(0, load_balancing_strategy=LoadBalancingStrategy.RANDOM_REPLI
 def get_from_replica(key):
     try:
         return replicas.get(key)
-    except PASSING:
+    except TRANSIENT:
         return masters.get(key)
 
 
@@ -78,8 +92,8 @@ def run_script(script, *keys):
 
 
 def transact(fill):
-    """Calls fill(transaction) for every try, and returns the replies."""
-    deadline = time.monotonic() + masters.patience
+    """Calls fill(transaction) for every attempt, and returns the replies."""
+    deadline = time.monotonic() + masters.retry_seconds
     while True:
         try:
             with masters.pipeline(transaction=True) as transaction:
@@ -92,7 +106,7 @@ def transact(fill):
 
 
 def listen(channel, handle):
-    """Never returns, so give it a thread."""
+    """Never returns, so run it in its own thread."""
     while True:
         try:
             with masters.get_node_from_key(channel).redis_connection.pubsub() as subscription:
@@ -103,7 +117,7 @@ def listen(channel, handle):
                         handle(message["data"])
                     elif message["type"] == "sunsubscribe":  # the slot has moved
                         break
-        except Exception as error:  # whatever it is, this thread must not end
+        except Exception as error:  # no error may stop this thread
             logging.warning("subscribing to %s again: %r", channel, error)
         time.sleep(0.5)
         masters.refresh()

@@ -2,28 +2,21 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using StackExchange.Redis;
 using StackExchange.Redis.Availability;
-using static System.Environment;
 
 static class Connection
 {
+    static readonly string Binding =
+        $"{Environment.GetEnvironmentVariable("SERVICE_BINDING_ROOT") ?? "/bindings"}/redis";
+
     /// <summary>Send commands through <c>GetDatabase().WithRetry()</c>.</summary>
-    public static async Task<ConnectionMultiplexer> OpenAsync()
-    {
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPemFile("ca.crt");
-        var own = X509Certificate2.CreateFromPemFile("tls.crt", "tls.key");
-        return await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions
+    public static Task<ConnectionMultiplexer> OpenAsync() =>
+        ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions
         {
-            EndPoints = { $"{GetEnvironmentVariable("REDIS_HOST")}:{GetEnvironmentVariable("REDIS_PORT")}" },
-            User = GetEnvironmentVariable("REDIS_USER"),
-            Password = GetEnvironmentVariable("REDIS_PASSWORD"),
-            Ssl = true,
-            SslClientAuthenticationOptions = host => new SslClientAuthenticationOptions
-            {
-                TargetHost = host,
-                CertificateChainPolicy = trust.Clone(),
-                ClientCertificates = [own],
-            },
+            EndPoints = { $"{Read("host")}:{Read("port")}" },
+            User = Read("username"),
+            Password = Read("password"),
+            Ssl = Read("ssl") == "true",
+            SslClientAuthenticationOptions = TlsOptions,
             AbortOnConnectFail = false,
             ConnectTimeout = 2000,
             ReconnectRetryPolicy = new LinearRetry(1000),
@@ -36,6 +29,25 @@ static class Connection
                 JitterMax = TimeSpan.FromMilliseconds(100),
             }),
         });
+
+    static string Read(string key) => File.ReadAllText($"{Binding}/{key}");
+
+    static SslClientAuthenticationOptions TlsOptions(string host)
+    {
+        var trust = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
+        trust.CustomTrustStore.ImportFromPem(Read("ca.crt"));
+        return new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            CertificateChainPolicy = trust,
+            ClientCertificates = File.Exists($"{Binding}/tls.crt")
+                ? [X509Certificate2.CreateFromPem(Read("tls.crt"), Read("tls.key"))]
+                : null,
+        };
     }
 
     /// <summary>After these two errors, the server has changed no key.</summary>

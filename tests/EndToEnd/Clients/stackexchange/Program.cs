@@ -7,6 +7,12 @@ if (args is ["defaults"])
     await Defaults.WriteAsync();
 }
 
+if (args is ["start"])
+{
+    await Start.WriteAsync();
+    return;
+}
+
 // With these, the retry policy repeats a script or a message whose reply was lost.
 const CommandFlags Repeatable = CommandFlags.CommandRetryWriteChecked;
 

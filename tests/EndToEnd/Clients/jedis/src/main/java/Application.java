@@ -23,18 +23,18 @@ public final class Application {
     static Object carryOut(String[] words, String script, String sha1) {
         var client = Cluster.CLIENT;
         return switch (words[0]) {
-            case "set" -> Cluster.patiently(() -> client.set(words[1], words[2]));
-            case "get" -> Cluster.patiently(() -> client.get(words[1]));
+            case "set" -> Cluster.withRetry(() -> client.set(words[1], words[2]));
+            case "get" -> Cluster.withRetry(() -> client.get(words[1]));
             case "replica" -> Cluster.getFromReplica(words[1]);
-            case "mset" -> Cluster.patiently(() -> client.mset(words[1], words[3], words[2], words[3]));
-            case "mget" -> String.join(" ", Cluster.patiently(() -> client.mget(words[1], words[2])));
+            case "mset" -> Cluster.withRetry(() -> client.mset(words[1], words[3], words[2], words[3]));
+            case "mget" -> String.join(" ", Cluster.withRetry(() -> client.mget(words[1], words[2])));
             case "script" -> Cluster.runScript(script, sha1, List.of(words[1], words[2]));
-            case "incr" -> Cluster.patiently(() -> client.incr(words[1]));
+            case "incr" -> Cluster.withRetry(() -> client.incr(words[1]));
             case "transaction" -> Cluster.transact(words[1], transaction -> {
                 transaction.get(words[1]);
                 transaction.incr(words[1]);
             }).get(1);
-            case "publish" -> Cluster.patiently(() -> client.spublish(words[1], words[2]));
+            case "publish" -> Cluster.withRetry(() -> client.spublish(words[1], words[2]));
             case "subscribe" -> {
                 new Thread(() -> Cluster.listen(words[1], message -> System.out.println("> " + words[1] + " " + message))).start();
                 yield null;
